@@ -157,8 +157,8 @@ record DynamoDbAdministration(
                 .filter(HighestItem::is)
                 .map(Item::sortKey)
                 .toList();
-        // Head and registry go together, because one without the other is damage. Any commit since the reads has
-        // changed the version.
+        // The head and its registry item are deleted atomically, because either without the other looks like damage.
+        // Any commit since the reads has changed the version.
         List<Write> writes = new ArrayList<>(List.of(
                 Write.delete(Item.of(pk, ItemKeys.HEAD)).onlyIf("#currentVersion = ?", version),
                 Write.delete(Item.of(ItemKeys.registry(key.clusterId()), ItemKeys.registered(key)))));

@@ -31,7 +31,10 @@ public final class DynamoDbStoreProvider implements StoreProvider {
         return new DynamoDbCatalogueStore(new DynamoDbTable(context), context.retention());
     }
 
-    /** The JVM's own class path has no foreign parent. There the single jar relies on its renamed packages. */
+    /**
+     * Returns the loader that isolates the store from other plugins' SDKs. On the JVM's own class path no such loader
+     * is possible; there the single jar relies on its relocated packages.
+     */
     private static ClassLoader storeLoader() {
         ClassLoader own = DynamoDbStoreProvider.class.getClassLoader();
         // By name, because each loader has its own copy of that class.

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Loads the store and the AWS SDK from the plugin's jars, and shows them no other resources. Kafka's class loader for
- * plugins also lists those of the broker's class path. The SDK asks the loader of its own classes for HTTP clients and
- * interceptors, and would fail on those of another plugin's SDK.
+ * plugins also lists the resources of the broker's class path. The SDK asks the loader of its own classes for HTTP
+ * clients and interceptors, and would fail if it found the ones of another plugin's SDK.
  */
 final class StoreClassLoader extends URLClassLoader {
 

@@ -191,7 +191,8 @@ public interface CatalogueStore extends AutoCloseable {
     }
 
     /**
-     * Returns where the records are kept, such as {@code db-1:5432/shelfmark}. A broker uses the address to detect that it was pointed at another database. Holds no secret.
+     * Returns where the records are kept, such as {@code db-1:5432/shelfmark}. A broker uses the address to detect that
+     * it was pointed at another database. Holds no secret.
      */
     String address();
 

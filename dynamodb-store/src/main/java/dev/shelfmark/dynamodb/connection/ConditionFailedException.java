@@ -33,7 +33,9 @@ public final class ConditionFailedException extends RuntimeException {
         return failed(action) && reason.hasItem() ? Optional.of(new Item(reason.item())) : Optional.empty();
     }
 
-    /** Whether an earlier attempt got no answer. The condition may then have failed because it was applied. */
+    /**
+     * Whether an earlier attempt got no answer. The condition may then have failed because that attempt was applied.
+     */
     public boolean mayBeApplied() {
         return mayBeApplied;
     }

@@ -19,8 +19,8 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClientBuilder;
 
 /**
- * The SDK's client, and what must be closed with it. The client itself never retries. {@link DynamoDbTable} does, because
- * only it knows whether an earlier attempt may have been applied.
+ * The SDK's client, and what must be closed with it. The client itself never retries. {@link DynamoDbTable} does,
+ * because only that class knows whether an earlier attempt may have been applied.
  *
  * <p>Apache's HTTP client is the smallest one that limits its pool and the wait for a connection. The smaller
  * alternative uses the JDK's HttpURLConnection, which keeps five idle connections per host for any number of threads,

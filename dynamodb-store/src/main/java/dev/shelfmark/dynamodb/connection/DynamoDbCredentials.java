@@ -106,7 +106,7 @@ final class DynamoDbCredentials implements AwsCredentialsProvider, AutoCloseable
         return closing(DefaultCredentialsProvider.builder().build());
     }
 
-    /** Takes from the environment what the caller does not set. */
+    /** Returns a builder that takes from the environment whatever the caller does not set. */
     private StsWebIdentityTokenFileCredentialsProvider.Builder webIdentity() {
         return StsWebIdentityTokenFileCredentialsProvider.builder()
                 .stsClient(sts(AnonymousCredentialsProvider.create()));

@@ -145,8 +145,9 @@ public final class DynamoDbTable implements AutoCloseable {
     }
 
     /**
-     * Whether a call may keep waiting for a busy table after its last regular attempt. A broker's may not: the plugin
-     * repeats it, and needs the thread meanwhile. A command's call is not repeated, so it uses its whole time limit.
+     * Whether a call may keep waiting for a busy table after its last regular attempt. A broker's call may not: the
+     * plugin repeats the call, and needs the thread meanwhile. A command's call is not repeated, so it uses its whole
+     * time limit.
      */
     private boolean mayKeepWaiting(Deadline deadline) {
         return !isBroker && deadline.nanosLeft() > ANOTHER_ATTEMPT.toNanos();

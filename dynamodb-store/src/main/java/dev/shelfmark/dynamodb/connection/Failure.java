@@ -149,8 +149,9 @@ record Failure(Kind kind, String code) {
     }
 
     /**
-     * An expired signature has the same error code as an invalid signature; only the response's date distinguishes them. The SDK looks at
-     * that date to correct its clock, but the exception that it throws afterwards no longer says so.
+     * An expired signature has the same error code as an invalid signature; only the response's date distinguishes
+     * them. The SDK looks at that date to correct its clock, but the exception that it throws afterwards no longer says
+     * so.
      */
     private static boolean isClockSkew(AwsServiceException refused) {
         if (!WRONG_SIGNATURES.contains(code(refused))) {

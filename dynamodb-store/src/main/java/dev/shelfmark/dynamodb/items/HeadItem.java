@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * The item of a partition's head, with the extent of the commit that wrote it. DynamoDB shows the items of a
- * transaction one by one while it is being applied. The extent lets a reader that sees this head check whether it also
- * sees the rest of the commit.
+ * The item of a partition's head, with the <em>extent</em> of the commit that wrote it: which items, and how many, that
+ * commit changed. DynamoDB shows the items of a transaction one by one while it is being applied. The extent lets a
+ * reader that sees this head check whether it also sees the rest of the commit.
  *
  * <pre>
  * pk                 "partition#lkc-1/AAAAAAAAAAAAAAAAAAAAAQ-7"
@@ -33,12 +33,12 @@ import java.util.UUID;
  * lastCommitDeleted  the ids of the segments that it deleted or removed, 16 bytes each; absent if there are none
  * </pre>
  *
- * @param head its highest offsets are not stored here, but in items of their own
+ * @param head the head without its highest offsets, which are stored in items of their own
  * @param lastCommit the id of the commit that wrote this head
  * @param from the version that the commit was decided on
- * @param live how many live segments it wrote
- * @param highest how many items of highest offsets it wrote, including the mark of removed records
- * @param deleted the segments that it deleted or removed
+ * @param live how many live segments the commit wrote
+ * @param highest how many items of highest offsets the commit wrote, including the mark of removed records
+ * @param deleted the segments that the commit deleted or removed
  */
 public record HeadItem(PartitionHead head, String lastCommit, long from, int live, int highest, Set<UUID> deleted) {
 
@@ -57,7 +57,7 @@ public record HeadItem(PartitionHead head, String lastCommit, long from, int liv
     private static final String HIGHEST = "lastCommitHighest";
     private static final String DELETED = "lastCommitDeleted";
 
-    /** Returns the head that a commit writes, with what a reader will find among the changes that it made. */
+    /** Returns the head that a commit writes, with the commit's extent. */
     public static HeadItem after(PartitionCommit commit, Set<UUID> removed, String commitId, int highestItems) {
         Set<UUID> live = new HashSet<>();
         Set<UUID> gone = new HashSet<>(removed);

@@ -51,7 +51,9 @@ public final class HighestItem {
         return sortKey.equals(ItemKeys.highestAt(version)) ? Write.put(item) : Write.update(item);
     }
 
-    /** Returns an epoch's offset after a change that was read later than the known offset. */
+    /**
+     * Merges an epoch's known offset with a value that was read later: a withdrawal wins, otherwise the higher offset.
+     */
     public static long afterChange(long known, long changed) {
         return changed == PartitionHead.WITHDRAWN ? changed : Math.max(known, changed);
     }

@@ -102,7 +102,7 @@ public final class ItemKeys {
     /** Sorts after the {@code #} that follows the start offset in a position. */
     private static final char AFTER_IDS = '~';
 
-    /** DynamoDB's limit on a sort key, in bytes. A cluster id is one. */
+    /** DynamoDB's limit on a sort key, in bytes. A cluster id is used as a sort key. */
     private static final int LONGEST_CLUSTER_ID = 1024;
 
     private ItemKeys() {}

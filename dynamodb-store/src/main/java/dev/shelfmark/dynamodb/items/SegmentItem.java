@@ -96,8 +96,8 @@ public final class SegmentItem {
     }
 
     /**
-     * A finished segment is in more indexes than one that is being copied. If only the finish were refused, Kafka would
-     * upload the segment again and again.
+     * A finished segment is in more indexes than one that is being copied. So the size is checked for the finished
+     * state from the start: if only the last update were refused, Kafka would upload the segment again and again.
      */
     private static void requireRoomWhenFinished(Item item, SegmentRecord segment) {
         int indexes = ItemKeys.Index.values().length - (segment.txnIndexEmpty() ? 1 : 0);

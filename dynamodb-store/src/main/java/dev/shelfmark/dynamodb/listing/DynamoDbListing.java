@@ -39,12 +39,13 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
  * batches. Live segments come from the index that sorts them, deleted ones from the partition's own items, with the
  * live ones filtered out.
  *
- * <p>Reads are strongly consistent, because a listing may lead someone to delete data. They cost twice as much as eventually consistent reads: about a cent for a million segments.
+ * <p>Reads are strongly consistent, because a listing may lead someone to delete data. They cost twice as much as
+ * eventually consistent reads: about a cent for a million segments.
  */
 public final class DynamoDbListing implements CatalogueListing {
 
     /**
-     * The items of a new partition in the registry and of its head are written in one transaction, and appear within
+     * A new partition's registry item and its head are written in one transaction, and appear within
      * milliseconds of each other. So a missing head is read again.
      */
     private static final int READS_OF_HEADS = 4;
@@ -129,7 +130,8 @@ public final class DynamoDbListing implements CatalogueListing {
             // A key cannot be empty, and every position begins with a digit, which sorts after a space.
             query.index(Index.LIVE).where("#position > ?", after == null ? " " : after);
         } else {
-            // Whatever the index of live segments lacks, so that a segment in any state is in one of the two listings.
+            // Selects whatever the index of live segments lacks, so that a segment in any state is in one of the two
+            // listings.
             query.where("begins_with(sk, ?)", ItemKeys.SEGMENT_PREFIX).filter("attribute_not_exists(#position)");
         }
         List<Listed<SegmentRecord>> segments = new ArrayList<>();

@@ -19,7 +19,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
-/** Discards what cannot be read of a partition. If it is registered and then lacks a head, it gets one that counts nothing. */
+/**
+ * Discards what cannot be read of a partition. A registered partition that is left without a head gets an empty head,
+ * which the repair then recounts.
+ */
 public record UnreadableItems(DynamoDbTable table, PartitionKey key) {
 
     /** Discards what cannot be read of the partition. */

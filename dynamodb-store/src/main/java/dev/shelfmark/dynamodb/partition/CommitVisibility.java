@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 /**
  * Compares the index of changes with a head that was read before it. They agree if the index shows everything that the
  * head's commit wrote, and nothing of a later commit. The index must be read from the version on which that commit was
- * decided, or from an earlier one.
+ * decided, or from an earlier version.
  */
 final class CommitVisibility {
 

@@ -8,7 +8,7 @@ import java.util.Map;
 /**
  * The versions that are known to be fully visible, because a read has shown it or because our own commit was
  * acknowledged. They stay fully visible, so a read at such a version need not check its last commit again, which saves
- * much after large commits. The number of partitions is limited; one that is dropped costs another check.
+ * much after large commits. The number of partitions is limited; a partition that is dropped costs another check.
  */
 public final class FullyVisibleVersions {
 

@@ -48,7 +48,7 @@ import java.util.function.Function;
 public final class PartitionReader {
 
     /**
-     * A transaction is applied within milliseconds. If one is still incomplete after so many reads, it is stuck, or a
+     * A transaction is applied within milliseconds. If one is still incomplete after this many reads, it is stuck, or a
      * backup contains only part of it.
      */
     private static final int MAX_READS = 12;
@@ -98,8 +98,8 @@ public final class PartitionReader {
             return head.head();
         }
         long since = Math.min(version, head.from());
-        Set<UUID> out = new HashSet<>();
-        Consumer<SegmentRecord> noted = trackingDeleted(head.deleted(), out, segments);
+        Set<UUID> staleSegments = new HashSet<>();
+        Consumer<SegmentRecord> noted = trackingDeleted(head.deleted(), staleSegments, segments);
         return followChanges(
                 head,
                 since,
@@ -109,7 +109,7 @@ public final class PartitionReader {
                         noted.accept(segment);
                     }
                 },
-                out);
+                staleSegments);
     }
 
     private PartitionHead readAll(Consumer<SegmentRecord> segments) {
@@ -118,11 +118,11 @@ public final class PartitionReader {
             // Highest offsets that have outlived their head tell the caller that the partition is not new.
             return start.head().toHead(start.highest());
         }
-        Set<UUID> out = new HashSet<>();
-        Consumer<SegmentRecord> noted = trackingDeleted(start.head().deleted(), out, segments);
+        Set<UUID> staleSegments = new HashSet<>();
+        Consumer<SegmentRecord> noted = trackingDeleted(start.head().deleted(), staleSegments, segments);
         Query live = new Query(partition).index(Index.LIVE);
         call("read.all").query(live, item -> noted.accept(SegmentItem.parse(item)));
-        return followChanges(start.head(), start.head().from(), start.highest(), noted, out);
+        return followChanges(start.head(), start.head().from(), start.highest(), noted, staleSegments);
     }
 
     private PartitionHead readHeadOnly() {
@@ -137,8 +137,8 @@ public final class PartitionReader {
     }
 
     /**
-     * Reads a head of which all segments are visible. A later commit proves that too, so a partition that commits without
-     * a pause has an answer.
+     * Reads a head whose commit is fully visible. A later commit proves that too, so the read also succeeds on a
+     * partition that commits without a pause.
      */
     private PartitionHead fullyVisibleHead() {
         HeadAndHighest seen = readHeadAndHighest();
@@ -162,12 +162,12 @@ public final class PartitionReader {
         throw stillBeingApplied();
     }
 
-    /** Passes segments on, and notes in {@code out} those whose deletion by the head's commit was not visible yet. */
+    /** Passes segments on, and notes in {@code staleSegments} those whose deletion by the head's commit was not visible yet. */
     private static Consumer<SegmentRecord> trackingDeleted(
-            Set<UUID> deleted, Set<UUID> out, Consumer<SegmentRecord> segments) {
+            Set<UUID> deleted, Set<UUID> staleSegments, Consumer<SegmentRecord> segments) {
         return segment -> {
             if (deleted.contains(segment.segmentId())) {
-                out.add(segment.segmentId());
+                staleSegments.add(segment.segmentId());
             }
             segments.accept(segment);
         };
@@ -176,14 +176,14 @@ public final class PartitionReader {
     /**
      * Passes on changes until they show the partition at one version.
      *
-     * @param out the segments that were passed on although the commit of {@code start} deleted them
+     * @param staleSegments the segments that were passed on although the commit of {@code start} deleted them
      */
     private PartitionHead followChanges(
             HeadItem start,
             long since,
             NavigableMap<Integer, Long> highest,
             Consumer<SegmentRecord> segments,
-            Set<UUID> out) {
+            Set<UUID> staleSegments) {
         HeadItem head = start;
         for (int reads = 0; reads < MAX_READS; reads++) {
             if (reads > 0) {
@@ -196,7 +196,7 @@ public final class PartitionReader {
                 Set<UUID> gone = changes.unseenDeletions();
                 boolean ofStart = changes.version() == start.version();
                 if (changes.removedAt() > start.version()
-                        || (ofStart ? gone.stream().anyMatch(out::contains) : !gone.isEmpty())) {
+                        || (ofStart ? gone.stream().anyMatch(staleSegments::contains) : !gone.isEmpty())) {
                     throw removedMeanwhile();
                 }
                 return head.toHead(highest);

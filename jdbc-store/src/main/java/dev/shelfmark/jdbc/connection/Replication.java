@@ -11,7 +11,8 @@ import org.postgresql.util.PSQLWarning;
 import org.postgresql.util.ServerErrorMessage;
 
 /**
- * Notices a commit that no standby has. If a commit is cancelled while it waits for its synchronous standby, PostgreSQL applies it on the primary and reports success with a warning. A failover would then lose the commit.
+ * Notices a commit that no standby has. If a commit is cancelled while it waits for its synchronous standby, PostgreSQL
+ * applies it on the primary and reports success with a warning. A failover would then lose the commit.
  */
 public final class Replication {
 
@@ -67,7 +68,8 @@ public final class Replication {
 
     /**
      * Throws if a commit of this role has waited for the standby for longer than {@code limit}. Such a session outlives its
-     * connection and the statement timeout, so every further commit would leave another one behind. Cancelling the session does not help: other brokers would then see a change that a failover can lose.
+     * connection and the statement timeout, so every further commit would leave another one behind. Cancelling the
+     * session does not help: other brokers would then see a change that a failover can lose.
      */
     static void requireNoStalledCommits(Session session, Duration limit) throws SQLException {
         if (!session.query(SEES_SESSIONS).mapTo(Boolean.class).one()) {

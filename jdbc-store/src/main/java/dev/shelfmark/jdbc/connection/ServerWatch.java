@@ -12,7 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks which server a pool leads to, and counts how often that has changed. Each new connection is examined. So is each poll, because a pooler can change the server behind a connection. Thread-safe.
+ * Tracks which server a pool leads to, and counts how often that has changed. Each new connection is examined. So is
+ * each poll, because a pooler can change the server behind a connection. Thread-safe.
  */
 public final class ServerWatch {
 

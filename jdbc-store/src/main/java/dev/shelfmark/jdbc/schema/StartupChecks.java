@@ -117,7 +117,10 @@ public final class StartupChecks {
                         .one());
     }
 
-    /** As a text, because the driver would load twenty classes for an array before the broker's first answer. */
+    /**
+     * Joins the values into one string, because the driver would load twenty classes for an array before the broker's
+     * first answer.
+     */
     private static String joinBrokerGrants(Function<Grants.Grant, String> part) {
         return String.join(",", Grants.OF_BROKERS.stream().map(part).toList());
     }

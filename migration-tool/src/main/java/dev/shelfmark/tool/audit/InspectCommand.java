@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 
 /**
- * The base of the commands that read the catalogue: opens the store's listings, selects clusters, topics and partitions, and limits the
- * read rate.
+ * The base of the commands that read the catalogue: opens the store's listings, selects clusters, topics and
+ * partitions, and limits the read rate.
  */
 public abstract class InspectCommand extends ToolCommand {
 

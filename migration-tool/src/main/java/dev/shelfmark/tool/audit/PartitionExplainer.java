@@ -126,7 +126,11 @@ record PartitionExplainer(PartitionFacts partition, Instant now, Duration stalle
                     askAgain);
         }
         if (inClosedSegments) {
-            return note(Situation.BACKLOG, 0, Formats.bytes(bytes) + " wait, in part in closed segments.", askAgain);
+            return note(
+                    Situation.BACKLOG,
+                    0,
+                    Formats.bytes(bytes) + " wait for an upload, partly in closed segments.",
+                    askAgain);
         }
         if (UploadProgress.isInTheFuture(log.newestMs(), now)) {
             String text = "a record on disk is dated " + Formats.time(Instant.ofEpochMilli(log.newestMs()))

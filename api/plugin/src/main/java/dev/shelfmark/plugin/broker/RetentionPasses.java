@@ -134,7 +134,10 @@ public final class RetentionPasses {
         /** The segments that this pass has found and not deleted; null if they differ from the expected segments. */
         private volatile @Nullable SegmentDigest remaining;
 
-        /** Whether one segment lies within another, as after a leader change. Deleting the outer one may leave the inner one behind. */
+        /**
+         * Whether one segment lies within another, as after a leader change. Deleting the outer one may leave the inner
+         * one behind.
+         */
         private boolean hasNestedSegments;
 
         private @Nullable RemoteLogSegmentMetadata withHighestEnd;

@@ -166,7 +166,8 @@ public interface StoreAdministration extends AutoCloseable {
     boolean replaceCatalogueId(String clusterId, Optional<String> current, String next, Set<String> replaces);
 
     /**
-     * Replaces a catalogue's repair lock if the current lock has the preceding revision. The lock is released, and keeps its revision, when the catalogue gets another id.
+     * Replaces a catalogue's repair lock if the current lock has the preceding revision. The lock is released, and
+     * keeps its revision, when the catalogue gets another id.
      *
      * @return false if the current revision is another, or the catalogue has no id; nothing is changed then
      */

@@ -4,7 +4,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The process that is registered under a broker id. To find out whether it is still running, another process writes a question, which the registered process removes at its next poll. No clock is needed.
+ * The process that is registered under a broker id. To find out whether it is still running, another process writes a
+ * question, which the registered process removes at its next poll. No clock is needed.
  *
  * @param state whether there is such a process
  * @param process names the process and its host; empty unless the state is {@link State#RUNNING}

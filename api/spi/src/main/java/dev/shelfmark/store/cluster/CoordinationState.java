@@ -9,7 +9,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The state through which a cluster's brokers and the command coordinate: the catalogue's identity, each broker's record, and the repair lock.
+ * The state through which a cluster's brokers and the command coordinate: the catalogue's identity, each broker's
+ * record, and the repair lock.
  *
  * @param catalogueId a random id in Kafka's textual form. A restored backup has the id of the original
  * @param replaces the ids of earlier catalogues that this catalogue replaces, as a recovery has confirmed

@@ -9,7 +9,7 @@ import java.time.Instant;
  *
  * @param process the process, with its host; empty if the schema does not keep it
  * @param at when the process last renewed the notice, by the store's clock
- * @param refusal why it stays closed
+ * @param refusal why the process stays closed
  */
 public record ProcessRefusal(String process, Instant at, Refusal refusal) {
 

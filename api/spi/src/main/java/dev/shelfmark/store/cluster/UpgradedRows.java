@@ -7,8 +7,8 @@ import java.util.List;
 
 /**
  * Reads rows that were last written before the upgrade to schema version 2: the record of a cluster whose state
- * has not changed, and the record of a broker that has not run. These rows still hold free text. No build writes such rows any more, and
- * a store that began with version 2 or later has none.
+ * has not changed, and the record of a broker that has not run. These rows still hold free text. No build writes such
+ * rows any more, and a store that began with version 2 or later has none.
  */
 public final class UpgradedRows {
 

@@ -180,10 +180,10 @@ final class AzureContainer implements ObjectStorage {
                 .map(answer -> "status " + answer.getStatusCode() + ", " + answer.getErrorCode())
                 .orElseGet(() -> Throwables.getRootCause(e).toString());
         return CommandException.storage(
-                "cannot " + action + " in " + this + ": " + reason + "; check the container, the way to "
+                "cannot " + action + " in " + this + ": " + reason + "; check the container, the connection to "
                         + location.endpoint()
                         + " and the credentials. The login needs the role Storage Blob Data Reader,"
-                        + " and to delete objects Storage Blob Data Contributor",
+                        + " or Storage Blob Data Contributor to delete objects",
                 e);
     }
 

@@ -143,8 +143,8 @@ final class GoogleBucket implements ObjectStorage {
     private CommandException failure(String action, IOException e) {
         return CommandException.storage(
                 "cannot " + action + " in " + this + ": " + e.getMessage() + "; check the bucket and the credentials."
-                        + " The login needs storage.objects.list, to read objects storage.objects.get, and to delete"
-                        + " them storage.objects.delete",
+                        + " The login needs storage.objects.list to list objects, storage.objects.get to read them,"
+                        + " and storage.objects.delete to delete them",
                 e);
     }
 

@@ -183,7 +183,7 @@ public final class S3Bucket implements ObjectStorage {
         boolean denied = e instanceof S3Exception answer && answer.statusCode() == HttpURLConnection.HTTP_FORBIDDEN;
         String permissions = isDirectoryBucket()
                 ? "s3express:CreateSession"
-                : "s3:ListBucket, to read objects s3:GetObject, and to delete them s3:DeleteObject";
+                : "s3:ListBucket to list objects, s3:GetObject to read them, and s3:DeleteObject to delete them";
         String hint = denied
                 ? "; the login needs " + permissions
                 : "; check --bucket, --s3-region and --bucket-endpoint, and that the storage can be reached";

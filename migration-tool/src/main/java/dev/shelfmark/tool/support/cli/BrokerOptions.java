@@ -82,7 +82,7 @@ public final class BrokerOptions {
             try {
                 if (!brokers.clusterId().equals(clusterId)) {
                     throw CommandException.refused("the brokers at " + address().orElseThrow() + " form the cluster "
-                            + brokers.clusterId() + ", not " + clusterId + "; check both");
+                            + brokers.clusterId() + ", not " + clusterId + "; check the address and the cluster's id");
                 }
             } catch (RuntimeException e) {
                 brokers.close();

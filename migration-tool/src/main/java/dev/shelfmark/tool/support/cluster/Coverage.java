@@ -51,7 +51,10 @@ public final class Coverage {
 
     private Coverage() {}
 
-    /** Finds what the catalogue lacks, up to each leader's latest tiered offset. A partition whose rows are damaged lacks everything. */
+    /**
+     * Finds what the catalogue lacks, up to each leader's latest tiered offset. A partition whose rows are damaged
+     * lacks everything.
+     */
     public static List<Gap> gaps(Brokers brokers, CatalogueStore store) {
         return gaps(brokers, store, all -> true);
     }

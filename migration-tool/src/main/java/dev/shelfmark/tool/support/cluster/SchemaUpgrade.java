@@ -30,7 +30,10 @@ public record SchemaUpgrade(List<BrokerHeartbeat> running, List<BrokerHeartbeat>
 
     private static final String STEPS = "docs/lifecycle.md#upgrade-the-plugin";
 
-    /** Finds these brokers in all clusters. There are none unless the upgrade takes the schema beyond the version that they support. */
+    /**
+     * Finds these brokers in all clusters. There are none unless the upgrade takes the schema beyond the version that
+     * they support.
+     */
     public static SchemaUpgrade read(StoreAdministration administration, Instant now) {
         SchemaStatus schema = administration.schema();
         boolean closesThem = schema.current() == PREVIOUS_SCHEMA && schema.supported() > PREVIOUS_SCHEMA;
