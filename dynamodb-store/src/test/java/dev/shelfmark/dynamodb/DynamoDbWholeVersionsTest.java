@@ -160,6 +160,23 @@ final class DynamoDbWholeVersionsTest {
     }
 
     @ParameterizedTest
+    @MethodSource("selectionsWithAllHighestOffsets")
+    void aWithdrawalThatAppearsAfterItsHeadIsNotMissed(Selection selection) {
+        PartitionKey key = started();
+        commit(key, Commits.commit(1, 1, Map.of(4, 49L), FINISHED));
+        Map<String, AttributeValue> old = item(key, ItemKeys.highest(0));
+        commit(key, Commits.commit(2, 1, Map.of(4, PartitionHead.WITHDRAWN)));
+        Map<String, AttributeValue> fresh = item(key, ItemKeys.highest(0));
+        put(old);
+        ScriptedAnswers answers = new ScriptedAnswers();
+        answers.before(() -> answers.before(() -> put(fresh)));
+
+        PartitionHead head = dynamoDb.store(StoreListener.NONE, answers).read(key, selection, unused -> {});
+
+        assertThat(head.highestOffsets()).isEmpty();
+    }
+
+    @ParameterizedTest
     @MethodSource("selectionsOfSegments")
     void aSegmentThatAppearsBetweenTheSelectionAndItsCheckIsNotMissed(Selection selection) {
         PartitionKey key = started();

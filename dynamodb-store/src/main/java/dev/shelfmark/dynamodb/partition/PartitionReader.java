@@ -191,7 +191,7 @@ public final class PartitionReader {
                 head = readHead();
             }
             CommitVisibility changes = readChanges(head, since, segments);
-            changes.raised().forEach((epoch, offset) -> highest.merge(epoch, offset, Math::max));
+            changes.raised().forEach((epoch, offset) -> highest.merge(epoch, offset, HighestItem::afterChange));
             if (isFullyVisible(changes)) {
                 Set<UUID> gone = changes.unseenDeletions();
                 boolean ofStart = changes.version() == start.version();
@@ -219,7 +219,8 @@ public final class PartitionReader {
             List<SegmentRecord> committed = new ArrayList<>();
             CommitVisibility changes = readChanges(start.head(), start.head().from(), committed::add);
             if (isFullyVisible(changes) && reflects(selection, selected, committed, changes.unseenDeletions())) {
-                changes.raised().forEach((epoch, offset) -> start.highest().merge(epoch, offset, Math::max));
+                changes.raised()
+                        .forEach((epoch, offset) -> start.highest().merge(epoch, offset, HighestItem::afterChange));
                 selected.forEach(segments);
                 return start.head().toHead(start.highest());
             }
