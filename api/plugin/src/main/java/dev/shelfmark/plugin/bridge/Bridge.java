@@ -40,9 +40,9 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
     private final RlmmConfig config;
     private final InFlightWrites permits;
     private final CataloguePlugin catalogue;
-    private final TopicBasedRlmmDelegate topic;
+    private final TopicManager topic;
     private final RollbackReadiness readiness;
-    private final BridgedWrites writes;
+    private final ConfirmedWrites writes;
     private final Duration lease;
 
     /** The last poll that timed out. */
@@ -62,10 +62,10 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
         this.config = config;
         this.lease = config.lease();
         this.permits = new InFlightWrites(lease);
-        this.topic = new TopicBasedRlmmDelegate(config, loader, probe, this::pollNow);
+        this.topic = new TopicManager(config, loader, probe, this::pollNow);
         this.readiness = new RollbackReadiness(config.brokerId(), topic::probe, this::pollNow);
         this.catalogue = new CataloguePlugin(config);
-        this.writes = new BridgedWrites(config.brokerId(), permits, topic, catalogue);
+        this.writes = new ConfirmedWrites(config.brokerId(), permits, topic, catalogue);
         LOG.info("Bridge between Kafka's metadata topic and the catalogue of cluster {}", config.clusterId());
         RlmmMetrics metrics = catalogue.metrics();
         metrics.gauge(
@@ -85,7 +85,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
     }
 
     /** Returns the holder of Kafka's own manager, which answers while the topic is the source of truth. */
-    public TopicBasedRlmmDelegate topic() {
+    public TopicManager topic() {
         return topic;
     }
 

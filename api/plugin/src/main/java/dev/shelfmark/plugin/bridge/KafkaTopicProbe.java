@@ -37,7 +37,7 @@ public final class KafkaTopicProbe implements TopicProbe {
     @Override
     public Result probe(Map<String, Object> settings, ClassLoader loader) {
         try {
-            Object config = Class.forName(TopicBasedRlmmDelegate.CLASS + "Config", true, loader)
+            Object config = Class.forName(TopicManager.CLASS + "Config", true, loader)
                     .getConstructor(Map.class)
                     .newInstance(settings);
             int partitions = (Integer) call(config, "metadataTopicPartitionsCount");

@@ -62,7 +62,7 @@ final class RollbackReadiness {
         probing = false;
         if (probedRevision == revision) {
             status = found;
-            nextProbe = Deadline.in(found.isFailure() ? TopicBasedRlmmDelegate.AFTER_FAILED_PROBE : AFTER_SUCCESS);
+            nextProbe = Deadline.in(found.isFailure() ? TopicManager.AFTER_FAILED_PROBE : AFTER_SUCCESS);
         }
     }
 

@@ -40,14 +40,14 @@ import org.slf4j.LoggerFactory;
  * {@link TopicProbe} has succeeded. That also waits for the broker's listener: from 4.2 on, brokers notify Kafka's
  * manager when they are ready, but not this plugin.
  */
-public final class TopicBasedRlmmDelegate {
+public final class TopicManager {
 
     static final String CLASS =
             "org.apache.kafka.server.log.remote.metadata.storage.TopicBasedRemoteLogMetadataManager";
 
     static final Duration AFTER_FAILED_PROBE = Duration.ofSeconds(3);
 
-    private static final Logger LOG = LoggerFactory.getLogger(TopicBasedRlmmDelegate.class);
+    private static final Logger LOG = LoggerFactory.getLogger(TopicManager.class);
     private static final String BOOTSTRAP = "remote.log.metadata.common.client.bootstrap.servers";
     private static final int CONNECT_MS = 1_000;
     private static final long RETRY_MS = 250;
@@ -84,7 +84,7 @@ public final class TopicBasedRlmmDelegate {
      * @param whenOpened runs after each start of a manager, on a thread of this class
      * @throws ConfigException if Kafka's manager rejects its settings or does not exist
      */
-    TopicBasedRlmmDelegate(RlmmConfig config, ClassLoader loader, TopicProbe probe, Runnable whenOpened) {
+    TopicManager(RlmmConfig config, ClassLoader loader, TopicProbe probe, Runnable whenOpened) {
         this.settings = config.topicBasedValues();
         this.loader = loader;
         this.probe = probe;
@@ -365,7 +365,7 @@ public final class TopicBasedRlmmDelegate {
         }
         Optional<Future<?>> closing = last.map(manager -> thread.submit(() -> close(manager)));
         thread.shutdown();
-        closing.ifPresent(TopicBasedRlmmDelegate::awaitClosed);
+        closing.ifPresent(TopicManager::awaitClosed);
     }
 
     private static void awaitClosed(Future<?> closing) {

@@ -41,13 +41,13 @@ import org.slf4j.LoggerFactory;
  * <p>One thread sends the reports, in the order of the calls, and handles the answers. Reports that cannot be sent yet
  * wait until their deadline.
  */
-final class BridgedWrites {
+final class ConfirmedWrites {
 
-    private static final Logger LOG = LoggerFactory.getLogger(BridgedWrites.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ConfirmedWrites.class);
     private static final long RETRY_MS = 200;
 
     private final InFlightWrites permits;
-    private final TopicBasedRlmmDelegate topic;
+    private final TopicManager topic;
     private final CataloguePlugin catalogue;
     private final ScheduledExecutorService thread;
     private final PendingWrites open;
@@ -60,7 +60,7 @@ final class BridgedWrites {
 
     private boolean retrying;
 
-    BridgedWrites(int brokerId, InFlightWrites permits, TopicBasedRlmmDelegate topic, CataloguePlugin catalogue) {
+    ConfirmedWrites(int brokerId, InFlightWrites permits, TopicManager topic, CataloguePlugin catalogue) {
         this.permits = permits;
         this.topic = topic;
         this.catalogue = catalogue;
