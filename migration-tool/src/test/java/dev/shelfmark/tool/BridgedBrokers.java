@@ -18,13 +18,16 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/** What brokers in bridge mode write of themselves: each acknowledges what it sees of its cluster, unless it is deaf to what comes. */
+/** Writes the heartbeats of brokers: each acknowledges the record of its cluster, unless it is deaf. */
 public final class BridgedBrokers implements AutoCloseable {
 
     static final Duration LEASE = Duration.ofSeconds(1);
 
+    /** The running brokers. {@code BRIDGE} follows the record; {@code CATALOGUE} is release 0.2 without bridge mode. */
     public final Map<Integer, Mode> modes = new ConcurrentHashMap<>();
+
     public final Set<Integer> deaf = ConcurrentHashMap.newKeySet();
 
     /** What a broker reports about Kafka's own manager in each state, unless all is well. */
@@ -32,6 +35,9 @@ public final class BridgedBrokers implements AutoCloseable {
 
     /** The state that a broker gives to every revision, as after a poll of a database that has failed over since. */
     public final Map<Integer, ClusterState> claimedStates = new ConcurrentHashMap<>();
+
+    /** Whether a broker of a ready cluster writes one heartbeat for each revision, as within a minute real ones do. */
+    public volatile boolean quietWhenReady;
 
     private final InMemoryCatalogueStore.Database database;
     private final Map<Integer, ClusterRecord> acknowledged = new TreeMap<>();
@@ -83,7 +89,8 @@ public final class BridgedBrokers implements AutoCloseable {
                 .max()
                 .orElse(0);
         return database.heartbeats(clusterId).stream()
-                .filter(beat -> beat.acknowledgedRevision() == revision && beat.mode() == modes.get(beat.brokerId()))
+                .filter(beat -> beat.acknowledgedRevision() == revision
+                        && beat.version().equals(version(modes.get(beat.brokerId()))))
                 .map(BrokerHeartbeat::brokerId)
                 .collect(Collectors.toSet());
     }
@@ -94,23 +101,31 @@ public final class BridgedBrokers implements AutoCloseable {
             for (ClusterRecord cluster : database.clusters()) {
                 modes.forEach((id, mode) -> {
                     ClusterRecord seen = deaf.contains(id) ? acknowledged.getOrDefault(id, cluster) : cluster;
-                    acknowledged.put(id, seen);
+                    if (seen.equals(acknowledged.put(id, seen)) && quietWhenReady && !seen.migrating()) {
+                        return;
+                    }
                     store.heartbeat(new BrokerHeartbeat(
                             cluster.clusterId(),
                             id,
                             "start",
                             ++beats,
-                            mode,
-                            "1.0",
+                            seen.migrating() ? mode : Mode.CATALOGUE,
+                            version(mode),
                             claimedStates.getOrDefault(id, seen.state()),
                             seen.revision(),
                             LEASE,
                             Instant.EPOCH,
                             deaf.contains(id) ? "2 writes that are under way" : "",
-                            topicManager(id, seen.state())));
+                            seen.migrating() && mode == Mode.BRIDGE
+                                    ? topicManager(id, seen.state())
+                                    : TopicManagerStatus.NOT_REPORTED));
                 });
             }
         }
+    }
+
+    private static String version(@Nullable Mode mode) {
+        return mode == Mode.CATALOGUE ? "0.2.0" : "1.0";
     }
 
     private TopicManagerStatus topicManager(int id, ClusterState state) {

@@ -47,6 +47,10 @@ public final class MemoryStoreProvider implements StoreProvider {
 
     /** Runs before the command writes a cluster's record. */
     public volatile Consumer<ClusterRecord> beforeRecord = next -> {};
+
+    /** Runs after the command has written a cluster's record. */
+    public volatile Runnable afterRecord = () -> {};
+
     /** The server that answers. Another one stands for a failover. */
     public volatile DatabaseServer server = new DatabaseServer("primary");
 
@@ -253,6 +257,7 @@ public final class MemoryStoreProvider implements StoreProvider {
                 throw new StoreException.AccessDenied("this login may not change a cluster's state", null);
             }
             boolean written = super.putCluster(next);
+            afterRecord.run();
             if (losesNextAnswer) {
                 losesNextAnswer = false;
                 throw new StoreException.OutcomeUnknown("the connection broke", null);

@@ -12,9 +12,16 @@ public final class RemovedSettings {
 
     /** What holds instead of each setting. */
     private static final Map<String, String> TABLE = Map.of(
-            "cache.follower.max.staleness.ms", "a follower always asks the store",
-            "jdbc.pool.idle.timeout.ms", "an idle connection is closed after five minutes",
-            "dynamodb.migrate.timeout.ms", "init waits five minutes for the table, and can be run again");
+            "cache.follower.max.staleness.ms",
+            "a follower always asks the store",
+            "migration.mode",
+            "a broker follows the state of its cluster by itself",
+            "migration.write.wait.ms",
+            "during a migration a write may take four times write.timeout.ms",
+            "jdbc.pool.idle.timeout.ms",
+            "an idle connection is closed after five minutes",
+            "dynamodb.migrate.timeout.ms",
+            "init waits five minutes for the table, and can be run again");
 
     private RemovedSettings() {}
 

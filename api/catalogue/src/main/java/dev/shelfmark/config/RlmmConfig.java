@@ -14,7 +14,6 @@ import dev.shelfmark.kafka.NearestName;
 import dev.shelfmark.kafka.Placeholders;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.StoreProvider;
-import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +22,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeSet;
@@ -49,9 +49,9 @@ public final class RlmmConfig {
     public static final String CACHE_OUTAGE_MAX_STALENESS_MS = "cache.outage.max.staleness.ms";
     public static final String CLUSTER_STATE_POLL_MS = "cluster.state.poll.ms";
     public static final String STATE_DIRECTORY = "state.directory";
-    public static final String MIGRATION_MODE = "migration.mode";
+
     public static final String MIGRATION_LEASE_MS = "migration.lease.ms";
-    public static final String MIGRATION_WRITE_WAIT_MS = "migration.write.wait.ms";
+
     public static final String PURGE_INTERVAL_MS = "purge.interval.ms";
     public static final String CLOSE_TIMEOUT_MS = "close.timeout.ms";
 
@@ -61,29 +61,9 @@ public final class RlmmConfig {
     private static final Set<String> FROM_BROKER = Set.of("broker.id", "node.id", "log.dir", "cluster.id");
 
     /**
-     * Prefix of the settings of Kafka's own manager. They may stay in the broker's configuration, which makes a return
-     * to it easier.
+     * Prefix of the settings of Kafka's own manager. They are not checked here: only a migration or a rollback needs them.
      */
     private static final String TOPIC_BASED_PREFIX = "remote.log.metadata.";
-
-    /** Those that Kafka's own manager knows, in every supported version. In bridge mode others are rejected. */
-    private static final Set<String> TOPIC_BASED = Set.of(
-            "remote.log.metadata.topic.replication.factor",
-            "remote.log.metadata.topic.num.partitions",
-            "remote.log.metadata.topic.retention.ms",
-            "remote.log.metadata.topic.min.isr",
-            "remote.log.metadata.consume.wait.ms",
-            "remote.log.metadata.initialization.retry.max.timeout.ms",
-            "remote.log.metadata.initialization.retry.interval.ms");
-
-    private static final Set<String> TOPIC_BASED_CLIENTS = Set.of(
-            "remote.log.metadata.common.client.",
-            "remote.log.metadata.producer.",
-            "remote.log.metadata.consumer.",
-            "remote.log.metadata.admin.");
-
-    private static final String BRIDGE = "bridge";
-    private static final Duration BRIDGE_POLL = Duration.ofSeconds(1);
 
     /**
      * The gate must not close because a poll of the cluster's record and the heartbeat after it take as long as the
@@ -100,6 +80,7 @@ public final class RlmmConfig {
     private final Map<String, Object> storeValues;
     private final String clusterId;
     private final int brokerId;
+    private final Path logDirectory;
     private final Path stateDirectory;
 
     /**
@@ -124,7 +105,9 @@ public final class RlmmConfig {
         clusterId = requireBrokerSetting(given, "cluster.id");
         brokerId =
                 Integer.parseInt(requireBrokerSetting(given, given.containsKey("node.id") ? "node.id" : "broker.id"));
-        stateDirectory = stateDirectory(values.getString(STATE_DIRECTORY), given);
+        logDirectory = directory("log.dir", Objects.toString(given.get("log.dir"), ""));
+        String named = values.getString(STATE_DIRECTORY);
+        stateDirectory = named.isEmpty() ? logDirectory : directory(STATE_DIRECTORY, named);
     }
 
     /** Returns the definitions of the plugin's own settings. The store defines its own. */
@@ -197,31 +180,14 @@ public final class RlmmConfig {
                         "A directory of this broker alone, on a disk that outlives it. It holds the journal, from which the broker replays "
                                 + "what the database has lost: about 50 MiB at most. Empty: the broker's first log directory.")
                 .define(
-                        MIGRATION_MODE,
-                        STRING,
-                        "none",
-                        ConfigDef.ValidString.in("none", BRIDGE),
-                        MEDIUM,
-                        "bridge: this broker uses Kafka's metadata topic or the catalogue, whichever is the source of "
-                                + "truth; see docs/migration.md. none: it uses the catalogue only.")
-                .define(
                         MIGRATION_LEASE_MS,
                         LONG,
                         10_000L,
                         between(2_000, 60_000),
                         LOW,
-                        "With migration.mode=bridge: how long this broker relies on the state of its cluster after it "
+                        "During a migration or a rollback: how long this broker relies on the state of its cluster after it "
                                 + "last read it, in milliseconds. If the store is unreachable for longer, reads of "
                                 + "tiered data and writes fail until it is back.")
-                .define(
-                        MIGRATION_WRITE_WAIT_MS,
-                        LONG,
-                        120_000L,
-                        atLeastMs(1_000),
-                        LOW,
-                        "With migration.mode=bridge: how long the report of a copied or deleted segment may "
-                                + "take, in milliseconds, including the wait during a cutover or rollback. After "
-                                + "that the write fails.")
                 .define(
                         Retention.DELETED_SEGMENTS_SETTING,
                         LONG,
@@ -261,14 +227,12 @@ public final class RlmmConfig {
         return between(minMs, MAX_MS);
     }
 
-    /** Returns the setting, or the broker's first log directory, or a directory that does not exist. */
-    private static Path stateDirectory(String named, Map<String, ?> given) {
-        Object logDirectory = given.get("log.dir");
-        String directory = named.isEmpty() && logDirectory != null ? logDirectory.toString() : named;
+    /** Returns the directory that a setting names. If the setting is empty, returns one that does not exist. */
+    private static Path directory(String key, String name) {
         try {
-            return Path.of(directory.isEmpty() ? "no-directory-given" : directory);
+            return Path.of(name.isEmpty() ? "no-directory-given" : name);
         } catch (InvalidPathException e) {
-            throw new ConfigException(STATE_DIRECTORY, directory, "is not a valid path: " + e.getMessage());
+            throw new ConfigException(key, name, "is not a valid path: " + e.getMessage());
         }
     }
 
@@ -297,14 +261,9 @@ public final class RlmmConfig {
     private void rejectUnknownKeys(Set<String> given) {
         Set<String> known = new TreeSet<>(values.values().keySet());
         known.addAll(provider.configDef().names());
-        if (bridge()) {
-            known.addAll(TOPIC_BASED);
-        }
-        Set<String> freePrefixes = bridge() ? TOPIC_BASED_CLIENTS : Set.of(TOPIC_BASED_PREFIX);
+
         for (String key : new TreeSet<>(given)) {
-            if (!known.contains(key)
-                    && !FROM_BROKER.contains(key)
-                    && freePrefixes.stream().noneMatch(key::startsWith)) {
+            if (!known.contains(key) && !FROM_BROKER.contains(key) && !key.startsWith(TOPIC_BASED_PREFIX)) {
                 throw new ConfigException("Unknown setting " + BROKER_PREFIX + key + ": "
                         + NearestName.of(key, known)
                                 .map(nearest -> "the closest known setting is " + BROKER_PREFIX + nearest)
@@ -338,29 +297,20 @@ public final class RlmmConfig {
         return Map.copyOf(given);
     }
 
-    /** Whether the broker is in bridge mode. */
-    public boolean bridge() {
-        return BRIDGE.equals(values.getString(MIGRATION_MODE));
-    }
-
-    /**
-     * Returns how often to read the cluster's state. In bridge mode at least once a second, because a cutover waits for
-     * this broker's acknowledgement.
-     */
+    /** Returns how often to read the state of a ready cluster. */
     public Duration clusterStatePoll() {
-        Duration poll = duration(CLUSTER_STATE_POLL_MS);
-        return bridge() && poll.compareTo(BRIDGE_POLL) > 0 ? BRIDGE_POLL : poll;
+        return duration(CLUSTER_STATE_POLL_MS);
     }
 
-    /** Returns how this broker uses the catalogue. */
-    public BrokerHeartbeat.Mode mode() {
-        return bridge() ? BrokerHeartbeat.Mode.BRIDGE : BrokerHeartbeat.Mode.CATALOGUE;
-    }
-
-    /** Returns how long this broker relies on the cluster's state after it last read it. */
-    public Duration lease() {
+    /** Returns how long this broker relies on a poll that has found the cluster ready: long enough for an outage. */
+    public Duration longLease() {
         Duration outage = Collections.max(List.of(duration(CACHE_OUTAGE_MAX_STALENESS_MS), MIN_LEASE));
-        return bridge() ? duration(MIGRATION_LEASE_MS) : outage.plus(clusterStatePoll());
+        return outage.plus(clusterStatePoll());
+    }
+
+    /** Returns how long this broker relies on a poll that has found the cluster migrating. */
+    public Duration shortLease() {
+        return duration(MIGRATION_LEASE_MS);
     }
 
     /** Returns the id of the Kafka cluster, which the broker passes to its plugins. */
@@ -371,6 +321,11 @@ public final class RlmmConfig {
     /** Returns the broker's node id. */
     public int brokerId() {
         return brokerId;
+    }
+
+    /** Returns the broker's first log directory; it may not exist. */
+    public Path logDirectory() {
+        return logDirectory;
     }
 
     /** Returns the directory for this broker's own files; it may not exist. */

@@ -10,11 +10,11 @@ import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.kafka.KafkaExceptions;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.plugin.broker.BrokerThread;
+import dev.shelfmark.plugin.cluster.Acknowledgement;
 import dev.shelfmark.plugin.cluster.ClusterGate;
+import dev.shelfmark.plugin.cluster.ClusterSnapshot;
 import dev.shelfmark.plugin.cluster.ClusterWatch;
-import dev.shelfmark.plugin.cluster.ClusterWatch.Acknowledgement;
 import dev.shelfmark.plugin.cluster.ClusterWatch.ClusterObserver;
-import dev.shelfmark.plugin.cluster.ClusterWatch.ClusterSnapshot;
 import dev.shelfmark.plugin.config.PluginEnvironment;
 import dev.shelfmark.plugin.failover.Failover;
 import dev.shelfmark.plugin.guard.BrokerIdentity;
@@ -28,6 +28,7 @@ import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
 import java.lang.management.ManagementFactory;
@@ -53,10 +54,10 @@ import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -96,11 +97,6 @@ public final class CataloguePlugin {
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /** Opens the store without waiting for it. The caller must {@link #start} the plugin. */
-    public CataloguePlugin(RlmmConfig config) {
-        this(config, PluginEnvironment.SYSTEM);
-    }
-
-    /** Same as {@link #CataloguePlugin(RlmmConfig)}, in the given environment. */
     public CataloguePlugin(RlmmConfig config, PluginEnvironment environment) {
         this.config = config;
         this.environment = environment;
@@ -131,40 +127,37 @@ public final class CataloguePlugin {
         String process = ManagementFactory.getRuntimeMXBean().getName() + "/" + UUID.randomUUID();
         BrokerIdentity broker =
                 new BrokerIdentity(config.clusterId(), config.brokerId(), process, config.clusterStatePoll());
-        this.guard = new CatalogueGuard(store, broker, trust, failover, config.stateDirectory(), environment);
+        this.guard = new CatalogueGuard(
+                store, broker, trust, failover, config.stateDirectory(), config.logDirectory(), environment);
         this.watch = new ClusterWatch(store, config, broker, guard, environment);
         this.background = environment.scheduler(config.brokerId(), "background");
         this.markedDeletions = new MarkedDeletions(this::deferDeletions, background, environment.clock());
         this.deletions = new DeletionWrites(watch, store.maxSegmentsPerCommit(), markedDeletions, ticker);
         this.writes = new WriteQueues(
                 catalogue.writer(), this::mayWrite, store.maxSegmentsPerCommit(), config, metrics, environment);
-        this.gate = new ClusterGate(config.clusterId(), config.lease(), config.mode(), catalogue::invalidateCache);
+        this.gate = new ClusterGate(config.clusterId(), catalogue::invalidateCache);
     }
 
     /**
      * Starts the background work.
      *
-     * @param bridge in bridge mode: receives each poll after the gate, and decides what this broker acknowledges
+     * @param bridge receives each poll after the gate, and decides what this broker acknowledges
      */
-    public void start(@Nullable ClusterObserver bridge) {
+    public void start(ClusterObserver bridge) {
         watch.start(new ClusterObserver() {
             @Override
             public void observed(ClusterSnapshot snapshot) {
-                gate.observed(snapshot);
+                gate.onPoll(snapshot);
                 if (snapshot.state() != null) {
                     catalogue.onStoreAvailable();
                 }
-                if (bridge != null) {
-                    bridge.observed(snapshot);
-                }
+                bridge.observed(snapshot);
             }
 
             @Override
             public Acknowledgement acknowledgement() {
-                Acknowledgement now = bridge == null ? gate.acknowledgement() : bridge.acknowledgement();
-                return now.waitingFor().isEmpty()
-                        ? new Acknowledgement(now.state(), now.revision(), refused(), now.topicManager())
-                        : now;
+                Acknowledgement now = bridge.acknowledgement();
+                return now.waitingFor().isEmpty() ? now.withWaitingFor(refused()) : now;
             }
         });
         // Registering the metrics takes as long as connecting, so answer first.
@@ -359,6 +352,33 @@ public final class CataloguePlugin {
         } finally {
             metrics.call(call).record(ticker.nanoTime() - began);
         }
+    }
+
+    /** Returns the failure of a read that came while the cluster had no source of truth. */
+    public ReplicaNotAvailableException rejectRead(String call) {
+        return KafkaExceptions.notReady(countRejected(call));
+    }
+
+    /** Fails a write that came while the cluster had no source of truth. */
+    public CompletableFuture<Void> rejectWrite(WriteRequest request) {
+        return deletions.reject(request, "the catalogue takes no writes now: " + countRejected(request.call()));
+    }
+
+    /** Counts a call as failed, and returns the reason. */
+    private String countRejected(String call) {
+        metrics.call(call).record(0);
+        metrics.recordFailure(call);
+        return closedBecause(ticker.nanoTime()).orElse("the cluster's state has just changed");
+    }
+
+    /**
+     * Reads a partition's number of segments from the store, without the cache or any guard. For estimates only.
+     *
+     * @throws StoreException if the store fails
+     */
+    public long countSegments(TopicIdPartition partition) {
+        return store.read(key(partition), new Selection.HeadOnly(), segment -> {})
+                .liveSegments();
     }
 
     /** Returns the key of a partition of this broker's cluster. */

@@ -45,6 +45,10 @@ final class ClusterRules {
                 String detail = "set to restoring by " + cluster.changedBy() + ": " + cluster.note();
                 findings.add(Finding.of(FindingCause.CLOSED, place, detail).withSince(cluster.changedAt()));
             }
+            if (cluster.preparingRollback()) {
+                findings.add(Finding.of(FindingCause.UNFINISHED_ROLLBACK, place, "begun by " + cluster.changedBy())
+                        .withSince(cluster.changedAt()));
+            }
             StateMeaning.pause(cluster.state())
                     .ifPresent(why -> findings.add(
                             Finding.of(FindingCause.CLOSED_BROKER, place, why).withSince(cluster.changedAt())));

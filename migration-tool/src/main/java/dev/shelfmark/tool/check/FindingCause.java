@@ -24,6 +24,7 @@ public enum FindingCause {
             Severity.ERROR,
             Remedy.BY_HAND,
             "The broker has not shut down, but writes no heartbeats."),
+    UNFINISHED_ROLLBACK(FindingType.UNFINISHED_ROLLBACK, Severity.WARNING, Remedy.BY_HAND),
     QUARANTINED(FindingType.QUARANTINED, Severity.ERROR, Remedy.RECOVER),
     UNREADABLE_ROW(
             FindingType.DAMAGED_ROW,

@@ -22,6 +22,9 @@ public enum FindingType {
             "Remove the cause that the broker reports. If it reports none, search its log for 'catalogue'"
                     + " and 'store': it may not reach the database. If it runs Kafka's own manager, restart it with"
                     + " the plugin. If it is down, start it."),
+    UNFINISHED_ROLLBACK(
+            "A rollback is being prepared, so brokers outlast only seconds without the database.",
+            "Unless 'shelfmark rollback' is running, run it again, or run 'shelfmark migrate' to stay with the catalogue."),
     QUARANTINED(
             "Brokers do not upload, delete or read the tiered data of a partition. Other partitions are"
                     + " not affected.",

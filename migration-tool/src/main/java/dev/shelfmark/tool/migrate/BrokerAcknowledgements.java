@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BrokerAcknowledgements {
 
-    /** A broker in bridge mode writes several heartbeats in this time. One that writes none has stopped. */
+    /** A broker of a migrating cluster writes several heartbeats in this time. One that writes none has stopped. */
     private static final Duration NO_CHANCE = Duration.ofSeconds(5);
 
     /** Brokers usually answer within this time, so only a longer wait is worth a line. */
@@ -43,6 +44,10 @@ final class BrokerAcknowledgements {
     private final Map<Integer, String> seenBefore = new HashMap<>();
     private final Map<Integer, Pulse> pulses = new HashMap<>();
     private final Map<Long, Long> knownSince = new HashMap<>();
+
+    /** The heartbeats as they were just after the cluster began to drain. Later ones are about this drain. */
+    private @Nullable Map<Integer, String> seenAtDrain;
+
     private Set<Integer> running = Set.of();
 
     BrokerAcknowledgements(Migration run, Switchover.Route route) {
@@ -90,7 +95,7 @@ final class BrokerAcknowledgements {
                 if (!objection.isEmpty()) {
                     objections.put(id, objection);
                 } else if (beat != null && silent) {
-                    objections.put(id, "broker " + id + " was in bridge mode, but" + describeSilence(beat));
+                    objections.put(id, "broker " + id + " ran the plugin, but" + describeSilence(beat));
                 }
             }
         });
@@ -105,7 +110,7 @@ final class BrokerAcknowledgements {
     }
 
     /**
-     * Returns a sentence to append to a failure, or an empty string. It names the brokers in bridge mode whose heartbeats
+     * Returns a sentence to append to a failure, or an empty string. It names the brokers with the short lease whose heartbeats
      * have stopped. Kafka's client does not say which broker fails to answer.
      */
     String silentBrokers() {
@@ -126,7 +131,7 @@ final class BrokerAcknowledgements {
 
     private static String describeSilence(BrokerHeartbeat beat) {
         return " it has stopped sending heartbeats (the last was at " + Formats.time(beat.at())
-                + "): is it frozen, has it left bridge mode, or does it not reach the store?";
+                + "): is it frozen, was it started without the plugin, or does it not reach the store?";
     }
 
     /**
@@ -138,11 +143,13 @@ final class BrokerAcknowledgements {
         if (beat == null) {
             return "broker " + id
                     + " has never written a heartbeat: it runs Kafka's own manager without the plugin, or cannot write to the store";
-        } else if (beat.mode() != Mode.BRIDGE) {
-            return "broker " + id + " runs the plugin without rlmm.config.migration.mode=bridge";
-        } else if (blocks(beat.topicManager(), record.state())) {
+        } else if (record.migrating() && beat.mode() != Mode.BRIDGE && acknowledges(beat, record)) {
+            return "broker " + id + " runs release " + beat.version()
+                    + " without bridge mode: restart it with this release's plugin";
+        } else if (blocks(beat.topicManager(), record.state())
+                && (beat.topicManager().isFailure() || acknowledges(beat, record))) {
             return silent
-                    ? "broker " + id + " was in bridge mode, but" + describeSilence(beat)
+                    ? "broker " + id + " ran the plugin, but" + describeSilence(beat)
                     : new TopicManagers(run).explain(beat);
         } else if (!acknowledges(beat, record)) {
             ClusterState acknowledged = beat.acknowledged();
@@ -192,12 +199,15 @@ final class BrokerAcknowledgements {
      * that none of them can act on an earlier revision.
      *
      * <p>Only heartbeats that are written during this call count. An earlier one may have been left behind by a broker
-     * that was restarted without bridge mode, or may be about a revision of the same number that a failover has lost.
+     * that was restarted without the plugin, or may be about a revision of the same number that a failover has lost.
      *
      * @throws CommandException if the deadline passes; the message names the missing brokers and the reasons
      */
     void await(ClusterRecord record, Deadline deadline) {
         poll();
+        if (seenAtDrain == null) {
+            seenAtDrain = Map.copyOf(seenBefore);
+        }
         await(record, deadline, Question.ACKNOWLEDGED);
     }
 
@@ -207,8 +217,8 @@ final class BrokerAcknowledgements {
         OF_THOSE_THAT_SERVE;
 
         /**
-         * Whether brokers must have written a heartbeat since the last poll. Not after a rollback, when they may leave
-         * bridge mode. After a cutover, a broker that left it may use the topic, and must be reported.
+         * Whether brokers must have written a heartbeat since the last poll. Not after a rollback, when they may drop
+         * the plugin. After a cutover, a broker that has dropped it may use the topic, and must be reported.
          */
         boolean needsFreshHeartbeat(ClusterRecord record) {
             return this == ACKNOWLEDGED || record.state().sourceOfTruth() == SourceOfTruth.CATALOGUE;
@@ -216,8 +226,7 @@ final class BrokerAcknowledgements {
     }
 
     /**
-     * Waits until every active broker acts on the record; others do not matter any more. If the catalogue is the source
-     * of truth, this includes brokers that use the plugin without bridge mode. Fails at once if the missing brokers
+     * Waits until every active broker acts on the record; others do not matter any more. Fails at once if the missing brokers
      * would have to be restarted.
      */
     void awaitServing(ClusterRecord record, Deadline deadline) {
@@ -257,13 +266,6 @@ final class BrokerAcknowledgements {
         }
     }
 
-    private static boolean actsWithoutTheBridge(@Nullable BrokerHeartbeat beat, ClusterRecord record) {
-        return beat != null
-                && beat.mode() == Mode.CATALOGUE
-                && record.state().sourceOfTruth() == SourceOfTruth.CATALOGUE
-                && acknowledges(beat, record);
-    }
-
     private static boolean acknowledges(BrokerHeartbeat beat, ClusterRecord record) {
         return beat.acknowledgedRevision() == record.revision() && beat.acknowledged() == record.state();
     }
@@ -290,11 +292,12 @@ final class BrokerAcknowledgements {
                 && (beat.mode() == Mode.BRIDGE || record.state().sourceOfTruth() == SourceOfTruth.CATALOGUE);
     }
 
-    private Missing stoodStill(int id, @Nullable BrokerHeartbeat beat, ClusterRecord record, Question question) {
-        boolean mayCome = actsWithoutTheBridge(beat, record) || !isSilent(id);
+    private Missing stoodStill(int id, ClusterRecord record, Question question) {
+        // In a ready cluster a broker writes only one heartbeat a minute.
+        boolean mayCome = !record.migrating() || !isSilent(id);
         String why = question == Question.OF_THOSE_THAT_SERVE && mayCome
                 ? "; its next heartbeat shows whether it still runs the plugin"
-                : ", but has sent no heartbeat since: is it frozen, or was it started again without bridge mode?";
+                : ", but has sent no heartbeat since: is it frozen, or was it started again without the plugin?";
         return new Missing("broker " + id + " has acknowledged " + StateMeaning.name(record.state()) + why, mayCome);
     }
 
@@ -308,14 +311,11 @@ final class BrokerAcknowledgements {
             List<Missing> missing = new ArrayList<>();
             registered.forEach((id, serves) -> {
                 BrokerHeartbeat beat = beats.get(id);
-                String objection = "";
-                if (serves && !(question == Question.OF_THOSE_THAT_SERVE && actsWithoutTheBridge(beat, record))) {
-                    objection = objection(id, beat, record, isSilent(id));
-                }
+                String objection = serves ? objection(id, beat, record, record.migrating() && isSilent(id)) : "";
                 if (!objection.isEmpty()) {
                     missing.add(new Missing(objection, mayAcknowledge(beat, record)));
                 } else if (serves && question.needsFreshHeartbeat(record) && hasUnchangedHeartbeat(id, beat)) {
-                    missing.add(stoodStill(id, beat, record, question));
+                    missing.add(stoodStill(id, record, question));
                 }
             });
             if (question == Question.ACKNOWLEDGED) {
@@ -334,7 +334,10 @@ final class BrokerAcknowledgements {
         }
     }
 
-    /** Returns those that still matter: before a rollback all, and otherwise those that may write under their lease. */
+    /**
+     * Returns the brokers that are not alive and have not acknowledged the drain, if they still matter: before a rollback
+     * all, and otherwise those that may write under their lease. One that has stopped after it acknowledged cannot write.
+     */
     private List<Missing> goneWithoutAcknowledgement(
             Map<Integer, BrokerHeartbeat> beats,
             Map<Integer, Boolean> registered,
@@ -344,7 +347,8 @@ final class BrokerAcknowledgements {
         for (BrokerHeartbeat beat : beats.values()) {
             boolean serves = registered.getOrDefault(beat.brokerId(), false);
             long left = beat.lease().plus(MARGIN).toNanos() - waitedNanos;
-            boolean hasAcknowledged = acknowledges(beat, record) && !hasUnchangedHeartbeat(beat.brokerId(), beat);
+            boolean hasAcknowledged = acknowledges(beat, record)
+                    && !pulse(beat).equals(Objects.requireNonNull(seenAtDrain).get(beat.brokerId()));
             if (serves || hasAcknowledged || run.options.absent.contains(beat.brokerId())) {
                 continue;
             }

@@ -211,6 +211,6 @@ final class KafkaRules {
         return Obstacle.error(
                 Kind.BROKER_DOWN,
                 "broker " + broker + " is down or frozen, and may come back with any settings",
-                "Start it in bridge mode, or confirm with --absent " + broker + " that its process has ended");
+                "Start it with the plugin, or confirm with --absent " + broker + " that its process has ended");
     }
 }

@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.migrate;
 
-import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -26,8 +25,8 @@ import picocli.CommandLine.Option;
         name = "migrate",
         description = {
             "Moves a running cluster from Kafka's metadata topic to the catalogue: imports __remote_log_metadata,"
-                    + " compares the result with Kafka's own cache, waits until you have restarted every broker in"
-                    + " bridge mode, asks you, cuts over, and marks the topic as out of date for Kafka's own manager.",
+                    + " compares the result with Kafka's own cache, waits until you have restarted every broker with"
+                    + " the plugin, asks you, cuts over, and marks the topic as out of date for Kafka's own manager.",
             "It begins with the tests of --dry-run. During the cutover, uploads and remote deletions pause for seconds;"
                     + " producers and consumers do not. If a run was stopped or killed, run it again. On a migrated cluster"
                     + " it checks the brokers and the topic's mark."
@@ -139,14 +138,14 @@ public final class MigrateCommand extends ToolCommand {
             progress().line("next     'shelfmark topics' shows what was imported; 'shelfmark migrate' continues");
             return;
         }
-        Switchover handover = new Switchover(run, Switchover.Route.TO_THE_CATALOGUE);
+        Switchover switchover = new Switchover(run, Switchover.Route.TO_THE_CATALOGUE);
         switch (state) {
             case IMPORTING -> {
                 // Restarting the brokers takes long, so what was checked before it is checked again.
                 do {
                     work.prepare();
-                } while (handover.awaitBridgeMode());
-                if (!handover.moveWhenAllowed(work)) {
+                } while (switchover.awaitBrokers());
+                if (!switchover.moveWhenAllowed(work)) {
                     return;
                 }
             }
@@ -156,20 +155,19 @@ public final class MigrateCommand extends ToolCommand {
                 }
                 progress().line(Migration.describe(run.record()) + ": continuing that cutover");
                 work.resume();
-                handover.move(work);
+                switchover.move(work);
             }
             case READY -> {
-                // The brokers first: if they use the topic, the record is outdated, and a fence would stop them.
-                handover.confirm();
-                checkFence(run);
+                run.restoreLongLease("shelfmark migrate: a rollback was abandoned");
+                // The brokers first: if they use the topic, the record is outdated, and a marker would stop them.
+                switchover.confirmAgain();
+                checkMarker(run);
                 return;
             }
             default -> throw run.wrongState();
         }
-        handover.confirm();
-        progress()
-                .line(
-                        "next     remove rlmm.config.migration.mode from the brokers' files, and restart them one by one");
+        switchover.confirm();
+        progress().line("done     the migration is complete, and no broker needs another restart");
     }
 
     /** Looks for obstacles, and makes the cluster importing if its migration has not begun. */
@@ -189,20 +187,22 @@ public final class MigrateCommand extends ToolCommand {
         run.administration.migrate().forEach(step -> progress().line("done: " + step));
         if (run.administration.cluster(run.clusterId).isEmpty()) {
             run.register();
-        } else if (run.record().state() == ClusterState.BRIDGED || run.registeredByMistake()) {
+        } else if (run.registeredByMistake()) {
+            MistakenInit.undo(run);
+        } else if (run.record().state() == ClusterState.BRIDGED) {
             run.move(ClusterState.IMPORTING, "shelfmark migrate");
         }
         if (run.record().state() == ClusterState.IMPORTING) {
             BrokerInstructions.print(target(), out());
-            out().println(RlmmConfig.BROKER_PREFIX + RlmmConfig.MIGRATION_MODE + "=bridge");
+
             out().flush();
         }
     }
 
-    private void checkFence(Migration run) {
+    private void checkMarker(Migration run) {
         run.createTopicIfAsked();
         if (CutoverMarker.count(run) < run.topic().partitions().size()) {
-            run.move(ClusterState.READY, "shelfmark migrate: fencing the topic");
+            run.move(ClusterState.READY, "shelfmark migrate: marking the topic as out of date");
             CutoverMarker.put(run);
         }
         progress().line(CutoverMarker.IN_PLACE);

@@ -134,8 +134,13 @@ final class Migration {
 
     /** Writes the record's next revision, unless someone else has. */
     void move(ClusterState to, String note) {
+        move(to, record().condition().afterOtherChange(), note);
+    }
+
+    /** Same as {@link #move(ClusterState, String)}, with a condition of the caller's choice. */
+    void move(ClusterState to, CatalogueCondition condition, String note) {
         requireUnchangedRecord();
-        record = records.put(clusterId, to, record().condition().afterOtherChange(), record().revision() + 1, note)
+        record = records.put(clusterId, to, condition, record().revision() + 1, note)
                 .orElseThrow(() -> changedMeanwhile(records.get(clusterId)));
     }
 
@@ -156,6 +161,14 @@ final class Migration {
                 ? "someone else changed the cluster's record meanwhile: "
                 : "the database has lost a change of the cluster's record, as in a failover: ";
         return CommandException.refused(what + describe(stored) + "; 'shelfmark state' shows the next step");
+    }
+
+    /** Gives the brokers the long lease again if the record says that a rollback is being prepared. That ends the rollback. */
+    void restoreLongLease(String note) {
+        if (record().preparingRollback()) {
+            move(ClusterState.READY, note);
+            progress.line("the cluster stays ready, and its brokers outlast an outage of the database as before");
+        }
     }
 
     /** The failure for a state from which this command cannot begin. */

@@ -26,14 +26,13 @@ final class MigrationOptions {
 
     @Option(
             names = "--yes",
-            description =
-                    "Cut over, or roll back, as soon as every broker is in bridge mode. Without it the command asks"
-                            + " on a terminal. Without a terminal, give this or --prepare-only.")
+            description = "Cut over, or roll back, as soon as every broker is ready for it. Without it the command asks"
+                    + " on a terminal. Without a terminal, give this or --prepare-only.")
     boolean yes;
 
     @Option(
             names = "--prepare-only",
-            description = "End when every broker is in bridge mode and the data is copied and compared. The source of"
+            description = "End when every broker is ready and the data is copied and compared. The source of"
                     + " truth stays where it is.")
     boolean prepareOnly;
 
@@ -41,16 +40,15 @@ final class MigrationOptions {
             names = "--deadline",
             paramLabel = "DURATION",
             defaultValue = "60s",
-            description =
-                    "Give up and return to the previous state when uploads have been paused for this long. Keep it"
-                            + " below the brokers' rlmm.config.migration.write.wait.ms. The default is ${DEFAULT-VALUE}.")
+            description = "Give up and return to the previous state when uploads have been paused for this long. After"
+                    + " two minutes, uploads that wait fail and are repeated later. The default is ${DEFAULT-VALUE}.")
     private Duration deadline = Duration.ZERO;
 
     @Option(
             names = "--wait",
             paramLabel = "DURATION",
             defaultValue = "1d",
-            description = "How long to wait until every broker is in bridge mode. The default is a day.")
+            description = "How long to wait until every broker is ready. The default is a day.")
     Duration wait = Duration.ZERO;
 
     @Option(

@@ -7,6 +7,7 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
 import dev.shelfmark.tool.migrate.Obstacle.Kind;
+import dev.shelfmark.tool.support.cluster.SchemaUpgrade;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
@@ -136,8 +137,10 @@ final class Preflight {
         if (ofKafka.stream().noneMatch(Preflight::preventsReading)) {
             checkContents(record);
         }
-        if (goal == Goal.CUTOVER || goal == Goal.ROLLBACK) {
-            checkBridgeBrokers(layout, record);
+        if (goal == Goal.CUTOVER) {
+            checkRestartedBrokers(layout, record);
+        } else if (goal == Goal.ROLLBACK) {
+            checkBrokersForRollback();
         }
         return found;
     }
@@ -212,20 +215,39 @@ final class Preflight {
                 : Optional.of(Obstacle.error(Kind.WRONG_STATE, Migration.describe(record), STATE));
     }
 
-    private void checkBridgeBrokers(ClusterLayout layout, @Nullable ClusterRecord record) {
+    /** Brokers try Kafka's own manager only once a rollback has begun, and one of release 0.2 cannot read that record. */
+    private void checkBrokersForRollback() {
+        List<Integer> outdated = run.administration.heartbeats(run.clusterId).stream()
+                .filter(SchemaUpgrade::isOfPreviousRelease)
+                .map(BrokerHeartbeat::brokerId)
+                .filter(id -> !run.options.absent.contains(id))
+                .toList();
+        if (!outdated.isEmpty()) {
+            found.add(Obstacle.error(
+                    Kind.OLD_PLUGIN,
+                    "broker " + Obstacles.some(outdated) + " runs the plugin of the previous release",
+                    "Upgrade its plugin first (docs/lifecycle.md#upgrade-the-plugin)"));
+        }
+        found.add(Obstacle.warning(
+                Kind.NOT_IN_BRIDGE_MODE,
+                "brokers try the settings and the heap for Kafka's own manager only when a rollback begins",
+                "'shelfmark rollback --prepare-only' rehearses that"));
+    }
+
+    private void checkRestartedBrokers(ClusterLayout layout, @Nullable ClusterRecord record) {
         Set<Integer> others = new TreeSet<>(layout.knownBrokers());
         others.removeIf(broker -> !layout.isRunning(broker));
         if (record != null) {
             TopicManagers managers = new TopicManagers(run);
-            for (BrokerHeartbeat beat : goal == Goal.ROLLBACK ? managers.unproven() : managers.failing()) {
+            for (BrokerHeartbeat beat : managers.failing()) {
                 found.add(managers.obstacle(beat));
             }
-            others.removeAll(managers.inBridgeMode());
+            others.removeAll(managers.withShortLease());
         }
         if (!others.isEmpty()) {
             found.add(Obstacle.warning(
                     Kind.NOT_IN_BRIDGE_MODE,
-                    "not in bridge mode yet, so Kafka's own manager was not tried there: broker "
+                    "not restarted with the plugin yet, so Kafka's own manager was not tried there: broker "
                             + Obstacles.some(others),
                     "The command tells you when to restart them. Check again after the first one"));
         }

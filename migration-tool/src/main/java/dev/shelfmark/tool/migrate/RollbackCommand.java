@@ -2,7 +2,9 @@ package dev.shelfmark.tool.migrate;
 
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -14,8 +16,8 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "rollback",
         description = {
-            "Moves a running cluster from the catalogue to Kafka's metadata topic: waits until every broker is in"
-                    + " bridge mode, writes the catalogue to __remote_log_metadata, compares Kafka's own cache of it"
+            "Moves a running cluster from the catalogue to Kafka's metadata topic: checks that every broker could"
+                    + " start Kafka's own manager, writes the catalogue to __remote_log_metadata, compares Kafka's own cache of it"
                     + " with the catalogue, asks you, and deletes the topic's outdated records.",
             "It begins with the tests of --dry-run. At the end, uploads and remote deletions pause for seconds; producers"
                     + " and consumers do not. If a run was stopped or killed, run it again."
@@ -23,7 +25,7 @@ import picocli.CommandLine.Mixin;
         footer = {"", "Example:", "  shelfmark rollback --config owner.properties --bootstrap-server broker:9092"})
 public final class RollbackCommand extends ToolCommand {
     private static final String NEXT =
-            "next     remove the plugin's settings from the brokers' files, and restart them one by one";
+            "next     brokers need the database until you remove the plugin's settings from their files, and restart them";
 
     @Mixin
     private final MigrationOptions options = new MigrationOptions();
@@ -55,27 +57,46 @@ public final class RollbackCommand extends ToolCommand {
 
     private void rollBack(Migration run) {
         Preflight.require(run, Goal.ROLLBACK);
-        Switchover handover = new Switchover(run, Switchover.Route.TO_THE_TOPIC);
         run.createTopicIfAsked();
-        // The new revision ends an earlier rollback that still runs.
-        run.move(ClusterState.READY, "shelfmark rollback: preparing");
+        // The new revision also ends an earlier rollback that still runs.
+        run.move(ClusterState.READY, CatalogueCondition.PREPARING_ROLLBACK, "shelfmark rollback: preparing");
+        try {
+            prepareAndMove(run);
+        } catch (RuntimeException failure) {
+            tryToRestoreLongLease(run);
+            throw failure;
+        }
+        run.restoreLongLease("shelfmark rollback: only prepared");
+    }
+
+    private void prepareAndMove(Migration run) {
         if (run.topic().records() == 0) {
-            // Brokers are restarted next. One that got Kafka's manager too early would find nothing tiered.
+            // A broker that is started with Kafka's manager by mistake would find nothing tiered.
             CutoverMarker.put(run);
         }
         if (options.createTopic != null) {
             Preflight.requireAclsOnNewTopic(run);
         }
-        handover.awaitBridgeMode();
+        Switchover switchover = new Switchover(run, Switchover.Route.TO_THE_TOPIC);
+        switchover.awaitBrokers();
         Rollback work = Rollback.prepare(run);
-        handover.awaitBridgeMode();
-        if (handover.moveWhenAllowed(work)) {
-            handover.confirm();
+        switchover.awaitBrokers();
+        if (switchover.moveWhenAllowed(work)) {
+            switchover.confirm();
             progress().line(NEXT);
         }
     }
 
-    /** Lets brokers write again after a run that was interrupted, and that may have lifted the fence. */
+    /** The failure that has ended the rollback matters more than one of this step. */
+    private void tryToRestoreLongLease(Migration run) {
+        try {
+            run.restoreLongLease("shelfmark rollback: stopped");
+        } catch (StoreException | CommandException e) {
+            progress().line("warning  brokers may keep their short lease: " + e.getMessage());
+        }
+    }
+
+    /** Lets brokers write again after a run that was interrupted, and that may have deleted the cutover marker. */
     private void undo(Migration run) {
         progress().line(Migration.describe(run.record()) + ": undoing that rollback, and starting again");
         run.move(ClusterState.DRAINING_TO_BRIDGED, "shelfmark rollback: undoing an interrupted run");

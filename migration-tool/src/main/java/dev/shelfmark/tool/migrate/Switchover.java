@@ -15,9 +15,9 @@ import java.util.Optional;
 
 /**
  * Moves the brokers from one source of truth to the other. The cluster drains, the new side is completed while writes
- * wait, the fence is put or lifted, and the state changes. A failure before the fence changes returns the cluster to
+ * wait, the cutover marker is written or deleted, and the state changes. A failure before the marker changes returns the cluster to
  * its previous state. After that it stays draining until the command is run again, so brokers never write to one side
- * while the fence stands for the other.
+ * while the marker stands for the other.
  */
 final class Switchover {
     private static final Duration FOR_HEARTBEATS = Duration.ofSeconds(5);
@@ -56,10 +56,10 @@ final class Switchover {
         /** Adds the last changes of the old side to the new one, and checks it. */
         void finish();
 
-        /** Puts or lifts the fence. */
+        /** Writes or deletes the cutover marker. */
         void commit();
 
-        /** Whether the fence is certainly as the previous state needs it. */
+        /** Whether the marker is certainly as the previous state needs it. */
         boolean reversible();
     }
 
@@ -70,22 +70,27 @@ final class Switchover {
         this.restart = new RollingRestart(run);
     }
 
-    /** Waits until every broker runs in bridge mode, and says which do not. Returns whether any had to be named. */
-    boolean awaitBridgeMode() {
+    /**
+     * Waits until every broker has acknowledged the cluster's record, and so holds the short lease. No time replaces that.
+     * Returns whether any broker had to be named.
+     *
+     * @throws CommandException before a rollback, as soon as a broker cannot start Kafka's own manager
+     */
+    boolean awaitBrokers() {
         Deadline timeout = Deadline.in(run.options.wait);
         List<String> told = List.of();
         for (List<String> objections = objections(); !objections.isEmpty(); objections = objections()) {
-            if (told.isEmpty() && route.to() == ClusterState.BRIDGED) {
-                run.progress.line("next     restart the brokers one by one with the plugin and"
-                        + " rlmm.config.migration.mode=bridge; wait for the ISR in between (docs/migration.md)");
+            if (route.to() == ClusterState.BRIDGED) {
+                new TopicManagers(run).requireStartable();
             }
             if (!objections.equals(told)) {
                 objections.forEach(run.progress::line);
                 told = objections;
             }
             if (timeout.passed()) {
-                throw CommandException.refused("not every broker is in bridge mode, so the cluster is still "
-                        + StateMeaning.name(route.from()) + "; run '" + route.command() + "' again to continue");
+                throw CommandException.refused("not every broker is ready to " + route.step()
+                        + ", so the cluster is still " + StateMeaning.name(route.from()) + "; run '" + route.command()
+                        + "' again to continue");
             }
         }
         return !told.isEmpty();
@@ -122,13 +127,12 @@ final class Switchover {
                 + route.command() + " --yes'";
         if (run.options.prepareOnly) {
             work.postpone();
-            run.progress.line("next     every broker is in bridge mode, and " + notYet);
+            run.progress.line("next     every broker is ready, and " + notYet);
             return false;
         }
         if (!run.options.yes) {
-            run.progress.line(
-                    "Every broker is in bridge mode. Uploads and remote deletions will pause for some seconds;"
-                            + " producers and consumers continue.");
+            run.progress.line("Every broker is ready. Uploads and remote deletions will pause for some seconds;"
+                    + " producers and consumers continue.");
             run.progress.line("Type 'yes' to " + route.step() + " now, or anything else to stop:");
             String answer = run.context
                     .keyboard()
@@ -139,7 +143,7 @@ final class Switchover {
                 throw CommandException.refused("not confirmed, so " + notYet);
             }
             // The answer may have taken hours.
-            awaitBridgeMode();
+            awaitBrokers();
             work.catchUp();
         }
         move(work);
@@ -160,7 +164,7 @@ final class Switchover {
             brokers.await(drained, deadline);
             run.progress.line("no broker writes metadata any more");
             work.finish();
-            // A broker may have joined meanwhile, or may have restarted without bridge mode. So each must write another
+            // A broker may have joined meanwhile, or may have restarted without the plugin. So each must write another
             // heartbeat.
             brokers.await(drained, deadline);
             run.checkCancelled();
@@ -178,19 +182,24 @@ final class Switchover {
                 (System.nanoTime() - began) / 1e9));
     }
 
-    /** Fails unless every running broker uses the source of truth that the cluster's record names. */
+    /** Same as {@link #confirm} for a move of an earlier run: only heartbeats that are written from now on count. */
+    void confirmAgain() {
+        brokers.poll();
+        confirm();
+    }
+
+    /** Fails unless every running broker uses the source of truth to which this run has moved the cluster. */
     void confirm() {
         String state = Migration.describe(run.record());
         String source = route.to() == ClusterState.READY ? "the catalogue" : "Kafka's own manager";
-        brokers.poll();
         try {
-            // Without bridge mode a broker writes a heartbeat once a minute, which is the default deadline.
+            // In a ready cluster a broker writes a heartbeat once a minute, which is the default deadline.
             brokers.awaitServing(run.record(), run.endIn(run.options.deadline().multipliedBy(2)));
         } catch (CommandException e) {
             throw CommandException.as(
                     e,
                     state + ", but not every broker uses " + source + ": " + e.getMessage()
-                            + ". Check its settings and its log (docs/migration.md#the-fence)");
+                            + ". Check its settings and its log (docs/migration.md#the-cutover-marker)");
         }
         run.progress.line(state + "; every running broker uses " + source);
         for (int broker : brokers.notRunning()) {

@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** Reads what the brokers in bridge mode report about Kafka's own metadata manager. */
+/** Reads what the brokers of a migrating cluster report about Kafka's own metadata manager. */
 final class TopicManagers {
 
-    /** A broker in bridge mode writes several heartbeats in this time, and repeats a probe that has failed. */
+    /** Such a broker writes several heartbeats in this time, and repeats a probe that has failed. */
     private static final Duration FOR_NEW_REPORTS = Duration.ofSeconds(5);
 
     /** A probe ends within this time. */
@@ -48,6 +48,8 @@ final class TopicManagers {
                     case WRONG_PARTITION_COUNT ->
                         cannot + "it expects another number of partitions in " + MetadataTopic.NAME;
                     case START_FAILED -> cannot + "it or its clients reject their settings";
+                    case NOT_ENOUGH_HEAP ->
+                        cannot + "its cache of the broker's segments would not fit into the free heap";
                 };
     }
 
@@ -61,6 +63,7 @@ final class TopicManagers {
                 "Check remote.log.metadata.manager.listener.name and the security settings in " + SETTINGS
                         + "common.client.*" + restart;
             case NOT_AUTHORIZED -> "Grant that login Describe, Read and Write on the topic";
+            case NOT_ENOUGH_HEAP -> "Give the broker the heap that its log names" + restart;
             case NO_TOPIC -> "If the cluster is ready, --create-topic PARTITIONS creates it";
             case WRONG_PARTITION_COUNT ->
                 "The topic has " + run.topic().partitions().size() + ". Set " + SETTINGS
@@ -78,8 +81,8 @@ final class TopicManagers {
         return obstacle(beat).text();
     }
 
-    /** Returns the brokers that have lately written a heartbeat in bridge mode. */
-    List<Integer> inBridgeMode() {
+    /** Returns the brokers that have lately written a heartbeat under the short lease. */
+    List<Integer> withShortLease() {
         Instant since =
                 Heartbeats.storeTime(run.administration, run.context.now()).minus(Heartbeats.SILENT);
         return reporting(status -> true).stream()
@@ -88,29 +91,36 @@ final class TopicManagers {
                 .toList();
     }
 
-    /** Returns the heartbeats of the running brokers in bridge mode that have found that the manager cannot start. */
+    /** Returns the heartbeats of the running brokers that have found that the manager cannot start. */
     List<BrokerHeartbeat> failing() {
         return lasting(TopicManagerStatus::isFailure);
     }
 
-    /** Returns the heartbeats of the running brokers in bridge mode that have not shown that the manager can start. */
-    List<BrokerHeartbeat> unproven() {
-        Predicate<TopicManagerStatus> unproven = status -> status.isFailure()
-                || status == TopicManagerStatus.NOT_REPORTED
-                || status == TopicManagerStatus.CHECKING;
-        // A missing topic is no fault of a broker. The command creates it, or says that it is missing.
-        Predicate<TopicManagerStatus> ofTheBroker = unproven.and(status -> status != TopicManagerStatus.NO_TOPIC);
-        Deadline probed = Deadline.in(FOR_A_PROBE);
-        List<BrokerHeartbeat> found = lasting(ofTheBroker);
-        while (found.stream().anyMatch(beat -> beat.topicManager() == TopicManagerStatus.CHECKING)
-                && !probed.passed()) {
-            found = lasting(ofTheBroker);
+    /**
+     * Fails if a running broker has found that the manager cannot start, and names every such broker. One that is still
+     * starting does not count, because its own listener may not be up yet.
+     */
+    void requireStartable() {
+        if (reporting(TopicManagerStatus::isFailure).isEmpty()) {
+            return;
         }
-        return found;
+        Deadline probed = Deadline.in(FOR_A_PROBE);
+        while (!reporting(status -> status == TopicManagerStatus.CHECKING).isEmpty() && !probed.passed()) {
+            run.pause(Migration.POLL);
+        }
+        Map<Integer, Boolean> registered = run.kafka.registeredBrokers();
+        List<String> failures = failing().stream()
+                .filter(beat -> registered.getOrDefault(beat.brokerId(), false))
+                .map(this::explain)
+                .toList();
+        if (!failures.isEmpty()) {
+            throw CommandException.refused(
+                    String.join(". ", failures) + ". The catalogue is still the source of truth");
+        }
     }
 
     /**
-     * Waits until the manager has read the topic on every broker that is still in bridge mode.
+     * Waits until the manager has read the topic on every broker that still runs the plugin.
      *
      * @throws CommandException if one cannot start it, or the deadline passes
      */

@@ -101,9 +101,6 @@ record Node(String file, Map<String, String> settings) {
             require(
                     get("remote.log.metadata.manager.class.name").startsWith("dev.shelfmark."),
                     "set remote.log.metadata.manager.class.name to Shelfmark's class, or the broker finds nothing tiered");
-            require(
-                    !get("rlmm.config.migration.mode").equalsIgnoreCase("bridge"),
-                    "remove rlmm.config.migration.mode: the new cluster has nothing to migrate");
         }
         if (controller() && dynamicQuorum()) {
             require(

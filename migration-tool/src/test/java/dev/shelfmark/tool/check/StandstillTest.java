@@ -94,7 +94,7 @@ final class StandstillTest extends TieredCluster {
             case READY -> Stream.empty();
             case RESTORING -> Stream.of(new Way(state.name(), FindingCause.CLOSED, "restoring", trace));
             case IMPORTING, BRIDGED ->
-                Stream.of(new Way(state.name(), FindingCause.CLOSED_BROKER, "not in bridge mode", trace));
+                Stream.of(new Way(state.name(), FindingCause.CLOSED_BROKER, "without bridge mode", trace));
             case DRAINING_TO_READY, DRAINING_TO_BRIDGED ->
                 Stream.of(new Way(state.name(), FindingCause.CLOSED_BROKER, "uploads pause", trace));
         };
@@ -137,7 +137,7 @@ final class StandstillTest extends TieredCluster {
                         "since it last shut down",
                         test -> test.register(BrokerRegistration.stopped(""))),
                 new Way(
-                        "closed in bridge mode",
+                        "closed during a migration",
                         FindingCause.CLOSED_BROKER,
                         REASON,
                         test -> test.bridgeHeartbeat(null, REASON)));

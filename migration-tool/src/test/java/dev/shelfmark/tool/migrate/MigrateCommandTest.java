@@ -117,7 +117,8 @@ class MigrateCommandTest extends MigratingCluster {
         brokers.stopAfterNextBeat(Shell.CLUSTER, 2);
         deadline = "1";
 
-        assertThat(migrate().exits(1).err()).contains("not every broker uses the catalogue", "broker 2", "#the-fence");
+        assertThat(migrate().exits(1).err())
+                .contains("not every broker uses the catalogue", "broker 2", "#the-cutover-marker");
     }
 
     @Test
@@ -204,7 +205,7 @@ class MigrateCommandTest extends MigratingCluster {
     }
 
     @Test
-    void nothingIsChangedUntilEveryBrokerIsOnTheBridge() {
+    void nothingIsChangedUntilEveryBrokerRunsThePlugin() {
         brokers.modes.put(2, Mode.CATALOGUE);
         brokers.modes.remove(3);
         minutes = "0";
@@ -215,8 +216,8 @@ class MigrateCommandTest extends MigratingCluster {
 
         assertThat(migrate().exits(1).err())
                 .contains("broker 1 cannot start Kafka's own manager", "topic.num.partitions")
-                .contains("broker 2 runs the plugin without rlmm.config.migration.mode=bridge")
-                .contains("broker 3 was in bridge mode, but it has stopped sending heartbeats")
+                .contains("broker 2 runs release 0.2.0 without bridge mode")
+                .contains("broker 3 ran the plugin, but it has stopped sending heartbeats")
                 .contains("broker 4 has never written a heartbeat")
                 .contains("broker 5 is down", "--absent 5");
         assertUntouched();
@@ -234,7 +235,7 @@ class MigrateCommandTest extends MigratingCluster {
     }
 
     @Test
-    void aBrokerThatLeavesBridgeModeWhileTheRestIsImportedIsNoticed() {
+    void aBrokerThatDropsThePluginWhileTheRestIsImportedIsNoticed() {
         deadline = "8";
         shell.brokers.onPoll = () -> {
             if (now().state() == ClusterState.DRAINING_TO_READY && brokers.modes.containsKey(2)) {
@@ -242,8 +243,17 @@ class MigrateCommandTest extends MigratingCluster {
             }
         };
 
-        assertThat(migrate().exits(1).err()).contains("broker 2 has acknowledged", "started again without bridge mode");
+        assertThat(migrate().exits(1).err()).contains("broker 2 has acknowledged", "started again without the plugin");
         assertThat(now().state()).isEqualTo(ClusterState.IMPORTING);
+    }
+
+    @Test
+    void theFirstHeartbeatAfterTheCutoverConfirmsIt() {
+        brokers.quietWhenReady = true;
+        deadline = "5";
+        shell.provider.afterRecord = brokers::beat;
+
+        assertThat(migrate().exits(0).err()).contains("every running broker uses the catalogue");
     }
 
     @Test

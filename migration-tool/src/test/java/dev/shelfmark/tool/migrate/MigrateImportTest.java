@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.admin.LoadClaim;
+import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.memory.InMemoryAdministration;
 import dev.shelfmark.tool.Shell;
@@ -107,6 +108,42 @@ class MigrateImportTest extends MigratingCluster {
 
         assertThat(rollback().exits(1).err()).contains("never imported");
         assertThat(migrate().exits(0).err()).contains("4 partitions match");
+    }
+
+    /** Broker 1 has opened the catalogue of a cluster that was registered as new, and does not see it being closed. */
+    private void registerWithADeafBroker() {
+        shell.registered();
+        shell.store().initCatalogueId(Shell.CLUSTER, "new");
+        shell.store().putRegistration(Shell.CLUSTER, 1, BrokerRegistration.running("1@kafka", ""));
+        brokers.awaitAll(Shell.CLUSTER);
+        brokers.deaf.add(1);
+    }
+
+    @Test
+    void aMistakenInitIsUndoneOnlyWhenNoBrokerCanWriteToTheCatalogue() {
+        registerWithADeafBroker();
+        deadline = "1";
+
+        assertThat(migrate("--import-only").exits(1).err()).contains("broker 1 may still write to the catalogue");
+        assertThat(now().state()).isEqualTo(ClusterState.RESTORING);
+
+        brokers.deaf.clear();
+        deadline = "60";
+        migrate("--import-only").exits(0);
+    }
+
+    @Test
+    void aMistakenInitIsNotUndoneIfABrokerWritesBeforeItCloses() {
+        registerWithADeafBroker();
+        shell.provider.beforeRecord = next -> {
+            if (next.state() == ClusterState.RESTORING) {
+                tier();
+                brokers.deaf.clear();
+            }
+        };
+
+        assertThat(migrate().exits(1).err()).contains("has written to the catalogue meanwhile");
+        assertThat(now().state()).isEqualTo(ClusterState.RESTORING);
     }
 
     @Test

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** A cluster in memory with a history in its topic, and three brokers in bridge mode that only acknowledge. */
+/** A cluster in memory with a history in its topic, and three brokers with the plugin that only acknowledge. */
 @Execution(ExecutionMode.CONCURRENT)
 @Timeout(180)
 abstract class MigratingCluster {

@@ -4,8 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.shelfmark.store.StoreException;
-import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.store.cluster.TopicManagerStatus;
+import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.support.console.Json;
 import java.io.IOException;
@@ -13,7 +12,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import org.apache.kafka.common.acl.AclOperation;
 import org.junit.jupiter.api.Test;
@@ -39,7 +37,8 @@ class PreflightTest extends MigratingCluster {
 
     @Test
     void aCheckCreatesNeitherSchemaNorRecord() {
-        assertThat(migrate("--dry-run").exits(0).terminal()).contains("not in bridge mode yet", "no obstacle");
+        assertThat(migrate("--dry-run").exits(0).terminal())
+                .contains("not restarted with the plugin yet", "no obstacle");
 
         assertThat(shell.provider.schemaVersion).isZero();
         assertThat(shell.provider.database.clusters()).isEmpty();
@@ -100,11 +99,11 @@ class PreflightTest extends MigratingCluster {
         shell.provider.readOnly = true;
         shell.brokers.denied.add(AclOperation.DELETE);
         shell.localStart(UUID.randomUUID(), "orders", 0, 208);
-        brokers.topicManagers.put(2, Map.of(ClusterState.READY, TopicManagerStatus.WRONG_PARTITION_COUNT));
+        brokers.modes.put(2, BrokerHeartbeat.Mode.CATALOGUE);
         brokers.beat();
 
         assertThat(kinds(rollback(CHECK).exits(1), "ERROR"))
-                .containsExactly("STORE_UNUSABLE", "NO_DELETE_ACL", "MISSING_OFFSETS", "MANAGER_CANNOT_START");
+                .containsExactly("STORE_UNUSABLE", "NO_DELETE_ACL", "MISSING_OFFSETS", "OLD_PLUGIN");
         assertThat(now().revision()).isEqualTo(4);
         assertThat(shell.brokers.size()).isEqualTo(records);
     }

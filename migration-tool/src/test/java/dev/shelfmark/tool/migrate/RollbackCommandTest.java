@@ -13,7 +13,9 @@ import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rollback of a migrated cluster that has tiered since. */
 class RollbackCommandTest extends MigratingCluster {
@@ -125,23 +128,77 @@ class RollbackCommandTest extends MigratingCluster {
         minutes = "0";
         long records = shell.brokers.size();
 
-        assertThat(rollback().exits(1).err()).contains("migration.mode=bridge", "broker 1", "broker 3", "still ready");
+        assertThat(rollback().exits(1).err()).contains("broker 1", "broker 3", "still ready");
 
         assertThat(fenced()).hasSize(3);
         assertThat(shell.brokers.size()).isEqualTo(records);
     }
 
     @Test
-    void aManagerThatCannotStartIsRefusedBeforeAnythingChanges() {
+    void brokersThatCannotStartKafkasManagerAreNamedAndGetTheLongLeaseBack() {
         brokers.topicManagers.put(2, Map.of(ClusterState.READY, TopicManagerStatus.LOGIN_FAILED));
-        brokers.topicManagers.put(3, Map.of(ClusterState.READY, TopicManagerStatus.NOT_REPORTED));
-        brokers.beat();
+        brokers.topicManagers.put(3, Map.of(ClusterState.READY, TopicManagerStatus.NOT_ENOUGH_HEAP));
         long records = shell.brokers.size();
 
         assertThat(rollback().exits(1).err())
-                .contains("broker 2 cannot start Kafka's own manager: its SASL login", "broker 3 does not report");
-        assertThat(now().revision()).isEqualTo(4);
+                .contains(
+                        "error: broker 2 cannot start Kafka's own manager: its SASL login",
+                        "broker 3 cannot",
+                        "free heap");
+        assertThat(now().migrating()).isFalse();
         assertThat(shell.brokers.size()).isEqualTo(records);
+    }
+
+    /** The lease of these brokers is one second, and has long passed when the command gives up. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aBrokerThatKeepsTheLongLeaseIsNeverWaitedOut(boolean listedByKafka) {
+        brokers.awaitAll(Shell.CLUSTER);
+        brokers.deaf.add(3);
+        shell.brokers.registered.put(3, listedByKafka);
+        minutes = "0";
+        List<ClusterState> states = new ArrayList<>();
+        shell.provider.beforeRecord = next -> states.add(next.state());
+
+        assertThat(rollback().exits(1).err()).contains(listedByKafka ? "broker 3 has not acknowledged" : "--absent 3");
+        assertThat(states).doesNotContain(ClusterState.DRAINING_TO_BRIDGED);
+        assertThat(now().migrating()).isFalse();
+
+        shell.brokers.registered.put(3, false);
+        rollback("--absent", "3").exits(0);
+    }
+
+    @Test
+    void aRehearsalEndsWithTheLongLease() {
+        rollback("--prepare-only").exits(0);
+
+        assertThat(now().migrating()).isFalse();
+    }
+
+    @Test
+    void aKilledRollbackIsShownAndMigrateRestoresTheLongLease() {
+        killAtChange(ClusterState.READY, 5, this::rollback);
+        assertThat(shell.runConfigured("state").err()).contains("a rollback is being prepared", "shelfmark migrate");
+        assertThat(shell.runConfigured("check").terminal()).contains("UNFINISHED_ROLLBACK");
+
+        migrate().exits(0);
+
+        assertThat(now().migrating()).isFalse();
+        assertThat(fenced()).hasSize(3);
+    }
+
+    @Test
+    void aBrokerThatStopsAfterItHasAcknowledgedTheDrainIsNotWaitedFor() {
+        deadline = "10";
+        shell.brokers.onPoll = () -> {
+            if (now().state() == ClusterState.DRAINING_TO_BRIDGED && brokers.modes.containsKey(3)) {
+                brokers.stopAfterNextBeat(Shell.CLUSTER, 3);
+                shell.brokers.registered.put(3, false);
+            }
+        };
+
+        assertThat(rollback().exits(0).err()).contains("broker 3 is down or frozen, and was not asked");
+        assertThat(now().state()).isEqualTo(ClusterState.BRIDGED);
     }
 
     @Test

@@ -1,92 +1,90 @@
 package dev.shelfmark.plugin.bridge;
 
+import dev.shelfmark.catalogue.SegmentCatalogue;
 import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.kafka.KafkaExceptions;
+import dev.shelfmark.kafka.TopicCall;
 import dev.shelfmark.plugin.CataloguePlugin;
+import dev.shelfmark.plugin.bridge.InFlightWrites.Permit;
 import dev.shelfmark.plugin.broker.BrokerThread;
+import dev.shelfmark.plugin.cluster.Acknowledgement;
+import dev.shelfmark.plugin.cluster.ClusterSnapshot;
 import dev.shelfmark.plugin.cluster.ClusterWatch;
-import dev.shelfmark.plugin.cluster.ClusterWatch.Acknowledgement;
-import dev.shelfmark.plugin.cluster.ClusterWatch.ClusterSnapshot;
+import dev.shelfmark.plugin.config.PluginEnvironment;
 import dev.shelfmark.plugin.metrics.RlmmMetrics;
 import dev.shelfmark.plugin.writes.WriteRequest;
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
 import dev.shelfmark.store.cluster.TopicManagerStatus;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * The plugin of a broker in bridge mode. It uses Kafka's metadata topic or the catalogue, whichever the cluster's
- * record names as the source of truth. It acts on a poll of that record only for the duration of its lease. While the
- * cluster drains, each read polls first.
+ * Sends each call to the source of truth that the cluster's record names: the catalogue, or Kafka's metadata topic.
+ *
+ * <p>While the cluster is {@linkplain ClusterSnapshot#settled settled}, calls go straight to the catalogue, and the bridge
+ * only counts the writes under way. While it is {@linkplain ClusterSnapshot#migrating migrating}, a poll confirms each
+ * write, and a read polls first if the source of truth may have changed.
  *
  * <p>docs/design/why-the-bridge-is-safe.md has the argument.
  */
 public final class Bridge implements ClusterWatch.ClusterObserver {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Bridge.class);
+    /** A write of a migrating cluster may take this many times the usual limit, because it may have to outlast a drain. */
+    private static final int WRITE_TIMEOUT_FACTOR = 4;
 
-    private final RlmmConfig config;
-    private final InFlightWrites permits;
     private final CataloguePlugin catalogue;
+    private final Ticker ticker;
+    private final Duration confirmedWriteTimeout;
+    private final InFlightWrites permits;
     private final TopicManager topic;
     private final RollbackReadiness readiness;
-    private final ConfirmedWrites writes;
-    private final Duration lease;
+    private final ConfirmedWrites confirmedWrites;
 
-    /** The last poll that timed out. */
-    private volatile @Nullable CompletableFuture<ClusterSnapshot> silent;
+    /** The last poll for which a read has waited in vain. */
+    private volatile @Nullable CompletableFuture<ClusterSnapshot> overduePoll;
 
-    /** The last poll that named the topic as the source of truth. Used by the watch's thread only. */
-    private ClusterSnapshot lastOnTopic = ClusterSnapshot.beforeFirstPoll();
+    /** The last poll that named the topic as the source of truth. Used by the watch's thread only, like the next. */
+    private ClusterSnapshot lastOnTopic = ClusterSnapshot.beforeFirstPoll(0);
+
+    private boolean hasGauges;
 
     /**
-     * Creates the bridge and its {@link #catalogue}, which the caller must start.
+     * Creates the bridge. The caller must start the catalogue with it.
      *
      * @param loader finds the class of Kafka's own manager
      * @param probe says whether Kafka's own manager could start
-     * @throws org.apache.kafka.common.config.ConfigException if Kafka's own manager rejects its settings
      */
-    public Bridge(RlmmConfig config, ClassLoader loader, TopicProbe probe) {
-        this.config = config;
-        this.lease = config.lease();
-        this.permits = new InFlightWrites(lease);
-        this.topic = new TopicManager(config, loader, probe, this::pollNow);
-        this.readiness = new RollbackReadiness(config.brokerId(), topic::probe, this::pollNow);
-        this.catalogue = new CataloguePlugin(config);
-        this.writes = new ConfirmedWrites(config.brokerId(), permits, topic, catalogue);
-        LOG.info("Bridge between Kafka's metadata topic and the catalogue of cluster {}", config.clusterId());
-        RlmmMetrics metrics = catalogue.metrics();
-        metrics.gauge(
-                "bridge-source-of-truth",
-                "where this broker reads: 1 Kafka's topic, 2 the catalogue, 0 neither (closed)",
-                () -> switch (sourceOfTruth()) {
-                    case TOPIC -> 1;
-                    case CATALOGUE -> 2;
-                    case NOWHERE -> 0;
-                });
-        metrics.gauge("bridge-waiting-writes", "writes in progress", writes::waiting);
-    }
-
-    /** Returns the plugin that answers while the catalogue is the source of truth. */
-    public CataloguePlugin catalogue() {
-        return catalogue;
-    }
-
-    /** Returns the holder of Kafka's own manager, which answers while the topic is the source of truth. */
-    public TopicManager topic() {
-        return topic;
+    public Bridge(
+            CataloguePlugin catalogue,
+            RlmmConfig config,
+            ClassLoader loader,
+            TopicProbe probe,
+            PluginEnvironment environment) {
+        this.catalogue = catalogue;
+        this.ticker = environment.ticker();
+        Duration timeout = Collections.min(List.of(config.duration(RlmmConfig.WRITE_TIMEOUT_MS), Duration.ofDays(1)));
+        this.confirmedWriteTimeout = timeout.multipliedBy(WRITE_TIMEOUT_FACTOR);
+        this.permits = new InFlightWrites(ticker);
+        this.topic = new TopicManager(config, loader, probe, this::pollNow, environment);
+        HeapEstimate heap = new HeapEstimate(catalogue::countSegments, environment);
+        this.readiness = new RollbackReadiness(config.brokerId(), topic, heap, this::pollNow, environment);
+        this.confirmedWrites = new ConfirmedWrites(config.brokerId(), permits, topic, catalogue, environment);
     }
 
     /** Polls at once, so that waiting writes and the heartbeat need not wait for news of Kafka's manager. */
@@ -103,18 +101,34 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
         if (next.source() == SourceOfTruth.TOPIC) {
             lastOnTopic = next;
             topic.open();
-        } else if (next.source() == SourceOfTruth.CATALOGUE) {
-            readiness.refresh(next.revision());
+        } else if (next.source() == SourceOfTruth.CATALOGUE && next.migrating()) {
+            readiness.refresh(next);
         }
-        writes.onPoll(next);
+        confirmedWrites.onPoll(next);
+        if (next.migrating() && !hasGauges) {
+            hasGauges = true;
+            addGauges(catalogue.metrics());
+        }
+    }
+
+    private void addGauges(RlmmMetrics metrics) {
+        metrics.gauge(
+                "bridge-source-of-truth",
+                "where this broker reads: 1 Kafka's topic, 2 the catalogue, 0 neither (closed)",
+                () -> switch (sourceWithinLease()) {
+                    case TOPIC -> 1;
+                    case CATALOGUE -> 2;
+                    case NOWHERE -> 0;
+                });
+        metrics.gauge("bridge-waiting-writes", "writes in progress", confirmedWrites::waiting);
     }
 
     /**
      * Whether the current instance of Kafka's manager, if there is one, has read everything that counts. An instance
      * from before a rollback may not have read what the rollback exported; a new one answers only after it has. This
      * process may have missed both a cutover and a rollback, for example while it was suspended. Then the revision has
-     * risen by more than one. If it has fallen, a failover may have lost a cutover that had fenced the topic. An old
-     * instance would go on answering from its cache; a new one answers only if there is no fence.
+     * risen by more than one. If it has fallen, a failover may have lost a cutover that had written its marker. An old
+     * instance would go on answering from its cache; a new one answers only if there is no marker.
      */
     private boolean isManagerCurrent(ClusterSnapshot next) {
         return next.source() != SourceOfTruth.TOPIC
@@ -125,14 +139,11 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
     @Override
     public Acknowledgement acknowledgement() {
         ClusterSnapshot snapshot = permits.snapshot();
-        if (snapshot.state() == null) {
-            // Heartbeats go on while the guard is closed, and must not look like those of a broker that works.
-            return new Acknowledgement(null, 0, "the catalogue to open: " + snapshot.reason(), topicManagerStatus());
-        }
-        Acknowledgement acknowledged =
-                permits.acknowledgement(obstacle(snapshot).orElse(""));
-        return new Acknowledgement(
-                acknowledged.state(), acknowledged.revision(), acknowledged.waitingFor(), topicManagerStatus());
+        // A broker that is closed must not look like one that works.
+        Acknowledgement acknowledged = snapshot.state() == null
+                ? Acknowledgement.NOTHING.withWaitingFor("the catalogue to open: " + snapshot.reason())
+                : permits.acknowledgement(obstacle(snapshot).orElse(""));
+        return snapshot.migrating() ? acknowledged.withTopicManager(topicManagerStatus(snapshot)) : acknowledged;
     }
 
     /** Returns what keeps this broker from acknowledging a state, apart from writes. */
@@ -145,72 +156,102 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
         return lacksTopic ? Optional.of("Kafka's own metadata manager to be started") : Optional.empty();
     }
 
-    private TopicManagerStatus topicManagerStatus() {
-        return switch (permits.snapshot().source()) {
+    private TopicManagerStatus topicManagerStatus(ClusterSnapshot snapshot) {
+        return switch (snapshot.source()) {
             case TOPIC -> topic.status();
             case CATALOGUE -> readiness.status();
             case NOWHERE -> TopicManagerStatus.CHECKING;
         };
     }
 
-    /** Returns the source of truth that reads may use without another poll. */
-    private SourceOfTruth sourceOfTruth() {
-        ClusterSnapshot snapshot = permits.snapshot();
-        return snapshot.ageNanos() > lease.toNanos() ? SourceOfTruth.NOWHERE : snapshot.source();
-    }
-
     /** Writes a report to the source of truth. Throws nothing; the future completes by a deadline. */
     public CompletableFuture<Void> write(WriteRequest report) {
-        Duration wait = config.duration(RlmmConfig.MIGRATION_WRITE_WAIT_MS);
-        return BrokerThread.current() == BrokerThread.METADATA
-                ? catalogue.deletions().submit(report, wait, writes::submit)
-                : writes.submit(report, wait);
-    }
-
-    /**
-     * Whether a read must ask the {@link #topic} and not the {@link #catalogue}.
-     *
-     * @throws ReplicaNotAvailableException if it may ask neither
-     */
-    public boolean readsTopic() {
-        SourceOfTruth source = sourceToRead();
-        if (source == SourceOfTruth.NOWHERE) {
-            String reason = permits.snapshot().reason();
-            throw KafkaExceptions.notReady(reason.isEmpty() ? "a backup is being restored" : reason);
+        if (isClosed(permits.snapshot())) {
+            return catalogue.rejectWrite(report);
         }
-        return source == SourceOfTruth.TOPIC;
+        return permits.beginIfSettled()
+                .map(permit -> writeDirectly(report, permit))
+                .orElseGet(() -> writeAndConfirm(report));
+    }
+
+    /** Whether calls fail at once. During a migration they wait for a poll instead. */
+    private static boolean isClosed(ClusterSnapshot snapshot) {
+        return !snapshot.settled() && !snapshot.migrating();
+    }
+
+    /** No rollback can proceed while the permit is out, so the write needs no confirmation. */
+    private CompletableFuture<Void> writeDirectly(WriteRequest report, Permit permit) {
+        try {
+            return catalogue
+                    .write(report)
+                    .whenComplete((done, failure) -> permits.end(permit))
+                    .thenCompose(done -> repeatIfRolledBack(report));
+        } catch (RuntimeException | Error e) {
+            // A permit that is never returned would block the next rollback or recovery.
+            permits.end(permit);
+            throw e;
+        }
+    }
+
+    /** A last defence, for a broker that was frozen and that an operator has wrongly declared absent. */
+    private CompletableFuture<Void> repeatIfRolledBack(WriteRequest report) {
+        return permits.snapshot().source() == SourceOfTruth.TOPIC
+                ? confirmedWrites.submit(report, confirmedWriteTimeout)
+                : CompletableFuture.completedFuture(null);
+    }
+
+    private CompletableFuture<Void> writeAndConfirm(WriteRequest report) {
+        return BrokerThread.current() == BrokerThread.METADATA
+                ? catalogue.deletions().submit(report, confirmedWriteTimeout, confirmedWrites::submit)
+                : confirmedWrites.submit(report, confirmedWriteTimeout);
     }
 
     /**
-     * Returns what was the source of truth at some moment during this call. Within the lease and while the cluster does
-     * not drain, the cluster cannot have cut over without this broker's acknowledgement. Otherwise polls the record.
+     * Asks the source of truth.
+     *
+     * @param call names the call in metrics
+     * @throws ReplicaNotAvailableException if there is no answer now
      */
+    public <T> T read(String call, Function<SegmentCatalogue, T> ofCatalogue, TopicCall<T> ofTopic)
+            throws RemoteStorageException {
+        return switch (sourceToRead()) {
+            case CATALOGUE -> catalogue.read(call, ofCatalogue);
+            case TOPIC -> topic.read(ofTopic);
+            case NOWHERE -> throw catalogue.rejectRead(call);
+        };
+    }
+
+    /** Returns what was the source of truth at some moment during this call. */
     private SourceOfTruth sourceToRead() {
         ClusterSnapshot snapshot = permits.snapshot();
-        ClusterState state = snapshot.state();
-        if (state != null && !state.draining() && snapshot.ageNanos() <= lease.toNanos()) {
-            return state.sourceOfTruth();
-        }
+        // While the cluster drains or after the short lease, it may have moved on without this broker.
+        boolean mayBeOutdated = snapshot.migrating()
+                && (snapshot.writable() == SourceOfTruth.NOWHERE || snapshot.expired(ticker.nanoTime()));
+        return (mayBeOutdated ? awaitPoll() : snapshot).source();
+    }
+
+    /** Returns the result of a poll that begins after this call. Waits only briefly, and only once for a silent store. */
+    private ClusterSnapshot awaitPoll() {
         Optional<String> known = catalogue.watch().failing();
         if (known.isPresent()) {
             // The watch keeps polling. Waiting for it would give the same result, only later.
             throw unreadable(known.get());
         }
         CompletableFuture<ClusterSnapshot> next = catalogue.watch().nextPoll();
-        if (next == silent && !next.isDone()) {
+        if (next == overduePoll && !next.isDone()) {
             // The watch still waits for the store, and the poll that timed out has not even begun.
             throw unreadable("the store is silent");
         }
         long waitMs = BrokerThread.STATE_WAIT.toMillis();
         try {
-            return next.get(waitMs, TimeUnit.MILLISECONDS).source();
+            return next.get(waitMs, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw unreadable("the thread is interrupted");
         } catch (ExecutionException e) {
             throw unreadable(Objects.requireNonNullElse(e.getCause(), e).getMessage());
         } catch (TimeoutException e) {
-            silent = next;
+            overduePoll = next;
             throw unreadable("no answer within " + waitMs + " ms");
         }
     }
@@ -221,17 +262,40 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
 
     /** Returns whether the source of truth can answer for a partition. Never waits for the store. */
     public boolean isReady(TopicIdPartition partition) {
-        return switch (sourceOfTruth()) {
+        return switch (sourceWithinLease()) {
             case CATALOGUE -> catalogue.isReady(partition);
-            case NOWHERE -> false;
             case TOPIC -> topic.isReady(partition);
+            case NOWHERE -> false;
         };
     }
 
-    /** Waits for writes under way until the deadline, and closes Kafka's manager. Leaves the catalogue open. */
-    public void close(Deadline deadline) {
-        writes.close(deadline);
-        readiness.close();
-        topic.close();
+    private SourceOfTruth sourceWithinLease() {
+        ClusterSnapshot snapshot = permits.snapshot();
+        return snapshot.expired(ticker.nanoTime()) ? SourceOfTruth.NOWHERE : snapshot.source();
+    }
+
+    /** Records which partitions this broker now leads and follows, for both sources. Never blocks. */
+    public void onLeadershipChanges(Set<TopicIdPartition> leaders, Set<TopicIdPartition> followers) {
+        catalogue.onLeadershipChanges(leaders, followers);
+        topic.onLeadershipChanges(leaders, followers);
+    }
+
+    /** Forgets partitions that this broker no longer has, in both sources. Never blocks. */
+    public void onStopPartitions(Set<TopicIdPartition> partitions) {
+        catalogue.onStopPartitions(partitions);
+        topic.onStopPartitions(partitions);
+    }
+
+    /** Waits a limited time for writes under way, and closes both sources. Safe to call twice. */
+    public void close() {
+        // One deadline for both, as they may have the same writes.
+        Deadline deadline = Deadline.in(catalogue.closeTimeout(), ticker);
+        try {
+            confirmedWrites.close(deadline);
+            readiness.close();
+            topic.close();
+        } finally {
+            catalogue.close(deadline);
+        }
     }
 }

@@ -1,15 +1,13 @@
 package dev.shelfmark.plugin.bridge;
 
-import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.plugin.CataloguePlugin;
 import dev.shelfmark.plugin.bridge.InFlightWrites.Permit;
-import dev.shelfmark.plugin.cluster.ClusterWatch.ClusterSnapshot;
-import dev.shelfmark.plugin.config.PluginThreads;
+import dev.shelfmark.plugin.cluster.ClusterSnapshot;
+import dev.shelfmark.plugin.config.PluginEnvironment;
 import dev.shelfmark.plugin.writes.PendingWrites;
 import dev.shelfmark.plugin.writes.PendingWrites.Write;
 import dev.shelfmark.plugin.writes.WriteRequest;
 import dev.shelfmark.retry.Deadline;
-import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
 import java.time.Duration;
@@ -33,7 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes each report to the source of truth. A report is acknowledged only after a poll of the cluster's record that
+ * The writes of a migrating cluster. A report is acknowledged only after a poll of the cluster's record that
  * began after the write and still names the same source of truth. If the source of truth has changed, the report is
  * also written to the new one and confirmed in the same way. So it does not matter how long a thread was paused between
  * its permit and its write.
@@ -50,7 +48,7 @@ final class ConfirmedWrites {
     private final TopicManager topic;
     private final CataloguePlugin catalogue;
     private final ScheduledExecutorService thread;
-    private final PendingWrites open;
+    private final PendingWrites pendingWrites;
 
     /** Reports that are not sent yet. This and the following fields are used by {@link #thread} only. */
     private final Deque<Write> held = new ArrayDeque<>();
@@ -60,14 +58,19 @@ final class ConfirmedWrites {
 
     private boolean retrying;
 
-    ConfirmedWrites(int brokerId, InFlightWrites permits, TopicManager topic, CataloguePlugin catalogue) {
+    ConfirmedWrites(
+            int brokerId,
+            InFlightWrites permits,
+            TopicManager topic,
+            CataloguePlugin catalogue,
+            PluginEnvironment environment) {
         this.permits = permits;
         this.topic = topic;
         this.catalogue = catalogue;
-        this.thread = new PluginThreads(brokerId, "bridge").scheduler();
+        this.thread = environment.scheduler(brokerId, "bridge");
         // Not on the sending thread, which Kafka's producer may block.
-        this.open = new PendingWrites(
-                new PluginThreads(brokerId, "bridge-deadlines").scheduler(), this::whyOverdue, Ticker.SYSTEM);
+        this.pendingWrites = new PendingWrites(
+                environment.scheduler(brokerId, "bridge-deadlines"), this::whyOverdue, environment.ticker());
     }
 
     private record Written(Write write, SourceOfTruth where) {}
@@ -77,7 +80,7 @@ final class ConfirmedWrites {
      * or its deadline passes.
      */
     CompletableFuture<Void> submit(WriteRequest report, Duration limit) {
-        return open.submit(report, limit, write -> thread.execute(() -> enqueue(write)));
+        return pendingWrites.submit(report, limit, write -> thread.execute(() -> enqueue(write)));
     }
 
     private void enqueue(Write write) {
@@ -92,16 +95,20 @@ final class ConfirmedWrites {
                 ? "the cluster's state is not known: " + snapshot.reason()
                 : "the cluster is " + state + " since revision " + snapshot.revision()
                         + (state.draining() ? "; 'shelfmark state' shows the next step" : "");
-        return "(" + RlmmConfig.BROKER_PREFIX + RlmmConfig.MIGRATION_WRITE_WAIT_MS + "): " + why;
+        return "during a migration: " + why;
     }
 
     /** Returns the number of reports that are not done. */
     int waiting() {
-        return open.size();
+        return pendingWrites.size();
     }
 
     /** Handles a poll: confirms reports and sends those that were waiting. */
     void onPoll(ClusterSnapshot snapshot) {
+        if (pendingWrites.size() == 0) {
+            // A broker whose cluster never migrates does not even start the thread.
+            return;
+        }
         thread.execute(() -> {
             List<Written> again = List.copyOf(unconfirmed);
             unconfirmed.clear();
@@ -234,6 +241,6 @@ final class ConfirmedWrites {
 
     /** Accepts no more reports, waits for those under way until a deadline, and fails the rest. */
     void close(Deadline deadline) {
-        open.close(deadline, thread);
+        pendingWrites.close(deadline, thread);
     }
 }

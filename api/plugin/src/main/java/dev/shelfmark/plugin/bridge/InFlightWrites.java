@@ -1,10 +1,10 @@
 package dev.shelfmark.plugin.bridge;
 
-import dev.shelfmark.plugin.cluster.ClusterWatch.Acknowledgement;
-import dev.shelfmark.plugin.cluster.ClusterWatch.ClusterSnapshot;
+import dev.shelfmark.plugin.cluster.Acknowledgement;
+import dev.shelfmark.plugin.cluster.ClusterSnapshot;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -15,9 +15,9 @@ import java.util.TreeMap;
  */
 final class InFlightWrites {
 
-    private final Duration lease;
+    private final Ticker ticker;
     private final Map<Long, Integer> underWay = new TreeMap<>();
-    private ClusterSnapshot snapshot = ClusterSnapshot.beforeFirstPoll();
+    private volatile ClusterSnapshot snapshot = ClusterSnapshot.beforeFirstPoll(0);
     private Acknowledgement acknowledged = Acknowledgement.NOTHING;
 
     /** The last poll that has read the cluster's record. */
@@ -26,8 +26,8 @@ final class InFlightWrites {
     /** Counts the changes of that record. Its revision does not order them, because a failover can set it back. */
     private long changes;
 
-    InFlightWrites(Duration lease) {
-        this.lease = lease;
+    InFlightWrites(Ticker ticker) {
+        this.ticker = ticker;
     }
 
     /**
@@ -52,7 +52,8 @@ final class InFlightWrites {
         changes++;
     }
 
-    synchronized ClusterSnapshot snapshot() {
+    /** Returns the last poll. Takes no lock, because every read begins with it. */
+    ClusterSnapshot snapshot() {
         return snapshot;
     }
 
@@ -61,12 +62,21 @@ final class InFlightWrites {
      * {@link #end}.
      */
     synchronized Optional<Permit> begin() {
-        if (snapshot.writable() == SourceOfTruth.NOWHERE || snapshot.ageNanos() > lease.toNanos()) {
-            return Optional.empty();
-        }
-        Permit permit = new Permit(snapshot.writable(), changes);
-        underWay.merge(permit.changes(), 1, Integer::sum);
-        return Optional.of(permit);
+        boolean allowed = snapshot.writable() != SourceOfTruth.NOWHERE && !snapshot.expired(ticker.nanoTime());
+        return allowed ? Optional.of(count()) : Optional.empty();
+    }
+
+    /**
+     * Returns a permit for a write to the catalogue that needs no confirmation, if the cluster is settled. The
+     * catalogue's gate checks the long lease. The caller must return the permit with {@link #end}.
+     */
+    synchronized Optional<Permit> beginIfSettled() {
+        return snapshot.settled() ? Optional.of(count()) : Optional.empty();
+    }
+
+    private Permit count() {
+        underWay.merge(changes, 1, Integer::sum);
+        return new Permit(snapshot.writable(), changes);
     }
 
     /** Returns the permit of a write that has ended, successfully or not. */
@@ -93,7 +103,7 @@ final class InFlightWrites {
         if (state != null && waitingFor.isEmpty()) {
             acknowledged = new Acknowledgement(state, snapshot.revision(), "");
         } else {
-            acknowledged = new Acknowledgement(acknowledged.state(), acknowledged.revision(), waitingFor);
+            acknowledged = acknowledged.withWaitingFor(waitingFor);
         }
         return acknowledged;
     }

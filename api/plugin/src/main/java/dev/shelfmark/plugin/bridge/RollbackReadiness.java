@@ -1,14 +1,16 @@
 package dev.shelfmark.plugin.bridge;
 
-import dev.shelfmark.plugin.config.PluginThreads;
+import dev.shelfmark.plugin.cluster.ClusterSnapshot;
+import dev.shelfmark.plugin.config.PluginEnvironment;
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.retry.Ticker;
+import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.TopicManagerStatus;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.function.Supplier;
 
 /**
- * Knows whether Kafka's own manager could start, while the catalogue is the source of truth. {@code shelfmark rollback}
+ * Knows whether Kafka's own manager could start, while a rollback is being prepared or drains. {@code shelfmark rollback}
  * reads the answer from the heartbeat. Each revision of the cluster's record gets a probe of its own, so the answer that
  * comes with the acknowledgement of a drain is younger than the drain.
  */
@@ -17,26 +19,37 @@ final class RollbackReadiness {
     /** Each probe creates a client, which logs its settings. So a good result is kept for a while. */
     private static final Duration AFTER_SUCCESS = Duration.ofMinutes(1);
 
-    private final Supplier<TopicManagerStatus> probe;
+    private final TopicManager topic;
+    private final HeapEstimate heap;
     private final Runnable whenProbed;
+    private final Ticker ticker;
     private final ScheduledExecutorService thread;
     private long revision;
     private TopicManagerStatus status = TopicManagerStatus.CHECKING;
-    private Deadline nextProbe = Deadline.in(Duration.ZERO);
+    private Deadline nextProbe;
     private boolean probing;
 
-    RollbackReadiness(int brokerId, Supplier<TopicManagerStatus> probe, Runnable whenProbed) {
-        this.probe = probe;
+    RollbackReadiness(
+            int brokerId, TopicManager topic, HeapEstimate heap, Runnable whenProbed, PluginEnvironment environment) {
+        this.topic = topic;
+        this.heap = heap;
         this.whenProbed = whenProbed;
-        this.thread = new PluginThreads(brokerId, "topic-probe").scheduler();
+        this.ticker = environment.ticker();
+        this.nextProbe = Deadline.in(Duration.ZERO, ticker);
+        this.thread = environment.scheduler(brokerId, "topic-probe");
     }
 
-    /** Starts a probe in the background if one is due. Call it with the revision of each poll. */
-    synchronized void refresh(long polled) {
+    /** Starts a probe in the background if one is due. Call it with each poll of a rollback. */
+    synchronized void refresh(ClusterSnapshot snapshot) {
+        long polled = snapshot.revision();
         if (polled != revision) {
+            if (snapshot.state() == ClusterState.READY) {
+                // Not while the cluster drains: counting reads one head for each replica, and uploads are paused.
+                thread.execute(heap::forgetCounts);
+            }
             revision = polled;
             status = TopicManagerStatus.CHECKING;
-            nextProbe = Deadline.in(Duration.ZERO);
+            nextProbe = Deadline.in(Duration.ZERO, ticker);
         }
         if (!probing && nextProbe.passed()) {
             thread.execute(() -> probeFor(polled));
@@ -51,18 +64,24 @@ final class RollbackReadiness {
     private void probeFor(long probedRevision) {
         TopicManagerStatus found = TopicManagerStatus.START_FAILED;
         try {
-            found = probe.get();
+            found = probe();
         } finally {
             record(probedRevision, found);
         }
         whenProbed.run();
     }
 
+    private TopicManagerStatus probe() {
+        TopicManagerStatus ofTopic = topic.probe();
+        return ofTopic.isFailure() ? ofTopic : heap.check(topic.partitions());
+    }
+
     private synchronized void record(long probedRevision, TopicManagerStatus found) {
         probing = false;
         if (probedRevision == revision) {
             status = found;
-            nextProbe = Deadline.in(found.isFailure() ? TopicManager.AFTER_FAILED_PROBE : AFTER_SUCCESS);
+            nextProbe = Deadline.in(
+                    found == TopicManagerStatus.STARTABLE ? AFTER_SUCCESS : TopicManager.AFTER_FAILED_PROBE, ticker);
         }
     }
 

@@ -3,7 +3,7 @@ package dev.shelfmark.plugin.bridge;
 import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.kafka.KafkaExceptions;
 import dev.shelfmark.kafka.TopicCall;
-import dev.shelfmark.plugin.config.PluginThreads;
+import dev.shelfmark.plugin.config.PluginEnvironment;
 import dev.shelfmark.store.cluster.TopicManagerStatus;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
@@ -22,7 +23,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * {@link TopicProbe} has succeeded. That also waits for the broker's listener: from 4.2 on, brokers notify Kafka's
  * manager when they are ready, but not this plugin.
  */
-public final class TopicManager {
+final class TopicManager {
 
     static final String CLASS =
             "org.apache.kafka.server.log.remote.metadata.storage.TopicBasedRemoteLogMetadataManager";
@@ -79,39 +79,45 @@ public final class TopicManager {
     private volatile TopicManagerStatus lastProbed = TopicManagerStatus.STARTABLE;
 
     /**
-     * Checks the settings; {@link #open} creates the manager.
+     * Touches neither Kafka's manager nor its settings; {@link #open} and {@link #probe} do.
      *
      * @param whenOpened runs after each start of a manager, on a thread of this class
-     * @throws ConfigException if Kafka's manager rejects its settings or does not exist
      */
-    TopicManager(RlmmConfig config, ClassLoader loader, TopicProbe probe, Runnable whenOpened) {
+    TopicManager(
+            RlmmConfig config,
+            ClassLoader loader,
+            TopicProbe probe,
+            Runnable whenOpened,
+            PluginEnvironment environment) {
         this.settings = config.topicBasedValues();
         this.loader = loader;
         this.probe = probe;
         this.whenOpened = whenOpened;
-        check();
         // A single thread, so that starts and closes stay in order.
-        this.thread = new PluginThreads(config.brokerId(), "topic").scheduler();
+        this.thread = environment.scheduler(config.brokerId(), "topic");
     }
 
-    private void check() {
+    /** Returns why Kafka's manager would reject its settings, if it would. */
+    private Optional<String> wrongSettings() {
         if (settings.getOrDefault(BOOTSTRAP, "").toString().isEmpty()) {
-            throw new ConfigException(
-                    RlmmConfig.BROKER_PREFIX + RlmmConfig.MIGRATION_MODE + "=bridge needs a listener for"
-                            + " Kafka's metadata topic: set remote.log.metadata.manager.listener.name");
+            return Optional.of("remote.log.metadata.manager.listener.name is not set");
         }
-
         try {
             Class.forName(CLASS + "Config", true, loader)
                     .getConstructor(Map.class)
                     .newInstance(settings);
+            return Optional.empty();
         } catch (InvocationTargetException e) {
-            Throwable cause = e.getCause();
-            throw new ConfigException("Kafka's own metadata manager refuses its settings (" + RlmmConfig.BROKER_PREFIX
-                    + "remote.log.metadata.*): " + (cause == null ? e : cause.getMessage()));
+            return Optional.of("it rejects its settings: "
+                    + Objects.requireNonNullElse(e.getCause(), e).getMessage());
         } catch (ReflectiveOperationException e) {
-            throw new ConfigException("the broker's class path has no " + CLASS + ": " + e);
+            return Optional.of("the broker's class path has no " + CLASS + ": " + e);
         }
+    }
+
+    /** Returns the partitions of which this broker has a replica. Kafka's manager caches the segments of all of them. */
+    synchronized Set<TopicIdPartition> partitions() {
+        return Set.copyOf(partitions);
     }
 
     /** Returns Kafka's manager, if it is started. */
@@ -120,9 +126,11 @@ public final class TopicManager {
     }
 
     /** Asks Kafka's manager. While it starts or closes, throws an exception that Kafka retries. */
-    public <T> T read(TopicCall<T> question) throws RemoteStorageException {
+    <T> T read(TopicCall<T> question) throws RemoteStorageException {
         RemoteLogMetadataManager manager = current()
-                .orElseThrow(() -> KafkaExceptions.notReady("Kafka's own metadata manager is not started yet"));
+                .orElseThrow(
+                        () -> KafkaExceptions.notReady(
+                                "Kafka's metadata topic is the source of truth, and Kafka's own metadata manager is not started yet"));
         try {
             return question.on(manager);
         } catch (IllegalStateException e) {
@@ -190,10 +198,12 @@ public final class TopicManager {
     }
 
     private TopicManagerStatus probeTopic() {
-        TopicProbe.Result result = probe.probe(settings, loader);
+        TopicProbe.Result result = wrongSettings()
+                .map(cause -> new TopicProbe.Result(TopicManagerStatus.START_FAILED, cause))
+                .orElseGet(() -> probe.probe(settings, loader));
         if (result.status().isFailure() && result.status() != lastProbed) {
             LOG.warn(
-                    "Kafka's own metadata manager cannot start on this broker: {}. Bridge mode needs it before a cutover"
+                    "Kafka's own metadata manager cannot start on this broker: {}. The broker needs it before a cutover"
                             + " and for a rollback. Check {}remote.log.metadata.* and"
                             + " remote.log.metadata.manager.listener.name (docs/migration.md)",
                     result.detail(),
@@ -328,14 +338,14 @@ public final class TopicManager {
     }
 
     /** Kafka's manager treats leaders and followers alike, and has a partition until it is stopped. */
-    public synchronized void onLeadershipChanges(Set<TopicIdPartition> leaders, Set<TopicIdPartition> followers) {
+    synchronized void onLeadershipChanges(Set<TopicIdPartition> leaders, Set<TopicIdPartition> followers) {
         partitions.addAll(leaders);
         partitions.addAll(followers);
         notifyManager(manager -> manager.onPartitionLeadershipChanges(leaders, followers));
     }
 
     /** Forgets partitions that the broker no longer has, and passes them on to Kafka's manager. */
-    public synchronized void onStopPartitions(Set<TopicIdPartition> stopped) {
+    synchronized void onStopPartitions(Set<TopicIdPartition> stopped) {
         partitions.removeAll(stopped);
         notifyManager(manager -> manager.onStopPartitions(stopped));
     }

@@ -1,9 +1,9 @@
 /**
- * Bridge mode: moving from Kafka's metadata topic to the catalogue and back while brokers run.
+ * Which source of truth a call goes to: the catalogue, or Kafka's metadata topic before a cutover and after a rollback.
  *
- * <p>{@link dev.shelfmark.plugin.bridge.Bridge} is the entry point. It uses Kafka's
- * {@code TopicBasedRemoteLogMetadataManager} from the broker's class path, and
- * {@link dev.shelfmark.plugin.CataloguePlugin}. docs/design/why-the-bridge-is-safe.md has the argument for its correctness.
+ * <p>{@link dev.shelfmark.plugin.bridge.Bridge} is the entry point. It uses {@link dev.shelfmark.plugin.CataloguePlugin},
+ * and Kafka's {@code TopicBasedRemoteLogMetadataManager} from the broker's class path.
+ * docs/design/why-the-bridge-is-safe.md has the argument for its correctness.
  */
 @NullMarked
 package dev.shelfmark.plugin.bridge;

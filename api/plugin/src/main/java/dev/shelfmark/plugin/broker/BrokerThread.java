@@ -53,7 +53,7 @@ public enum BrokerThread {
     public static final Duration METADATA_WAIT = Duration.ofSeconds(5);
 
     /**
-     * How long any thread may wait for the cluster's state in bridge mode. It is short because a replica fetcher may be
+     * How long any thread may wait for the cluster's state during a migration. It is short because a replica fetcher may be
      * waiting, and with it the replication of all its partitions.
      */
     public static final Duration STATE_WAIT = Duration.ofMillis(300);

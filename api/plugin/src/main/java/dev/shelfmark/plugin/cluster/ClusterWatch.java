@@ -9,10 +9,9 @@ import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.ClusterRecord;
-import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
-import dev.shelfmark.store.cluster.TopicManagerStatus;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -36,27 +35,31 @@ public final class ClusterWatch implements AutoCloseable {
             ClusterWatch.class.getPackage().getImplementationVersion(), "(unpackaged build)");
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterWatch.class);
-    private static final Duration WHILE_CLOSED = Duration.ofSeconds(1);
+
+    /** The longest pause between polls while the broker is closed, or while a command may be waiting for it. */
+    private static final Duration FAST_POLL = Duration.ofSeconds(1);
+
     private static final Duration LEAVING = Duration.ofSeconds(1);
 
     private final CatalogueStore store;
     private final String clusterId;
-    private final boolean bridge;
+    private final RlmmConfig config;
     private final Duration poll;
+    private final Duration fastPoll;
     private final CatalogueGuard guard;
     private final HeartbeatWriter heartbeats;
     private final Ticker ticker;
     private final ScheduledExecutorService thread;
     private volatile @Nullable ClusterObserver observer;
-    private @Nullable CompletableFuture<ClusterSnapshot> asked;
+    private @Nullable CompletableFuture<ClusterSnapshot> requested;
     private @Nullable Future<?> scheduledPoll;
     private boolean verified;
-    private boolean outageTold;
-    private boolean failureTold;
+    private boolean outageLogged;
+    private boolean failureLogged;
     private volatile long polledServerChanges;
     private volatile boolean closing;
     private volatile @Nullable String failure;
-    private volatile ClusterSnapshot snapshot = ClusterSnapshot.beforeFirstPoll();
+    private volatile ClusterSnapshot snapshot;
 
     /** Creates the watch and connects to the store in the background. Polls begin with {@link #start}. */
     public ClusterWatch(
@@ -67,11 +70,13 @@ public final class ClusterWatch implements AutoCloseable {
             PluginEnvironment environment) {
         this.store = store;
         this.clusterId = config.clusterId();
-        this.bridge = config.bridge();
+        this.config = config;
         this.poll = config.clusterStatePoll();
+        this.fastPoll = Collections.min(List.of(poll, FAST_POLL));
         this.guard = guard;
-        this.heartbeats = new HeartbeatWriter(store, config, broker.process(), environment);
+        this.heartbeats = new HeartbeatWriter(store, config, broker.process(), fastPoll, environment);
         this.ticker = environment.ticker();
+        this.snapshot = ClusterSnapshot.beforeFirstPoll(ticker.nanoTime());
         this.thread = environment.scheduler(config.brokerId(), "watch");
         thread.execute(this::connect);
     }
@@ -83,60 +88,6 @@ public final class ClusterWatch implements AutoCloseable {
         } catch (RuntimeException | Error e) {
             // The first poll tries again and reports the failure.
             LOG.debug("Cluster {}: the store cannot be reached yet", clusterId, e);
-        }
-    }
-
-    /**
-     * The result of a poll.
-     *
-     * @param state the cluster's state, or null if it is unknown
-     * @param reason why the state is unknown
-     * @param revision the revision of the cluster's record, or 0
-     * @param seenAtNanos when the poll began, by {@link System#nanoTime()}
-     */
-    public record ClusterSnapshot(@Nullable ClusterState state, String reason, long revision, long seenAtNanos) {
-
-        /** Returns the snapshot of a watch that has not polled yet. */
-        public static ClusterSnapshot beforeFirstPoll() {
-            return new ClusterSnapshot(null, "the store has not been reached yet", 0, System.nanoTime());
-        }
-
-        /** Whether both polls have found the same state and revision. After a failover, a revision may be used again. */
-        public boolean hasSameRecordAs(ClusterSnapshot other) {
-            return state == other.state && revision == other.revision;
-        }
-
-        /** Returns the nanoseconds since the poll began. */
-        public long ageNanos() {
-            return System.nanoTime() - seenAtNanos;
-        }
-
-        /** Returns where every acknowledged change is: nowhere if the state is unknown. */
-        public SourceOfTruth source() {
-            return state == null ? SourceOfTruth.NOWHERE : state.sourceOfTruth();
-        }
-
-        /** Returns where writes may go: nowhere while the cluster drains. */
-        public SourceOfTruth writable() {
-            return state != null && state.draining() ? SourceOfTruth.NOWHERE : source();
-        }
-    }
-
-    /**
-     * The revision of the cluster's record on which this broker acts.
-     *
-     * @param state the state of that revision, or null if there is none yet
-     * @param revision the revision, or 0
-     * @param waitingFor what keeps the broker from a later revision, for display; may be empty
-     * @param topicManager the bridge's report about Kafka's own metadata manager
-     */
-    public record Acknowledgement(
-            @Nullable ClusterState state, long revision, String waitingFor, TopicManagerStatus topicManager) {
-        public static final Acknowledgement NOTHING = new Acknowledgement(null, 0, "");
-
-        /** Creates an acknowledgement that says nothing about Kafka's own metadata manager. */
-        public Acknowledgement(@Nullable ClusterState state, long revision, String waitingFor) {
-            this(state, revision, waitingFor, TopicManagerStatus.NOT_REPORTED);
         }
     }
 
@@ -160,8 +111,8 @@ public final class ClusterWatch implements AutoCloseable {
     }
 
     /** Starts to poll, and passes each result to an observer. */
-    public void start(ClusterObserver told) {
-        observer = told;
+    public void start(ClusterObserver receiver) {
+        observer = receiver;
         thread.execute(this::pollAgain);
     }
 
@@ -176,10 +127,8 @@ public final class ClusterWatch implements AutoCloseable {
     }
 
     private void pollLater() {
-        boolean known =
-                failure == null && (snapshot.state() == ClusterState.READY || (bridge && snapshot.state() != null));
-        boolean isCalm = known && !guard.awaitsExamination() && !guard.isContested();
-        Duration next = isCalm || poll.compareTo(WHILE_CLOSED) < 0 ? poll : WHILE_CLOSED;
+        boolean isCalm = failure == null && snapshot.settled() && !guard.awaitsExamination() && !guard.isContested();
+        Duration next = isCalm ? poll : fastPoll;
         // Jitter, so that brokers that were started together do not poll together.
         long nanos = (long) (next.toNanos() * ticker.jitter().nextDouble(0.8, 1.0));
         if (scheduledPoll != null) {
@@ -202,21 +151,21 @@ public final class ClusterWatch implements AutoCloseable {
      * The future fails with a {@link StoreException} if the store cannot be read.
      */
     public synchronized CompletableFuture<ClusterSnapshot> nextPoll() {
-        if (asked == null) {
+        if (requested == null) {
             if (closing) {
                 return CompletableFuture.failedFuture(new StoreException.Unavailable("the plugin is closed", null));
             }
-            asked = new CompletableFuture<>();
-            thread.execute(this::pollForThoseWhoAsked);
+            requested = new CompletableFuture<>();
+            thread.execute(this::pollOnRequest);
         }
-        return asked;
+        return requested;
     }
 
-    private void pollForThoseWhoAsked() {
+    private void pollOnRequest() {
         CompletableFuture<ClusterSnapshot> answer;
         synchronized (this) {
-            answer = asked;
-            asked = null;
+            answer = requested;
+            requested = null;
         }
         if (answer == null) {
             return;
@@ -241,15 +190,15 @@ public final class ClusterWatch implements AutoCloseable {
             }
             Examination examination = examine(began);
             ClusterSnapshot next = examination.snapshot();
-            failureTold = false;
+            failureLogged = false;
             failure = null;
-            if (outageTold) {
-                outageTold = false;
+            if (outageLogged) {
+                outageLogged = false;
                 LOG.info("Cluster {}: the store can be reached again", clusterId);
             }
             observer.observed(next);
             if (!guard.isContested()) {
-                heartbeats.beatIfDue(observer.acknowledgement(), snapshot.revision());
+                heartbeats.beatIfDue(observer.acknowledgement(), next, snapshot.revision());
             }
             snapshot = next;
             if (examination.verdict() instanceof Verdict.Open open) {
@@ -267,8 +216,8 @@ public final class ClusterWatch implements AutoCloseable {
             throw e;
         } catch (RuntimeException | Error e) {
             // The watch must continue, and whoever waits for this poll must get an answer.
-            if (!failureTold) {
-                failureTold = true;
+            if (!failureLogged) {
+                failureLogged = true;
                 LOG.error(
                         "Cluster {}: reading its state failed unexpectedly (logged once until it succeeds)",
                         clusterId,
@@ -288,19 +237,15 @@ public final class ClusterWatch implements AutoCloseable {
         long serverChanges = store.serverChanges();
         polledServerChanges = serverChanges;
         ClusterRecord cluster = store.cluster(clusterId).orElse(null);
-        Verdict verdict;
-        if (bridge && cluster != null && cluster.registeredAsNew()) {
-            verdict = new Verdict.Closed("cluster " + clusterId + " was registered as new and never imported, so the"
-                    + " catalogue lacks what is in Kafka's metadata topic; run 'shelfmark migrate', or 'shelfmark rollback'"
-                    + " if the cluster is to leave the catalogue");
-        } else {
-            verdict = guard.check(cluster, serverChanges);
-        }
+        Verdict verdict = guard.check(cluster, serverChanges);
+        boolean migrating = cluster == null ? snapshot.migrating() : cluster.migrating();
+        Duration lease = migrating ? config.shortLease() : config.longLease();
         if (cluster != null && verdict instanceof Verdict.Open) {
-            return new Examination(new ClusterSnapshot(cluster.state(), "", cluster.revision(), began), verdict);
+            return new Examination(
+                    new ClusterSnapshot(cluster.state(), "", cluster.revision(), migrating, lease, began), verdict);
         }
         String reason = ((Verdict.Closed) verdict).reason();
-        return new Examination(new ClusterSnapshot(null, reason, 0, began), verdict);
+        return new Examination(new ClusterSnapshot(null, reason, 0, migrating, lease, began), verdict);
     }
 
     private void publishRecord(Verdict.Open open) {
@@ -313,19 +258,19 @@ public final class ClusterWatch implements AutoCloseable {
     }
 
     private void unknown(ClusterObserver observer, String reason, long began) {
-        ClusterSnapshot next = new ClusterSnapshot(null, reason, snapshot.revision(), began);
+        ClusterSnapshot next = snapshot.unknown(reason, began);
         observer.observed(next);
         snapshot = next;
     }
 
-    /** Keeps the last known state. The gate and the bridge limit how long they trust it. */
+    /** Keeps the last known state. Its lease limits how long it counts. */
     private void unreachable(ClusterObserver observer, String reason) {
         guard.onStoreFailure();
         ClusterSnapshot before = snapshot;
         if (before.state() == null) {
             unknown(observer, reason, before.seenAtNanos());
-        } else if (!outageTold && ticker.nanoTime() - before.seenAtNanos() > 2 * poll.toNanos()) {
-            outageTold = true;
+        } else if (!outageLogged && ticker.nanoTime() - before.seenAtNanos() > 2 * poll.toNanos()) {
+            outageLogged = true;
             LOG.warn("Cluster {}: the store cannot be reached (logged once until it can): {}", clusterId, reason);
         }
     }
@@ -357,6 +302,6 @@ public final class ClusterWatch implements AutoCloseable {
         thread.shutdownNow();
 
         // This poll fails at once, which tells those who wait that the plugin is closed.
-        pollForThoseWhoAsked();
+        pollOnRequest();
     }
 }

@@ -1,7 +1,6 @@
 package dev.shelfmark.plugin.cluster;
 
 import dev.shelfmark.config.RlmmConfig;
-import dev.shelfmark.plugin.cluster.ClusterWatch.Acknowledgement;
 import dev.shelfmark.plugin.config.PluginEnvironment;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CatalogueStore;
@@ -16,25 +15,30 @@ import org.slf4j.LoggerFactory;
 final class HeartbeatWriter {
 
     private static final Logger LOG = LoggerFactory.getLogger(HeartbeatWriter.class);
-    private static final Duration INTERVAL_WITHOUT_BRIDGE = Duration.ofSeconds(60);
+    private static final Duration USUAL_INTERVAL = Duration.ofSeconds(60);
 
     private final CatalogueStore store;
     private final RlmmConfig config;
     private final String incarnation;
     private final PluginEnvironment environment;
-    private final Duration interval;
+    private final Duration migrationInterval;
     private long beats;
     private Deadline nextBeat;
     private Acknowledgement lastAcknowledged = Acknowledgement.NOTHING;
     private boolean hasWarned;
 
-    HeartbeatWriter(CatalogueStore store, RlmmConfig config, String incarnation, PluginEnvironment environment) {
+    HeartbeatWriter(
+            CatalogueStore store,
+            RlmmConfig config,
+            String incarnation,
+            Duration fastPoll,
+            PluginEnvironment environment) {
         this.store = store;
         this.config = config;
         this.incarnation = incarnation;
         this.environment = environment;
         // Polls are jittered. With half an interval, a poll that comes early still sends its heartbeat.
-        this.interval = config.bridge() ? config.clusterStatePoll().dividedBy(2) : INTERVAL_WITHOUT_BRIDGE;
+        this.migrationInterval = fastPoll.dividedBy(2);
         this.nextBeat = Deadline.in(Duration.ZERO, environment.ticker());
     }
 
@@ -42,46 +46,48 @@ final class HeartbeatWriter {
      * Writes a heartbeat if one is due. A failure is only logged: a missing heartbeat causes no wrong answer, because
      * {@code shelfmark migrate} and {@code shelfmark rollback} wait for it.
      *
+     * @param polled the poll that has just ended
      * @param previousRevision the revision of the cluster's record at the poll before this one
      */
-    void beatIfDue(Acknowledgement acknowledgement, long previousRevision) {
-        if (!config.bridge() && !isReportable(acknowledgement, previousRevision)) {
+    void beatIfDue(Acknowledgement acknowledgement, ClusterSnapshot polled, long previousRevision) {
+        if (!polled.migrating() && !isReportable(acknowledgement, previousRevision)) {
             return;
         }
         if (beats > 0 && !nextBeat.passed() && acknowledgement.equals(lastAcknowledged)) {
             return;
         }
         try {
-            store.heartbeat(heartbeat(acknowledgement));
+            store.heartbeat(heartbeat(acknowledgement, polled));
             beats++;
             lastAcknowledged = acknowledgement;
             hasWarned = false;
         } catch (RuntimeException | Error e) {
             warn(e);
         }
-        nextBeat = Deadline.in(interval, environment.ticker());
+        nextBeat = Deadline.in(polled.migrating() ? migrationInterval : USUAL_INTERVAL, environment.ticker());
     }
 
     /**
-     * Without the bridge nobody counts the writes under way, so a broker reports that it has closed only after a whole
-     * poll. It reports at once that it is open, or it would look silent. While its guard is closed it reports nothing.
+     * Outside a migration a refused process reports nothing, because it may be a copy of the broker. A broker reports
+     * {@code restoring} only after a whole poll, so that a replay of its journal has time to end. It reports {@code ready}
+     * at once, or it would look silent.
      */
     private static boolean isReportable(Acknowledgement acknowledgement, long previousRevision) {
         return acknowledgement.state() == ClusterState.READY
                 || (acknowledgement.state() != null && acknowledgement.revision() == previousRevision);
     }
 
-    private BrokerHeartbeat heartbeat(Acknowledgement acknowledgement) {
+    private BrokerHeartbeat heartbeat(Acknowledgement acknowledgement, ClusterSnapshot polled) {
         return new BrokerHeartbeat(
                 config.clusterId(),
                 config.brokerId(),
                 incarnation,
                 beats + 1,
-                config.mode(),
+                polled.migrating() ? BrokerHeartbeat.Mode.BRIDGE : BrokerHeartbeat.Mode.CATALOGUE,
                 ClusterWatch.VERSION,
                 acknowledgement.state(),
                 acknowledgement.revision(),
-                config.lease(),
+                polled.lease(),
                 environment.clock().instant().plus(store.clockOffset()),
                 acknowledgement.waitingFor(),
                 acknowledgement.topicManager());

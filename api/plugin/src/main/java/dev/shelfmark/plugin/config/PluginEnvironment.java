@@ -1,8 +1,13 @@
 package dev.shelfmark.plugin.config;
 
 import dev.shelfmark.retry.Ticker;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryType;
+import java.lang.management.MemoryUsage;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 
@@ -38,6 +43,17 @@ public interface PluginEnvironment {
     /** Returns the directory in which the broker keeps its checkpoints. */
     default StateDirectory stateDirectory(Path path) {
         return new DiskStateDirectory(path);
+    }
+
+    /** Returns the bytes by which the heap's content could grow, as of the last garbage collections. */
+    default long freeHeapBytes() {
+        long live = ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool -> pool.getType() == MemoryType.HEAP)
+                .map(MemoryPoolMXBean::getCollectionUsage)
+                .filter(Objects::nonNull)
+                .mapToLong(MemoryUsage::getUsed)
+                .sum();
+        return Runtime.getRuntime().maxMemory() - live;
     }
 
     /** Whether metrics are published through JMX. */

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * Decides with each poll whether this broker may use the database. It asks two questions, in this order:
  *
  * <ol>
- *   <li>Is this the catalogue that the broker knows? ({@link AdmissionRules})
+ *   <li>Is this the catalogue that the broker knows? ({@link AdmissionRules}, {@link UnimportedData})
  *   <li>Is this process the broker, and not a copy? ({@link IdentityCheck})
  * </ol>
  *
@@ -50,6 +50,7 @@ public final class CatalogueGuard {
     private final DuplicateBrokerGuard duplicates;
     private final BrokerRecordWriter writer;
     private final IdentityCheck identity;
+    private final UnimportedData unimportedData;
     private final SilentBrokers silentBrokers;
 
     /** The id of the catalogue that the journal belongs to; null until the first catalogue is admitted. */
@@ -62,6 +63,7 @@ public final class CatalogueGuard {
      *
      * @param trust is granted while the verdict is open
      * @param stateDirectory where the checkpoints are kept; it may not exist
+     * @param logDirectory the broker's first log directory; it may not exist
      */
     public CatalogueGuard(
             CatalogueStore store,
@@ -69,6 +71,7 @@ public final class CatalogueGuard {
             StoreTrust trust,
             Failover failover,
             Path stateDirectory,
+            Path logDirectory,
             PluginEnvironment environment) {
         Ticker ticker = environment.ticker();
         this.store = store;
@@ -80,6 +83,7 @@ public final class CatalogueGuard {
         this.duplicates = new DuplicateBrokerGuard(store, broker, failover::hasAssignments, ticker);
         this.writer = new BrokerRecordWriter(store, broker, checkpoints, ticker);
         this.identity = new IdentityCheck(broker, checkpoints, duplicates);
+        this.unimportedData = new UnimportedData(broker, logDirectory);
         this.silentBrokers = new SilentBrokers(ticker);
     }
 
@@ -123,6 +127,10 @@ public final class CatalogueGuard {
                 checkpoints.isNewcomer() ? AdmissionRules.admitNewcomer(seen, now) : AdmissionRules.admit(seen, now);
         if (!(admission instanceof Admission.Admit)) {
             return refuse(admission, now);
+        }
+        Optional<String> unimported = unimportedData.objection(seen, now);
+        if (unimported.isPresent()) {
+            return new Verdict.Closed(unimported.get());
         }
         if (!AdmissionRules.isAuthoritative(seen, now)) {
             useCatalogue(Failover.NO_CATALOGUE);

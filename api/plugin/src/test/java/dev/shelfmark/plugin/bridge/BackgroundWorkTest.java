@@ -43,8 +43,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A broker's polls and purges continue after any failure. */
 class BackgroundWorkTest {
-
-    private static final String BOOTSTRAP = "remote.log.metadata.common.client.bootstrap.servers";
     private static final Duration SOON = Duration.ofSeconds(10);
 
     private final String cluster = "cluster-" + UUID.randomUUID();
@@ -237,9 +235,8 @@ class BackgroundWorkTest {
     }
 
     /** The pool's message has a different duration each time, and is sometimes the driver's message. */
-    @ParameterizedTest
-    @ValueSource(strings = {"none", "bridge"})
-    void anOutageAtStartupIsLoggedOnceEvenIfItsDurationsDiffer(String mode) {
+    @Test
+    void anOutageAtStartupIsLoggedOnceEvenIfItsDurationsDiffer() {
         AtomicInteger polls = new AtomicInteger();
         server.beforePoll = () -> {
             int poll = polls.incrementAndGet();
@@ -250,7 +247,7 @@ class BackgroundWorkTest {
                     null);
         };
         String log = logWhile(() -> {
-            start("migration.mode", mode, BOOTSTRAP, "localhost:9");
+            start();
             Awaitility.await().atMost(SOON).until(() -> polls.get() > 5);
         });
 
@@ -323,16 +320,16 @@ class BackgroundWorkTest {
         assertThat(notice.orElseThrow().at()).isAfter(storeTime);
     }
 
-    /** Without the bridge a closed broker writes no heartbeat, and so counts as silent. */
+    /** Outside a migration a closed broker writes no heartbeat, and so counts as silent. */
     @Test
-    void aClosedBrokerInBridgeModeGivesTheReasonInItsHeartbeat() {
-        start("migration.mode", "bridge", BOOTSTRAP, "localhost:1");
+    void aClosedBrokerOfAMigratingClusterGivesTheReasonInItsHeartbeat() {
+        start();
         Awaitility.await()
                 .atMost(SOON)
                 .until(() -> server.database.heartbeats(cluster).stream()
                         .anyMatch(beat -> beat.acknowledgedRevision() == 2));
 
-        server.restored = Optional.of(new ClusterRecord(cluster, ClusterState.READY, 1, Instant.EPOCH, "test", ""));
+        server.restored = Optional.of(new ClusterRecord(cluster, ClusterState.IMPORTING, 1, Instant.EPOCH, "test", ""));
 
         Awaitility.await()
                 .atMost(SOON)

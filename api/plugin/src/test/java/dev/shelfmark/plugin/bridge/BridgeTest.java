@@ -11,6 +11,7 @@ import dev.shelfmark.catalogue.CatalogueSettings;
 import dev.shelfmark.catalogue.SegmentCatalogue;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.plugin.bridge.SwitchableProvider.Server;
+import dev.shelfmark.plugin.config.PluginEnvironment;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionDeletion;
@@ -22,6 +23,7 @@ import dev.shelfmark.store.StateChangeReason;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
+import dev.shelfmark.store.cluster.BrokerHeartbeat.Mode;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -30,6 +32,7 @@ import dev.shelfmark.store.memory.InMemoryAdministration;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import java.io.IOException;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -50,7 +53,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.apache.kafka.server.log.remote.metadata.storage.TopicBasedRemoteLogMetadataManager;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
@@ -66,8 +68,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** One broker in bridge mode while its cluster's record moves: what it answers, what it writes where, and what it acknowledges. */
+/** One broker while its cluster's record moves: what it answers, what it writes where, and what it acknowledges. */
 @Timeout(60)
 final class BridgeTest {
 
@@ -78,7 +81,14 @@ final class BridgeTest {
     private final TopicBasedRemoteLogMetadataManager.Topic topic = TopicBasedRemoteLogMetadataManager.of(cluster);
     private final TopicIdPartition partition = new TopicIdPartition(Uuid.randomUuid(), 0, "orders");
     private volatile TopicProbe.Result probed = TopicProbe.Result.STARTABLE;
-    private final CatalogueRemoteLogMetadataManager broker = Plugins.probing(() -> probed);
+    private volatile long freeHeapBytes = Long.MAX_VALUE;
+    private final AtomicInteger probes = new AtomicInteger();
+    private final CatalogueRemoteLogMetadataManager broker = Plugins.probing(this::probe, new PluginEnvironment() {
+        @Override
+        public long freeHeapBytes() {
+            return freeHeapBytes;
+        }
+    });
     private ServerSocket listener;
     private long revision;
 
@@ -96,6 +106,11 @@ final class BridgeTest {
         listener.close();
     }
 
+    private TopicProbe.Result probe() {
+        probes.incrementAndGet();
+        return probed;
+    }
+
     private Map<String, Object> settings(String... more) {
         Map<String, Object> settings = new HashMap<>(Map.of(
                 "store", "switchable",
@@ -104,7 +119,6 @@ final class BridgeTest {
                 "broker.id", 1,
                 "log.dir", "/nowhere",
                 "cluster.state.poll.ms", "100",
-                "migration.mode", "bridge",
                 "migration.lease.ms", "2000",
                 "remote.log.metadata.topic.num.partitions", "3"));
         settings.put("remote.log.metadata.common.client.bootstrap.servers", "localhost:" + listener.getLocalPort());
@@ -127,6 +141,16 @@ final class BridgeTest {
         }
         assertThat(server.database.putCluster(new ClusterRecord(cluster, state, ++revision, Instant.EPOCH, "test", "")))
                 .isTrue();
+    }
+
+    private void put(ClusterState state, CatalogueCondition condition) {
+        assertThat(server.database.putCluster(
+                        new ClusterRecord(cluster, state, ++revision, Instant.EPOCH, "test", "", condition)))
+                .isTrue();
+    }
+
+    private void prepareRollback() {
+        put(ClusterState.READY, CatalogueCondition.PREPARING_ROLLBACK);
     }
 
     private Optional<BrokerHeartbeat> beat() {
@@ -274,7 +298,7 @@ final class BridgeTest {
     }
 
     @Test
-    void aWriteThatSleptThroughTheSwitchIsCarriedOver() throws Exception {
+    void aWriteThatSleptThroughTheCutoverIsCarriedOver() throws Exception {
         start(ClusterState.IMPORTING);
         RemoteLogSegmentMetadata segment = started(0);
         done(broker.addRemoteLogSegmentMetadata(segment));
@@ -298,9 +322,15 @@ final class BridgeTest {
         awaitAcknowledged();
     }
 
-    @Test
-    void aWriteToTheCatalogueThatSleptThroughTheWayBackIsCarriedOver() throws Exception {
+    /** Under the long lease this takes an operator who wrongly declares the broker absent. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aWriteToTheCatalogueThatSleptThroughARollbackIsCarriedOver(boolean shortLease) throws Exception {
         start(ClusterState.READY);
+        if (shortLease) {
+            prepareRollback();
+            awaitAcknowledged();
+        }
         server.sleep = new CountDownLatch(1);
         RemoteLogSegmentMetadata segment = started(0);
         CompletableFuture<Void> late = broker.addRemoteLogSegmentMetadata(segment);
@@ -317,7 +347,7 @@ final class BridgeTest {
     }
 
     @Test
-    void acknowledgesOnlyWhenNothingOfBeforeIsUnderWay() throws Exception {
+    void aDrainIsAcknowledgedOnlyWhenNoEarlierWriteIsUnderWay() throws Exception {
         start(ClusterState.IMPORTING);
         topic.acknowledgement = new CountDownLatch(1);
         RemoteLogSegmentMetadata segment = started(0);
@@ -355,7 +385,7 @@ final class BridgeTest {
     }
 
     @Test
-    void norByABrokerThatHasRestartedAndHasNoPartitionsYet(@TempDir Path logs) throws Exception {
+    void aRestartedBrokerWithoutPartitionsStillReportsLostUploads(@TempDir Path logs) throws Exception {
         start(ClusterState.READY, "log.dir", logs.toString());
         RemoteLogSegmentMetadata segment = started(0);
         done(broker.addRemoteLogSegmentMetadata(segment));
@@ -373,7 +403,7 @@ final class BridgeTest {
     }
 
     @Test
-    void whileDrainingEachReadLooksAtTheSwitchFirst() throws Exception {
+    void whileDrainingEachReadPollsFirst() throws Exception {
         start(ClusterState.IMPORTING, "cluster.state.poll.ms", "60000");
         move(ClusterState.DRAINING_TO_READY);
         soon(() -> assertThat(beat().map(BrokerHeartbeat::acknowledgedRevision)).contains(revision));
@@ -388,7 +418,7 @@ final class BridgeTest {
 
     @Test
     void writesFailPastTheirBoundAndSayWhatToDo() {
-        start(ClusterState.IMPORTING, "migration.write.wait.ms", "1000");
+        start(ClusterState.IMPORTING, "write.timeout.ms", "250");
         moveAndAwait(ClusterState.DRAINING_TO_READY);
         CompletableFuture<Void> write = broker.addRemoteLogSegmentMetadata(started(0));
         assertThatThrownBy(() -> done(write))
@@ -486,8 +516,10 @@ final class BridgeTest {
     }
 
     @Test
-    void aLargeDeletionSetsTheMarkThroughTheBridgeToo() throws Exception {
+    void aLargeDeletionSetsTheMarkUnderTheShortLeaseToo() throws Exception {
         start(ClusterState.READY);
+        prepareRollback();
+        awaitAcknowledged();
         CatalogueStore store = new InMemoryCatalogueStore(server.database, Retention.NONE, StoreListener.NONE);
         done(CompletableFuture.allOf(IntStream.rangeClosed(0, store.maxSegmentsPerCommit())
                 .mapToObj(i -> broker.addRemoteLogSegmentMetadata(started(10L * i)))
@@ -535,7 +567,7 @@ final class BridgeTest {
     }
 
     @Test
-    void backOnTheTopicANewManagerReadsItAll() throws Exception {
+    void afterARollbackANewManagerReadsTheTopic() throws Exception {
         start(ClusterState.READY);
         assertThat(topic.managers).isEmpty();
         RemoteLogSegmentMetadata segment = started(0);
@@ -558,7 +590,7 @@ final class BridgeTest {
     /** Such as one that was stopped for minutes: what was exported meanwhile may be ahead of what its manager has read. */
     @ParameterizedTest
     @EnumSource(names = {"IMPORTING", "DRAINING_TO_READY", "BRIDGED"})
-    void aManagerFromBeforeASwitchThatWasNotSeenIsNotAsked(ClusterState after) {
+    void aManagerFromBeforeAMissedCutoverIsReplaced(ClusterState after) {
         start(ClusterState.IMPORTING);
         server.down = true;
         move(ClusterState.DRAINING_TO_READY);
@@ -577,7 +609,7 @@ final class BridgeTest {
     }
 
     @Test
-    void aManagerStaysWhenASwitchWasGivenUp() {
+    void aManagerStaysWhenACutoverWasGivenUp() {
         start(ClusterState.IMPORTING);
         moveAndAwait(ClusterState.DRAINING_TO_READY);
         moveAndAwait(ClusterState.IMPORTING);
@@ -638,7 +670,7 @@ final class BridgeTest {
         done(waiting);
         assertThat(inTopic(segment)).isPresent();
         assertThat(topic.managers)
-                .as("the topic may be fenced, and only a new manager refuses to answer then")
+                .as("the topic may have its cutover marker, and only a new manager refuses to answer then")
                 .map(manager -> manager.closed)
                 .containsExactly(true, false);
 
@@ -648,23 +680,159 @@ final class BridgeTest {
         assertThat(listed()).containsExactly(segment.remoteLogSegmentId().id());
     }
 
+    /** Writes Kafka's files of a log whose offsets 0 to 99 are in the remote tier only. */
+    private void tieredLog(Path logs) throws IOException {
+        Path log = Files.createDirectory(logs.resolve("orders-0"));
+        Files.createFile(log.resolve("00000000000000000100.log"));
+        Files.writeString(log.resolve("partition.metadata"), "version: 0\ntopic_id: " + partition.topicId());
+        Files.writeString(logs.resolve("log-start-offset-checkpoint"), "0\n1\norders 0 0\n");
+    }
+
     @Test
-    void aReadyClusterThatNobodyImportedIsNotAnswered() {
-        server.database.putCluster(new ClusterRecord(
-                cluster,
-                ClusterState.READY,
-                ++revision,
-                Instant.EPOCH,
-                "init",
-                "",
-                CatalogueCondition.REGISTERED_AS_NEW));
-        broker.configure(settings());
+    void aClusterThatWasRegisteredAsNewOverTieredLogsIsRefusedUntilItIsImported(@TempDir Path logs, @TempDir Path state)
+            throws IOException {
+        tieredLog(logs);
+        put(ClusterState.READY, CatalogueCondition.REGISTERED_AS_NEW);
+        broker.configure(settings("log.dir", logs.toString(), "state.directory", state.toString()));
         broker.onPartitionLeadershipChanges(Set.of(partition), Set.of());
 
-        soon(() -> assertThatThrownBy(this::listed).hasMessageContaining("never imported"));
+        soon(() -> assertThatThrownBy(this::listed)
+                .hasMessageContainingAll("never imported", "1 logs", "shelfmark migrate"));
+        assertThat(broker.addRemoteLogSegmentMetadata(started(100))).isCompletedExceptionally();
 
         moveAndAwait(ClusterState.IMPORTING);
         soon(() -> assertThat(broker.isReady(partition)).isTrue());
+    }
+
+    @Test
+    void aBrokerThatHasUsedTheTopicRefusesADatabaseInWhichTheClusterIsNew(@TempDir Path logs) {
+        start(ClusterState.IMPORTING, "log.dir", logs.toString());
+
+        server.restored = Optional.of(new ClusterRecord(
+                cluster, ClusterState.READY, 1, Instant.EPOCH, "init", "", CatalogueCondition.REGISTERED_AS_NEW));
+
+        soon(() -> assertThatThrownBy(this::listed).hasMessageContaining("has last used Kafka's metadata topic"));
+    }
+
+    @Test
+    void aBrokerOfANewClusterThatHasTieredAndLostItsCheckpointOpens(@TempDir Path logs) throws IOException {
+        put(ClusterState.READY, CatalogueCondition.REGISTERED_AS_NEW);
+        try (CatalogueRemoteLogMetadataManager earlier = Plugins.probing(() -> probed)) {
+            earlier.configure(settings("log.dir", logs.toString()));
+            soon(() -> assertThat(earlier.isReady(partition)).isTrue());
+        }
+        tieredLog(logs);
+        Files.delete(logs.resolve("shelfmark-catalogue-checkpoint"));
+
+        broker.configure(settings("log.dir", logs.toString()));
+
+        soon(() -> assertThat(broker.isReady(partition)).isTrue());
+    }
+
+    @Test
+    void afterTheCutoverAWriteCostsNoPollAndAnOutageOutlastsTheShortLease() throws Exception {
+        start(ClusterState.IMPORTING, "cluster.state.poll.ms", "60000", "cache.leader.max.staleness.ms", "0");
+        assertThat(beat().orElseThrow())
+                .returns(Mode.BRIDGE, BrokerHeartbeat::mode)
+                .returns(Duration.ofSeconds(2), BrokerHeartbeat::lease);
+        moveAndAwait(ClusterState.DRAINING_TO_READY);
+        moveAndAwait(ClusterState.READY);
+        BrokerHeartbeat settled = beat().orElseThrow();
+        assertThat(settled)
+                .returns(Mode.CATALOGUE, BrokerHeartbeat::mode)
+                .returns(Duration.ofMinutes(6), BrokerHeartbeat::lease);
+        AtomicInteger polls = new AtomicInteger();
+        server.beforePoll = polls::incrementAndGet;
+
+        for (int i = 0; i < 20; i++) {
+            RemoteLogSegmentMetadata segment = started(10L * i);
+            done(broker.addRemoteLogSegmentMetadata(segment));
+            done(broker.updateRemoteLogSegmentMetadata(finished(segment)));
+        }
+        assertThat(listed()).hasSize(20);
+        server.down = true;
+
+        Awaitility.await().during(Duration.ofMillis(2_500)).atMost(SOON).until(() -> broker.isReady(partition));
+        assertThat(polls)
+                .as("at most the poll that Kafka's manager asked for when it started")
+                .hasValueLessThan(2);
+        assertThat(beat()).contains(settled);
+    }
+
+    @Test
+    void aReadyClusterNeedsNoneOfKafkasSettingsAndARollbackReportsThem() throws Exception {
+        start(
+                ClusterState.READY,
+                "remote.log.metadata.common.client.bootstrap.servers",
+                "",
+                "remote.log.metadata.topic.num.partitions",
+                "0");
+        done(broker.addRemoteLogSegmentMetadata(started(0)));
+        assertThat(beat().map(BrokerHeartbeat::topicManager)).contains(TopicManagerStatus.NOT_REPORTED);
+
+        prepareRollback();
+
+        awaitReport(TopicManagerStatus.START_FAILED);
+        done(broker.addRemoteLogSegmentMetadata(started(10)));
+        assertThat(topic.managers).isEmpty();
+    }
+
+    @Test
+    void theSettingsOfTheLastReleaseChangeNothing() {
+        start(ClusterState.READY, "migration.mode", "bridge", "migration.write.wait.ms", "1000");
+
+        assertThat(beat().map(BrokerHeartbeat::mode)).contains(Mode.CATALOGUE);
+        assertThat(probes).hasValue(0);
+    }
+
+    @Test
+    void theShortLeaseIsAcknowledgedOnlyWhenNoWriteOfTheLongOneIsUnderWay() throws Exception {
+        start(ClusterState.READY);
+        server.sleep = new CountDownLatch(1);
+        CompletableFuture<Void> frozen = broker.addRemoteLogSegmentMetadata(started(0));
+        soon(() -> assertThat(server.asleep).isTrue());
+
+        prepareRollback();
+
+        soon(() -> assertThat(beat().map(BrokerHeartbeat::waitingFor)).contains("1 writes that are under way"));
+        assertThat(beat().map(BrokerHeartbeat::acknowledgedRevision)).contains(revision - 1);
+        server.sleep.countDown();
+        done(frozen);
+        awaitAcknowledged();
+    }
+
+    @Test
+    void aRollbackShortensTheLeaseAndOneThatStopsShortRestoresIt() throws Exception {
+        start(ClusterState.READY);
+        prepareRollback();
+        awaitAcknowledged();
+        assertThat(beat().map(BrokerHeartbeat::mode)).contains(Mode.BRIDGE);
+        assertThat(listed()).isEmpty();
+
+        server.down = true;
+        soon(() -> assertThat(broker.isReady(partition)).isFalse());
+        assertThatThrownBy(this::listed).isInstanceOf(ReplicaNotAvailableException.class);
+        server.down = false;
+
+        moveAndAwait(ClusterState.READY);
+        assertThat(beat().orElseThrow())
+                .returns(Mode.CATALOGUE, BrokerHeartbeat::mode)
+                .returns(Duration.ofMillis(300_100), BrokerHeartbeat::lease);
+    }
+
+    @Test
+    void aBrokerReportsThatItsFollowedSegmentsWouldNotFitIntoTheHeap() {
+        start(ClusterState.READY);
+        broker.onPartitionLeadershipChanges(Set.of(), Set.of(partition));
+        intoTheCatalogue(started(0));
+        freeHeapBytes = 2 * HeapEstimate.BYTES_PER_SEGMENT;
+        prepareRollback();
+        awaitReport(TopicManagerStatus.STARTABLE);
+
+        intoTheCatalogue(started(10));
+        prepareRollback();
+
+        awaitReport(TopicManagerStatus.NOT_ENOUGH_HEAP);
     }
 
     @Test
@@ -677,7 +845,7 @@ final class BridgeTest {
     }
 
     @Test
-    void theManagerOfTheTopicIsMadeWhenTheListenerIsUp() throws Exception {
+    void kafkasManagerIsCreatedWhenTheListenerIsUp() throws Exception {
         int port = listener.getLocalPort();
         listener.close();
         move(ClusterState.IMPORTING);
@@ -694,6 +862,7 @@ final class BridgeTest {
     @Test
     void aManagerThatWouldStopTheBrokerIsReportedAndNotStarted() {
         start(ClusterState.READY);
+        prepareRollback();
         awaitReport(TopicManagerStatus.STARTABLE);
 
         probed = new TopicProbe.Result(TopicManagerStatus.WRONG_PARTITION_COUNT, "5, not 50");
@@ -717,7 +886,7 @@ final class BridgeTest {
     }
 
     @Test
-    void theManagerOfTheTopicIsTriedAgainAfterAnError() {
+    void kafkasManagerIsTriedAgainAfterAnError() {
         AtomicInteger tries = new AtomicInteger();
         topic.beforeConfigure = () -> {
             if (tries.incrementAndGet() == 1) {
@@ -731,7 +900,7 @@ final class BridgeTest {
     }
 
     @Test
-    void theManagerOfTheTopicIsTriedAgainAfterAFailureThatCanNotBeTold() {
+    void kafkasManagerIsTriedAgainAfterAFailureThatCannotBeLogged() {
         AtomicInteger tries = new AtomicInteger();
         topic.beforeConfigure = () -> {
             if (tries.incrementAndGet() == 1) {
@@ -759,7 +928,7 @@ final class BridgeTest {
 
     /** Kafka tells of a partition once: a manager that did not take it in would never be ready for it. */
     @Test
-    void aManagerThatCouldNotBeToldOfAPartitionIsMadeAnew() {
+    void aManagerThatFailsInALeadershipCallbackIsReplaced() {
         start(ClusterState.IMPORTING);
         topic.beforeLeadership = failingOnce();
         TopicIdPartition another = new TopicIdPartition(Uuid.randomUuid(), 1, "orders");
@@ -771,7 +940,7 @@ final class BridgeTest {
     }
 
     @Test
-    void aFailureThatCanNotBeToldIsNoneOfWhoTellsOfPartitions() {
+    void aLeadershipCallbackThrowsNothingEvenIfTheFailureCannotBeLogged() {
         start(ClusterState.IMPORTING);
         topic.beforeLeadership = () -> {
             topic.beforeLeadership = () -> {};
@@ -780,25 +949,19 @@ final class BridgeTest {
 
         Throwable told = catchThrowable(() -> broker.onPartitionLeadershipChanges(Set.of(partition), Set.of()));
 
-        // Not told of by its message, which it has not.
+        // An assertion on the failure itself would ask for its message, which throws.
         assertThat(told == null).isTrue();
         onlyTheLastIsOpen(2);
     }
 
     @Test
-    void onlyKafkasOwnKeysPass() {
-        assertThatThrownBy(() -> new CatalogueRemoteLogMetadataManager()
-                        .configure(settings("remote.log.metadata.topic.num.partition", "3")))
-                .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("remote.log.metadata.topic.num.partitions");
-        assertThatThrownBy(() -> new CatalogueRemoteLogMetadataManager()
-                        .configure(settings("remote.log.metadata.topic.num.partitions", "0")))
-                .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("0 partitions");
-        assertThatThrownBy(() -> new CatalogueRemoteLogMetadataManager()
-                        .configure(settings("remote.log.metadata.common.client.bootstrap.servers", "")))
-                .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("remote.log.metadata.manager.listener.name");
+    void settingsThatKafkasManagerRejectsAreReportedAndTheBrokerStarts() {
+        move(ClusterState.IMPORTING);
+        broker.configure(settings("remote.log.metadata.topic.num.partitions", "0"));
+
+        awaitReport(TopicManagerStatus.START_FAILED);
+        assertThat(topic.managers).isEmpty();
+        assertThatThrownBy(this::listed).isInstanceOf(ReplicaNotAvailableException.class);
     }
 
     private static Runnable failingOnce() {
@@ -829,14 +992,14 @@ final class BridgeTest {
     }
 
     @Test
-    void aManagerThatFailsWhenItIsToldItsPartitionsIsClosed() {
+    void aManagerThatFailsWhenItGetsItsPartitionsIsClosed() {
         topic.beforeLeadership = failingOnce();
         start(ClusterState.IMPORTING);
         onlyTheLastIsOpen(2);
     }
 
     @Test
-    void aManagerThatFailsWhenItIsToldThatTheBrokerIsReadyIsClosed() {
+    void aManagerThatFailsInOnBrokerReadyIsClosed() {
         topic.beforeReady = failingOnce();
         start(ClusterState.IMPORTING);
         onlyTheLastIsOpen(2);
@@ -855,9 +1018,9 @@ final class BridgeTest {
         moveAndAwait(ClusterState.DRAINING_TO_READY);
     }
 
-    /** From the one who asks for it a new thread takes its class loader. */
-    private static final class WhoCanMakeNoThread extends Thread {
-        WhoCanMakeNoThread(Runnable task) {
+    /** A new thread takes its class loader from the thread that creates it. */
+    private static final class ThreadThatCannotCreateThreads extends Thread {
+        ThreadThatCannotCreateThreads(Runnable task) {
             super(task);
         }
 
@@ -872,7 +1035,8 @@ final class BridgeTest {
     void aReportForWhichNoThreadCanBeMadeFailsAndIsNotThrown() throws Exception {
         start(ClusterState.IMPORTING);
         List<CompletableFuture<Void>> futures = new CopyOnWriteArrayList<>();
-        Thread reporter = new WhoCanMakeNoThread(() -> futures.add(broker.addRemoteLogSegmentMetadata(started(0))));
+        Thread reporter =
+                new ThreadThatCannotCreateThreads(() -> futures.add(broker.addRemoteLogSegmentMetadata(started(0))));
         reporter.setUncaughtExceptionHandler((thread, thrown) -> {});
         reporter.start();
         reporter.join(SOON.toMillis());
@@ -902,7 +1066,7 @@ final class BridgeTest {
     }
 
     @Test
-    void whoWaitsForALookIsToldThatTheBrokerStops() throws Exception {
+    void aReadThatWaitsForAPollFailsWhenTheBrokerStops() throws Exception {
         start(ClusterState.DRAINING_TO_READY);
         CountDownLatch looking = new CountDownLatch(1);
         CountDownLatch never = new CountDownLatch(1);

@@ -1,6 +1,7 @@
 package dev.shelfmark.plugin.bridge;
 
-import dev.shelfmark.plugin.cluster.ClusterWatch.ClusterSnapshot;
+import dev.shelfmark.plugin.cluster.ClusterSnapshot;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.cluster.ClusterState;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
  */
 public class InFlightWritesLincheckTest {
 
-    private final InFlightWrites writes = new InFlightWrites(Duration.ofDays(1));
+    private final InFlightWrites writes = new InFlightWrites(Ticker.SYSTEM);
     private final Deque<InFlightWrites.Permit> permits = new ArrayDeque<>();
     private long revision = 1;
 
@@ -29,6 +30,8 @@ public class InFlightWritesLincheckTest {
                 revision % 2 == 0 ? ClusterState.DRAINING_TO_READY : ClusterState.READY,
                 "",
                 revision,
+                revision % 2 == 0,
+                Duration.ofDays(1),
                 System.nanoTime());
     }
 

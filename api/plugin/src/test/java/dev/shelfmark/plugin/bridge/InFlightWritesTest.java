@@ -5,8 +5,9 @@ import static dev.shelfmark.store.cluster.ClusterState.IMPORTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.plugin.bridge.InFlightWrites.Permit;
-import dev.shelfmark.plugin.cluster.ClusterWatch.Acknowledgement;
-import dev.shelfmark.plugin.cluster.ClusterWatch.ClusterSnapshot;
+import dev.shelfmark.plugin.cluster.Acknowledgement;
+import dev.shelfmark.plugin.cluster.ClusterSnapshot;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.cluster.ClusterState;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -14,10 +15,10 @@ import org.junit.jupiter.api.Test;
 /** What a broker acknowledges after a failover has set the cluster's revision back. */
 final class InFlightWritesTest {
 
-    private final InFlightWrites writes = new InFlightWrites(Duration.ofDays(1));
+    private final InFlightWrites writes = new InFlightWrites(Ticker.SYSTEM);
 
     private Acknowledgement poll(ClusterState state, long revision, String obstacle) {
-        writes.onPoll(new ClusterSnapshot(state, "", revision, System.nanoTime()));
+        writes.onPoll(new ClusterSnapshot(state, "", revision, true, Duration.ofDays(1), System.nanoTime()));
         return writes.acknowledgement(obstacle);
     }
 

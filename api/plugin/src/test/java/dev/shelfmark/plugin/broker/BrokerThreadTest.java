@@ -62,7 +62,7 @@ class BrokerThreadTest {
                         + BrokerThread.REMOTE_READER.readPolicy().retryAfter().toMillis() + " ms");
         assertThat(row("`ReplicaFetcherThread-…`"))
                 .contains(ms(BrokerThread.OTHER))
-                .contains(BrokerThread.STATE_WAIT.toMillis() + " ms for the cluster's state in bridge mode")
+                .contains(BrokerThread.STATE_WAIT.toMillis() + " ms for the cluster's state during a migration")
                 .contains("one try each "
                         + BrokerThread.OTHER.readPolicy().retryAfter().toSeconds() + " s");
         assertThat(row("`kafka-N-metadata-loader-event-handler`"))
@@ -71,8 +71,7 @@ class BrokerThreadTest {
         assertThat(row("`kafka-rlm-…-thread-pool-N`"))
                 .contains(
                         BrokerThread.TIERING.readPolicy().idleTimeout().toSeconds() + " s",
-                        RlmmConfig.WRITE_TIMEOUT_MS,
-                        RlmmConfig.MIGRATION_WRITE_WAIT_MS);
+                        RlmmConfig.WRITE_TIMEOUT_MS);
     }
 
     private static String ms(BrokerThread thread) {

@@ -1,7 +1,5 @@
 package dev.shelfmark.plugin.cluster;
 
-import dev.shelfmark.plugin.cluster.ClusterWatch.ClusterSnapshot;
-import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterState;
 import java.time.Duration;
 import org.jetbrains.lincheck.datastructures.BooleanGen;
@@ -13,13 +11,18 @@ import org.junit.jupiter.api.Test;
 /** A caller that races with a poll or with the gate's close sees the state before or after it. A closed gate stays closed. */
 public class ClusterGateLincheckTest {
 
-    private final ClusterGate gate = new ClusterGate("a", Duration.ofDays(1), BrokerHeartbeat.Mode.CATALOGUE, () -> {});
+    private final ClusterGate gate = new ClusterGate("a", () -> {});
     private long revision;
 
     @Operation(nonParallelGroup = "watch")
     public void see(@Param(gen = BooleanGen.class) boolean ready) {
-        gate.observed(new ClusterSnapshot(
-                ready ? ClusterState.READY : ClusterState.IMPORTING, "", ++revision, System.nanoTime()));
+        gate.onPoll(new ClusterSnapshot(
+                ready ? ClusterState.READY : ClusterState.IMPORTING,
+                "",
+                ++revision,
+                !ready,
+                Duration.ofDays(1),
+                System.nanoTime()));
     }
 
     @Operation
@@ -29,12 +32,7 @@ public class ClusterGateLincheckTest {
 
     @Operation
     public String closedBecause() {
-        return gate.closedBecause().orElse("");
-    }
-
-    @Operation
-    public long acknowledged() {
-        return gate.acknowledgement().revision();
+        return gate.closedBecause(System.nanoTime()).orElse("");
     }
 
     @Test

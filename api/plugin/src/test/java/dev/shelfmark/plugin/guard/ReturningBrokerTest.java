@@ -67,7 +67,7 @@ class ReturningBrokerTest {
                 PluginEnvironment.SYSTEM,
                 partitionGuard -> new SegmentCatalogue(
                         reads, partitionGuard, CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run));
-        return new CatalogueGuard(on, broker(1), trust, failover, directory, PluginEnvironment.SYSTEM);
+        return new CatalogueGuard(on, broker(1), trust, failover, directory, directory, PluginEnvironment.SYSTEM);
     }
 
     @Test

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *     told apart
  * @param beats the number of heartbeats since the process started. If it has grown between two reads, the broker is
  *     alive; no clock is needed
- * @param mode how the broker uses the catalogue
+ * @param mode which of the two leases the broker holds
  * @param version the plugin's version
  * @param acknowledged the cluster's state that the broker follows, with no write of an earlier revision under way;
  *     null before the first acknowledgement
@@ -76,11 +76,11 @@ public record BrokerHeartbeat(
                 TopicManagerStatus.NOT_REPORTED);
     }
 
-    /** How a broker uses the catalogue. */
+    /** Which lease a broker holds. It follows {@link ClusterRecord#migrating}; in release 0.2 it was a setting. */
     public enum Mode {
-        /** The broker answers from the catalogue only. */
+        /** The long lease. The broker answers from the catalogue only. */
         CATALOGUE,
-        /** The broker answers from Kafka's metadata topic or from the catalogue, as the cluster's state says. */
+        /** The short lease. The broker confirms each write with a poll, so the source of truth may change. */
         BRIDGE
     }
 }

@@ -42,8 +42,21 @@ public record ClusterRecord(
         this(clusterId, state, revision, changedAt, changedBy, note, CatalogueCondition.ORDINARY);
     }
 
-    /** Whether the cluster was registered as ready, without an import, and its record has not changed since. */
+    /** Whether the cluster was registered as ready without an import: see {@link CatalogueCondition#REGISTERED_AS_NEW}. */
     public boolean registeredAsNew() {
         return condition == CatalogueCondition.REGISTERED_AS_NEW;
+    }
+
+    /** Whether the cluster is ready, and a rollback has begun that does not pause writes yet. */
+    public boolean preparingRollback() {
+        return condition == CatalogueCondition.PREPARING_ROLLBACK;
+    }
+
+    /**
+     * Whether Kafka's metadata topic is the source of truth, or a rollback is making it so. Brokers then hold the short
+     * lease, because the source of truth may change.
+     */
+    public boolean migrating() {
+        return state.sourceOfTruth() == ClusterState.SourceOfTruth.TOPIC || state.draining() || preparingRollback();
     }
 }

@@ -4,14 +4,14 @@ package dev.shelfmark.store.cluster;
  * The state of a cluster: whether the catalogue or Kafka's metadata topic is the source of truth, and whether a cutover
  * or rollback is under way.
  *
- * <p>Brokers in bridge mode follow {@link #sourceOfTruth}. Other brokers answer in {@link #READY} only.
+ * <p>Brokers follow {@link #sourceOfTruth}.
  *
  * <pre>
  *           cutover                             rollback
  * IMPORTING ──────▶ DRAINING_TO_READY ──▶ READY ──────▶ DRAINING_TO_BRIDGED ──▶ BRIDGED
  *     ◀──── given up ───┘                   ◀──── given up ───┘
  *
- * BRIDGED ── migrate ──▶ IMPORTING      (also a READY that 'init' set by mistake)
+ * BRIDGED ── migrate ──▶ IMPORTING      (also, through RESTORING, a READY that 'init' set by mistake)
  * any state ── state set, or a recovery ──▶ RESTORING ──▶ READY, or IMPORTING
  * </pre>
  */
@@ -45,7 +45,7 @@ public enum ClusterState {
         return this == DRAINING_TO_READY || this == DRAINING_TO_BRIDGED;
     }
 
-    /** Where brokers in bridge mode read, and write unless the cluster is draining. */
+    /** Where brokers read, and write unless the cluster is draining. */
     public enum SourceOfTruth {
         /** Kafka's metadata topic, {@code __remote_log_metadata}. */
         TOPIC,

@@ -1,11 +1,11 @@
 package dev.shelfmark.store.cluster;
 
 /**
- * What a broker in bridge mode reports about Kafka's own metadata manager. That manager ends the broker's process if it
+ * What a broker of a migrating cluster reports about Kafka's own metadata manager. That manager ends the broker's process if it
  * cannot start, so the broker first tries the metadata topic with the manager's settings. Stores keep these names.
  */
 public enum TopicManagerStatus {
-    /** The broker is not in bridge mode, or its plugin or the store's schema is too old for this report. */
+    /** The cluster is not migrating, so the broker leaves the manager and its settings alone. */
     NOT_REPORTED,
     /** The broker has not tried the topic since the cluster's record changed. */
     CHECKING,
@@ -26,13 +26,21 @@ public enum TopicManagerStatus {
     /** The topic has another number of partitions than the manager's settings say. */
     WRONG_PARTITION_COUNT,
     /** The manager or one of its clients cannot be created, usually because of a setting. */
-    START_FAILED;
+    START_FAILED,
+    /** Before a rollback: the manager's cache of this broker's segments would not fit into the free heap. */
+    NOT_ENOUGH_HEAP;
 
     /** Whether the broker has found that the manager cannot start. */
     public boolean isFailure() {
         return switch (this) {
             case NOT_REPORTED, CHECKING, STARTABLE, LOADING, RUNNING -> false;
-            case NO_CONNECTION, LOGIN_FAILED, NOT_AUTHORIZED, NO_TOPIC, WRONG_PARTITION_COUNT, START_FAILED -> true;
+            case NO_CONNECTION,
+                    LOGIN_FAILED,
+                    NOT_AUTHORIZED,
+                    NO_TOPIC,
+                    WRONG_PARTITION_COUNT,
+                    START_FAILED,
+                    NOT_ENOUGH_HEAP -> true;
         };
     }
 }

@@ -115,8 +115,8 @@ class DamagedTopicBrokerTest {
                     "the topic to be gone",
                     () -> assertThat(Kafka.answer(cluster().admin().listTopics().names(), "listing the topics"))
                             .doesNotContain(METADATA));
-            // In bridge mode a broker's next heartbeat comes within a second instead of a minute.
-            cluster().broker(1).useCatalogue(MigrationBrokerTest.bridge(catalogue, TestCluster.KAFKAS_CATALOGUE));
+            // The listener is for the rollback that follows.
+            cluster().broker(1).useCatalogue(MigrationBrokerTest.withPlugin(catalogue, TestCluster.KAFKAS_CATALOGUE));
             cluster().broker(1).configure("remote.log.metadata.manager.listener.name", "LOGIN");
             cluster().restart(cluster().broker(1));
 
@@ -129,7 +129,7 @@ class DamagedTopicBrokerTest {
         /** The listener of Kafka's manager wants SASL, and the broker has no such settings. */
         void checkARollbackWithoutTheLogin() {
             assertThat(withBrokers("rollback", "--yes").exits(1).output())
-                    .contains("broker 1 cannot start Kafka's own manager", "common.client", "Nothing was changed");
+                    .contains("broker 1 cannot start Kafka's own manager", "common.client", "the cluster stays ready");
             tierMore();
         }
 

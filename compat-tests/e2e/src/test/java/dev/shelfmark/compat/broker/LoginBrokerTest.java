@@ -153,7 +153,7 @@ class LoginBrokerTest {
 
             runningSettingsNeedAnAclOnTheCluster(cluster, login);
 
-            cluster.broker(1).useCatalogue(MigrationBrokerTest.bridge(catalogue, TestCluster.KAFKAS_CATALOGUE));
+            cluster.broker(1).useCatalogue(MigrationBrokerTest.withPlugin(catalogue, TestCluster.KAFKAS_CATALOGUE));
             cluster.restart(cluster.broker(1));
             assertPrinted(
                     tool.run("migrate", "--yes", "--command-config", login), 4, "lacks Write", "Nothing was changed");

@@ -1,34 +1,49 @@
 package dev.shelfmark.compat.broker;
+import java.util.Comparator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
 import dev.shelfmark.compat.broker.catalogue.DynamoDbCatalogue;
-import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
+import dev.shelfmark.servers.LocalPostgres;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Real brokers move from Kafka's own manager to the catalogue and back while records are produced, tiered and read.
- * In between, one is started with its old settings. Commands that are killed and brokers that do not answer need no real
- * brokers: see the tests of the command, and {@code BridgeTest}.
+ * Real brokers follow docs/migration.md from Kafka's own manager to the catalogue, back, and forth again, while records are
+ * produced, tiered and read. One is frozen in each direction, and one is started with wrong settings. Commands that are
+ * killed need no real brokers: see the tests of the command, and {@code BridgeTest}.
  */
 @Tag("long")
 @Timeout(900)
 class MigrationBrokerTest {
+
+    /** The test's machine may be too busy for the default. */
+    private static final List<String> UNATTENDED = List.of("--yes", "--deadline", "5m");
+
     @Test
     void threeBrokersOfTheNewestKafkaOnPostgres() {
         SkippedBackEnds.abortIfNamed("postgres");
-        try (CatalogueServer catalogue = JdbcCatalogue.start()) {
-            thereAndBack(KafkaDistribution.locate(), catalogue, TopicSpec.named("history", 1, 2, 3));
+        try (LocalPostgres server = LocalPostgres.startTemporary()) {
+            server.execute("postgres", "create role admin login createrole createdb password 'secret'");
+            server.execute("postgres", "create database kafka owner admin");
+            thereAndBack(
+                    KafkaDistribution.locate(),
+                    TopicSpec.named("history", 1, 2, 3),
+                    cluster -> importAsAdministrator(cluster, server.url("kafka")));
         }
     }
 
@@ -38,12 +53,54 @@ class MigrationBrokerTest {
         try (CatalogueServer catalogue = DynamoDbCatalogue.start()) {
             thereAndBack(
                     KafkaVersionsBrokerTest.release("3.9.2"),
-                    catalogue,
-                    TopicSpec.named("history", 1).before41());
+                    TopicSpec.named("history", 1).before41(),
+                    cluster -> {
+                        ShelfmarkCommand shelfmark = command(cluster, catalogue.ownerSettings());
+                        shelfmark.run("migrate", "--import-only").exits(0);
+                        return new Imported(shelfmark, catalogue.brokerProperties());
+                    });
         }
     }
 
-    private static void thereAndBack(KafkaDistribution kafka, CatalogueServer catalogue, TopicSpec spec) {
+    /** What an operator has after the import: the command with its file, and the lines for the brokers. */
+    private record Imported(ShelfmarkCommand shelfmark, Map<String, String> brokerLines) {}
+
+    /** Runs the page's steps up to the edit of the brokers' files, as written but for addresses, paths and SASL. */
+    private static Imported importAsAdministrator(TestCluster cluster, String url) {
+        Map<String, String> owner = MigrationPage.fileAfter("**2. ");
+        owner.keySet().removeIf(key -> key.startsWith("kafka."));
+        owner.replace("jdbc.url", url);
+        ShelfmarkCommand shelfmark = command(cluster, owner);
+        Map<String, String> environment = new HashMap<>(shelfmark.environment());
+        environment.put("SHELFMARK_PASSWORD", "secret");
+        String printed = new ShelfmarkCommand(shelfmark.directory(), shelfmark.bootstrapServers(), environment)
+                .run(MigrationPage.commandAfter("**3. ").toArray(String[]::new))
+                .exits(0)
+                .output();
+
+        Map<String, String> lines = MigrationPage.fileAfter("**4. ");
+        lines.replace("rlmm.config.jdbc.url", url);
+        lines.keySet().forEach(key -> assertThat(printed).contains(key + "="));
+        lines.replace("remote.log.metadata.manager.class.path", Checkout.built("jdbc-store", "shelfmark-jdbc-") + "/*");
+        lines.replace(
+                "rlmm.config.jdbc.password.file",
+                shelfmark
+                        .directory()
+                        .resolve("passwords/shelfmark_broker.password")
+                        .toString());
+        return new Imported(shelfmark, lines);
+    }
+
+    /** The command knows only the first broker, which is never frozen. */
+    private static ShelfmarkCommand command(TestCluster cluster, Map<String, String> settings) {
+        return ShelfmarkCommand.in(
+                cluster.directory().resolve("tool"),
+                settings,
+                cluster.bootstrapServers().split(",", -1)[0]);
+    }
+
+    private static void thereAndBack(
+            KafkaDistribution kafka, TopicSpec spec, Function<TestCluster, Imported> importer) {
         List<Integer> replicas = spec.replicas().get(0);
         Map<String, String> old = new HashMap<>(TestCluster.KAFKAS_CATALOGUE);
         old.put("rlmm.config.remote.log.metadata.topic.replication.factor", Integer.toString(replicas.size()));
@@ -52,10 +109,14 @@ class MigrationBrokerTest {
                 .brokers(replicas.size())
                 .brokerConfig(old)
                 .start()) {
-            ShelfmarkCommand shelfmark = ShelfmarkCommand.in(
-                    cluster.directory().resolve("tool"), catalogue.ownerSettings(), cluster.bootstrapServers());
-            try {
-                new Journey(cluster.create(spec), replicas, shelfmark, old, bridge(catalogue, old)).run();
+            TieredTopic topic = cluster.create(spec);
+            try (Ledger ledger = new Ledger(topic, 0)) {
+                ledger.write(150);
+                topic.awaitTiered(0);
+                Imported imported = importer.apply(cluster);
+                Map<String, String> edited = new HashMap<>(old);
+                edited.putAll(imported.brokerLines());
+                new Journey(topic, ledger, replicas, imported.shelfmark(), old, edited).run();
             } catch (RuntimeException | AssertionError e) {
                 cluster.printLogs(System.err);
                 throw e;
@@ -63,53 +124,111 @@ class MigrationBrokerTest {
         }
     }
 
-    /** A broker's settings in bridge mode. */
-    static Map<String, String> bridge(CatalogueServer catalogue, Map<String, String> old) {
+    /** Returns a broker's old settings with the plugin added. */
+    static Map<String, String> withPlugin(CatalogueServer catalogue, Map<String, String> old) {
         Map<String, String> settings = new HashMap<>(old);
         settings.putAll(catalogue.brokerProperties());
-        settings.put("rlmm.config.migration.mode", "bridge");
         return settings;
     }
 
     private record Journey(
             TieredTopic topic,
+            Ledger ledger,
             List<Integer> replicas,
             ShelfmarkCommand shelfmark,
             Map<String, String> old,
-            Map<String, String> bridge) {
+            Map<String, String> edited) {
+
         void run() {
-            try (Ledger ledger = new Ledger(topic, 0)) {
-                tierMore(ledger);
-                migrate(ledger);
-                tierMore(ledger);
+            migrateWithOneRestart();
+            tierMore();
+            List<Long> processes = processes();
+            rollBack();
+            tierMore();
+            migrateAgain();
+            tierMore();
+            assertThat(processes())
+                    .as("no broker was restarted since the first cutover")
+                    .isEqualTo(processes);
 
-                readTheCutoverMarker(ledger);
+            meetTheCutoverMarker();
+            rollBackWithoutTheManagersSettings();
 
-                rollBackWithoutTheManagersSettings(ledger);
-
-                restart(1, bridge);
-                finishUnderLoad(shelfmark.start("rollback", "--yes", "--deadline", "5m"), ledger);
-                tierMore(ledger);
-
-                restart(1, old);
-                topic.lead(0, 1, replicas);
-                tierMore(ledger);
-            }
+            restart(1, edited);
+            finishUnderLoad(start(MigrationPage.commandAfter("## Roll back")));
+            restart(1, old);
+            topic.lead(0, 1, replicas);
+            tierMore();
         }
 
-        private void migrate(Ledger ledger) {
-            ShelfmarkCommand.Run migration = shelfmark.start("migrate", "--yes", "--deadline", "5m");
+        private void migrateWithOneRestart() {
+            Path file = shelfmark.directory().resolve("server.properties");
+            FileTrees.writeProperties(file, topic.cluster().broker(1).propertiesWith(edited));
+            ShelfmarkCommand.Run migration = start(MigrationPage.commandAfter("**5. ").stream()
+                    .map(argument -> argument.replace("/etc/kafka/server.properties", file.toString()))
+                    .toList());
             try {
                 migration.awaitOutput("untouched: 1");
-                replicas.forEach(broker -> restart(broker, bridge));
-                finishUnderLoad(migration, ledger);
+                replicas.forEach(broker -> restart(broker, edited));
+                finishUnderLoad(migration);
             } finally {
                 migration.kill();
             }
+            String brokers = shelfmark
+                    .ask(MigrationPage.commandAfter("**6. ").toArray(String[]::new))
+                    .exits(0)
+                    .output();
+            assertThat(brokers).contains("catalogue", "ready").doesNotContain("bridge");
         }
 
-        /** Without the cutover marker, the broker would answer from a topic that lacks what was tiered since the cutover. */
-        private void readTheCutoverMarker(Ledger ledger) {
+        /** A frozen broker holds the long lease, so the rollback must wait until it is back. */
+        private void rollBack() {
+            Optional<Broker> frozen = freezeAFollower();
+            ShelfmarkCommand.Run rollback = start(MigrationPage.commandAfter("## Roll back"));
+            try {
+                frozen.ifPresent(broker -> {
+                    rollback.awaitOutput("broker " + broker.id() + " is down or frozen");
+                    ledger.write(150);
+                    assertThat(rollback.output()).doesNotContain("writing the catalogue");
+                    thaw(broker);
+                });
+                finishUnderLoad(rollback);
+            } finally {
+                rollback.kill();
+            }
+        }
+
+        /** A frozen broker sleeps through the cutover, and must then serve what was tiered meanwhile. */
+        private void migrateAgain() {
+            Optional<Broker> frozen = freezeAFollower();
+            List<String> arguments = new ArrayList<>(List.of("migrate"));
+            frozen.ifPresent(broker -> arguments.add("--absent=" + broker.id()));
+            System.err.println(start(arguments).await().exits(0).output());
+            ledger.write(150);
+            frozen.ifPresent(broker -> {
+                thaw(broker);
+                topic.lead(0, broker.id(), replicas.stream().sorted(Comparator.reverseOrder()).toList());
+            });
+        }
+
+        private Optional<Broker> freezeAFollower() {
+            if (replicas.size() == 1) {
+                return Optional.empty();
+            }
+            topic.lead(0, 1, replicas);
+            Broker follower = topic.cluster().broker(replicas.get(replicas.size() - 1));
+            follower.pause();
+            topic.cluster().awaitDown(follower);
+            return Optional.of(follower);
+        }
+
+        private void thaw(Broker broker) {
+            broker.resume();
+            topic.awaitInSync(0, Set.copyOf(replicas));
+        }
+
+        /** Without the marker, the broker would answer from a topic that lacks what was tiered since the cutover. */
+        private void meetTheCutoverMarker() {
             Broker broker = topic.cluster().broker(1);
             String refusal = "unknown frame version 83";
             int before = broker.logLines(refusal).size();
@@ -117,27 +236,37 @@ class MigrationBrokerTest {
             topic.lead(0, 1, replicas);
 
             TwoBrokers.eventually(
-                    "the broker to read the cutover marker",
+                    "the broker to meet the cutover marker",
                     () -> assertThat(broker.logLines(refusal)).hasSizeGreaterThan(before));
-            assertThat(shelfmark.run("migrate", "--yes").exits(1).output())
-                    .contains("not every broker uses the catalogue: broker 1");
+            assertThat(shelfmark
+                            .run("migrate", "--yes", "--deadline", "5s")
+                            .exits(1)
+                            .output())
+                    .contains("not every broker uses the catalogue", "broker 1 has acknowledged");
             assertThat(ledger.attempt(0, Duration.ofSeconds(2))).isZero();
             assertThat(topic.offsets(0).start()).isZero();
         }
 
         /** Kafka's manager would expect 50 partitions, find 3, and end the broker's process. */
-        private void rollBackWithoutTheManagersSettings(Ledger ledger) {
-            Map<String, String> forgotten = new HashMap<>(bridge);
+        private void rollBackWithoutTheManagersSettings() {
+            Map<String, String> forgotten = new HashMap<>(edited);
             forgotten.keySet().removeAll(old.keySet());
             restart(1, forgotten);
 
             assertThat(shelfmark.run("rollback", "--yes").exits(1).output())
                     .contains(
-                            "broker 1 cannot start Kafka's own manager", "topic.num.partitions", "Nothing was changed");
-            tierMore(ledger);
+                            "broker 1 cannot start Kafka's own manager",
+                            "topic.num.partitions",
+                            "the cluster stays ready");
+            tierMore();
         }
 
-        private void finishUnderLoad(ShelfmarkCommand.Run command, Ledger ledger) {
+        private ShelfmarkCommand.Run start(List<String> arguments) {
+            return shelfmark.start(
+                    Stream.concat(arguments.stream(), UNATTENDED.stream()).toArray(String[]::new));
+        }
+
+        private void finishUnderLoad(ShelfmarkCommand.Run command) {
             try {
                 Awaitility.await("the command to end")
                         .atMost(Duration.ofMinutes(5))
@@ -152,6 +281,10 @@ class MigrationBrokerTest {
             }
         }
 
+        private List<Long> processes() {
+            return topic.cluster().brokers().stream().map(Broker::pid).toList();
+        }
+
         private void restart(int id, Map<String, String> settings) {
             Broker broker = topic.cluster().broker(id);
             broker.useCatalogue(settings);
@@ -159,7 +292,7 @@ class MigrationBrokerTest {
             topic.awaitInSync(0, Set.copyOf(replicas));
         }
 
-        private void tierMore(Ledger ledger) {
+        private void tierMore() {
             ledger.write(150);
             assertThat(topic.awaitTiered(0).start()).isZero();
             assertThat(ledger.verify().records()).isEqualTo(ledger.size());

@@ -3,6 +3,7 @@ package dev.shelfmark.compat.releases;
 import static org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState.COPY_SEGMENT_FINISHED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import dev.shelfmark.CatalogueRemoteLogMetadataManager;
@@ -14,11 +15,16 @@ import dev.shelfmark.store.CommitId;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
+import dev.shelfmark.store.cluster.BrokerHeartbeat.Mode;
+import dev.shelfmark.store.cluster.CatalogueCondition;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -40,6 +46,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -63,6 +70,7 @@ class RollingUpgradeTest {
     private final Lock step = new ReentrantLock(true);
 
     private final AtomicInteger uploads = new AtomicInteger();
+    private Map<String, String> moreSettings = Map.of();
     private CompletableFuture<Void> load = new CompletableFuture<>();
 
     RollingUpgradeTest(@TempDir Path scratch) {
@@ -129,6 +137,48 @@ class RollingUpgradeTest {
                         .hasSize(uploads.get())
                         .allMatch(segment -> segment.state() == COPY_SEGMENT_FINISHED));
         awaitRefused(second, writtenByOld, "has lost commits");
+    }
+
+    /** Broker 1 is in bridge mode with the previous release. Broker 2 was upgraded, and has kept that setting. */
+    @Test
+    void aMigrationThatWasBegunWithThePreviousReleaseIsFinishedByBothBuilds() throws Exception {
+        URLClassLoader release = closeLater(PreviousRelease.load("jdbc"));
+        CatalogueServer catalogue = releasedCatalogue("jdbc");
+        StoreAdministration administration = closeLater(catalogue.administration());
+        put(administration, ClusterState.IMPORTING, CatalogueCondition.ORDINARY);
+        moreSettings = Map.of(
+                "migration.mode", "bridge", "remote.log.metadata.common.client.bootstrap.servers", "localhost:1");
+        RemoteLogMetadataManager old = start(() -> PreviousRelease.plugin(release), catalogue, 1);
+        RemoteLogMetadataManager upgraded = start(THIS_BUILD, catalogue, 2);
+        awaitRefused(upgraded, orders, "metadata topic is the source of truth");
+
+        // This is all that the command of either release asks of the brokers before it cuts over.
+        long draining = put(administration, ClusterState.DRAINING_TO_READY, CatalogueCondition.ORDINARY);
+        SOON.untilAsserted(() -> assertThat(administration.heartbeats(CLUSTER))
+                .extracting(BrokerHeartbeat::mode, BrokerHeartbeat::acknowledgedRevision)
+                .containsExactly(tuple(Mode.BRIDGE, draining), tuple(Mode.BRIDGE, draining)));
+
+        long ready = put(administration, ClusterState.READY, CatalogueCondition.ORDINARY);
+        working.putAll(Map.of(1, ready(old), 2, ready(upgraded)));
+        SOON.untilAsserted(() -> assertThat(administration.heartbeats(CLUSTER))
+                .as("the previous release's rollback drains only if every broker reports bridge mode")
+                .extracting(BrokerHeartbeat::mode, BrokerHeartbeat::acknowledgedRevision)
+                .containsExactly(tuple(Mode.BRIDGE, ready), tuple(Mode.CATALOGUE, ready)));
+        startLoad();
+        awaitUploads();
+        stopLoad();
+
+        put(administration, ClusterState.READY, CatalogueCondition.PREPARING_ROLLBACK);
+        awaitRefused(old, orders, "preparing_rollback");
+    }
+
+    /** Writes the next revision of the cluster's record, and returns it. */
+    private static long put(StoreAdministration administration, ClusterState state, CatalogueCondition condition) {
+        long revision = administration.cluster(CLUSTER).orElseThrow().revision() + 1;
+        assertThat(administration.putCluster(
+                        new ClusterRecord(CLUSTER, state, revision, Instant.EPOCH, "test", "", condition)))
+                .isTrue();
+        return revision;
     }
 
     /** Returns the partition's stamp now, and after an upload of each broker. */
@@ -230,6 +280,7 @@ class RollingUpgradeTest {
         Map<String, Object> settings = new HashMap<>(catalogue.brokerSettings());
         settings.putAll(Map.of("cluster.id", CLUSTER, "broker.id", id, "log.dir", logs.toString()));
         settings.put("cluster.state.poll.ms", "300");
+        settings.putAll(moreSettings);
         RemoteLogMetadataManager broker = closeLater(build.call());
         // As Kafka does for a plugin with a class path of its own.
         ClassLoader before = Thread.currentThread().getContextClassLoader();

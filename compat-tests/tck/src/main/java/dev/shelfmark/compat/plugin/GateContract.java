@@ -75,7 +75,9 @@ public abstract class GateContract extends PluginContract {
         CatalogueRemoteLogMetadataManager manager = start(1, Map.of());
         awaitClosed(manager, "shelfmark init");
         setState(harness(), cluster, ClusterState.IMPORTING, 1);
-        awaitClosed(manager, "import");
+        // The topic is the source of truth now, and this broker has no settings for Kafka's own manager.
+        Awaitility.await().atMost(SOON).untilAsserted(() -> assertReadsRetriable(manager, orders, "metadata topic"));
+        assertThat(manager.isReady(orders)).isFalse();
         setState(harness(), cluster, ClusterState.READY, 2);
         awaitReady(manager);
         manager.onPartitionLeadershipChanges(Set.of(orders), Set.of());

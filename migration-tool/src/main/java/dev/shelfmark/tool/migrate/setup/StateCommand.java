@@ -73,7 +73,7 @@ public final class StateCommand extends ToolCommand {
         for (ClusterRecord cluster : clusters) {
             String id = cluster.clusterId();
             String state = id + " is " + StateMeaning.name(cluster.state());
-            StateMeaning.nextStep(cluster.state()).ifPresent(step -> err().println("next     " + state + ": " + step));
+            StateMeaning.nextStep(cluster).ifPresent(step -> err().println("next     " + state + ": " + step));
             Refusals refusals = Refusals.read(administration, id, context().now());
             List<BrokerProblems.Problem> problems = BrokerProblems.read(
                     administration, cluster, refusals, null, context().now());

@@ -85,7 +85,7 @@ public final class StateSetCommand extends ToolCommand {
         String change = StateMeaning.name(current.state()) + " to " + StateMeaning.name(next);
         boolean reopens = current.state() == ClusterState.RESTORING
                 && (next == ClusterState.READY || next == ClusterState.IMPORTING);
-        // All other changes belong to a migration, and go with the fence.
+        // All other changes belong to a migration, and go with the cutover marker.
         if (!reopens && next != ClusterState.RESTORING) {
             throw CommandException.refused("from " + change
                     + " is not done by hand, because brokers would lose segments; run 'shelfmark migrate' or"
@@ -101,6 +101,21 @@ public final class StateSetCommand extends ToolCommand {
             }
             SharedTopics.requireNone(target().store().listing(), clusterId, Set.of());
             requireComplete();
+        } else if (next == ClusterState.IMPORTING) {
+            requireUnusedCatalogue();
+        }
+    }
+
+    /** Brokers would follow the state to a topic that may lack their commits, and may have no cutover marker. */
+    private void requireUnusedCatalogue() {
+        boolean isUsed = target().administration().coordination(clusterId).stream()
+                .flatMap(coordination -> coordination.brokers().stream())
+                .anyMatch(broker -> broker.counter() > 0);
+        if (isUsed && !clusterId.equals(loseHistoryOf)) {
+            throw CommandException.refused(
+                    "brokers have written to this catalogue, and Kafka's topic may lack that. Make the"
+                            + " cluster ready and run 'shelfmark rollback'. If it was rolled back since, confirm with"
+                            + " --yes-lose-history-of " + clusterId + ". Nothing was changed");
         }
     }
 
@@ -110,8 +125,8 @@ public final class StateSetCommand extends ToolCommand {
                 "brokers use the catalogue at once. What it lacks is lost: they raise log start offsets "
                         + "permanently and delete segments. Only do it when the catalogue has every segment";
             case IMPORTING ->
-                "brokers in bridge mode return to Kafka's topic as it is, which lacks what was written since the "
-                        + "cutover, and others stop copying and deleting; 'shelfmark rollback' loses nothing";
+                "brokers return to Kafka's topic as it is, which lacks what was written to the catalogue;"
+                        + " 'shelfmark rollback' loses nothing";
             default ->
                 "within seconds brokers stop copying and deleting segments, and consumers that read tiered data"
                         + " wait, until the cluster is ready again";

@@ -132,13 +132,17 @@ public final class BrokerProblems {
     }
 
     private Optional<Problem> withoutBridge(@Nullable BrokerHeartbeat beat) {
-        if (beat == null || !isRecent(beat) || beat.mode() == BrokerHeartbeat.Mode.BRIDGE) {
+        if (beat == null
+                || !isRecent(beat)
+                || beat.mode() == BrokerHeartbeat.Mode.BRIDGE
+                || beat.acknowledgedRevision() != cluster.revision()) {
             return Optional.empty();
         }
         return problem(
                 beat.brokerId(),
                 Kind.CLOSED,
-                "is not in bridge mode, and stays closed while the cluster is " + StateMeaning.name(cluster.state()));
+                "runs release " + beat.version() + " without bridge mode, and stays closed while the cluster is "
+                        + StateMeaning.name(cluster.state()));
     }
 
     private boolean isRecent(BrokerHeartbeat beat) {

@@ -1,13 +1,12 @@
 package dev.shelfmark.tool.support.cluster;
 
+import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import java.util.Locale;
 import java.util.Optional;
 
 /** Describes the states of a cluster to operators. */
 public final class StateMeaning {
-
-    private static final String OTHERS = "; others with the plugin serve local data only";
 
     private StateMeaning() {}
 
@@ -19,17 +18,13 @@ public final class StateMeaning {
     /** What brokers do in this state. */
     public static String forBrokers(ClusterState state) {
         return switch (state) {
-            case IMPORTING ->
-                "brokers in bridge mode use Kafka's topic; others with the plugin wait for the import: nothing "
-                        + "is copied or deleted, reads of tiered data fail and are retried, local data is served";
+            case IMPORTING -> "brokers use Kafka's topic";
             case DRAINING_TO_READY ->
-                "a cutover is under way: uploads and remote deletions pause; brokers in bridge mode read Kafka's topic"
-                        + OTHERS;
+                "a cutover is under way: uploads and remote deletions pause; brokers read Kafka's topic";
             case READY -> "brokers use the catalogue";
             case DRAINING_TO_BRIDGED ->
-                "a rollback is under way: uploads and remote deletions pause; brokers in bridge mode read the catalogue"
-                        + OTHERS;
-            case BRIDGED -> "rolled back: brokers in bridge mode use Kafka's topic" + OTHERS;
+                "a rollback is under way: uploads and remote deletions pause; brokers read the catalogue";
+            case BRIDGED -> "rolled back: brokers use Kafka's topic";
             case RESTORING ->
                 "brokers are closed (for a recovery or a move): nothing is copied or deleted, reads of"
                         + " tiered data fail and are retried, local data is served";
@@ -37,7 +32,19 @@ public final class StateMeaning {
     }
 
     /** The operator's next step; empty if there is none. */
-    public static Optional<String> nextStep(ClusterState state) {
+    public static Optional<String> nextStep(ClusterRecord cluster) {
+        if (cluster.preparingRollback()) {
+            return Optional.of(
+                    "a rollback is being prepared, so brokers outlast only seconds without the database; if"
+                            + " 'shelfmark rollback' is not running, run it again, or 'shelfmark migrate' to stay with the catalogue");
+        }
+        if (cluster.state() == ClusterState.RESTORING && cluster.registeredAsNew()) {
+            return Optional.of("run 'shelfmark migrate' again, unless it is running");
+        }
+        return nextStep(cluster.state());
+    }
+
+    private static Optional<String> nextStep(ClusterState state) {
         return switch (state) {
             case IMPORTING -> Optional.of("run 'shelfmark migrate', unless it is running; it says what it waits for");
             case DRAINING_TO_READY ->
@@ -45,7 +52,7 @@ public final class StateMeaning {
             case DRAINING_TO_BRIDGED ->
                 Optional.of("uploads pause until 'shelfmark rollback' ends; if it is not running, run it again");
             case BRIDGED ->
-                Optional.of("configure Kafka's own metadata manager on the brokers, one by one; to migrate again, "
+                Optional.of("brokers need the database until they are restarted without the plugin; to migrate again, "
                         + "run 'shelfmark migrate'");
             case RESTORING -> Optional.of("follow docs/restore.md (during a move: docs/lifecycle.md)");
             case READY -> Optional.empty();

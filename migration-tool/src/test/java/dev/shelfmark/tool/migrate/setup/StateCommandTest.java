@@ -2,6 +2,8 @@ package dev.shelfmark.tool.migrate.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.store.cluster.BrokerRecord;
+import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -144,6 +146,17 @@ class StateCommandTest {
                 .contains("the catalogue has no cluster", "shelfmark init", "shelfmark migrate");
         assertThat(shell.runConfigured("state", "--output", "json").out().strip())
                 .isEqualTo("[ ]");
+    }
+
+    @Test
+    void aCatalogueThatBrokersHaveWrittenToIsNotLeftForTheTopicByHand() {
+        registered(ClusterState.RESTORING);
+        shell.store().initCatalogueId(Shell.CLUSTER, "used");
+        shell.store().putBrokerRecord(Shell.CLUSTER, new BrokerRecord(1, 3, BrokerStatus.of("used")));
+        String command = "state set " + Shell.CLUSTER + " importing --note x --yes";
+
+        assertThat(shell.runConfigured(command).exits(1).err()).contains("brokers have written", "shelfmark rollback");
+        shell.runConfigured(command + " --yes-lose-history-of " + Shell.CLUSTER).exits(0);
     }
 
     @ParameterizedTest

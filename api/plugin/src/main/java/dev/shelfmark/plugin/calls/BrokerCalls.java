@@ -1,0 +1,197 @@
+package dev.shelfmark.plugin.calls;
+
+import dev.shelfmark.catalogue.SegmentCatalogue;
+import dev.shelfmark.catalogue.rules.MetadataEvent;
+import dev.shelfmark.config.RlmmConfig;
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.kafka.TopicCall;
+import dev.shelfmark.plugin.CataloguePlugin;
+import dev.shelfmark.plugin.bridge.Bridge;
+import dev.shelfmark.plugin.bridge.TopicProbe;
+import dev.shelfmark.plugin.broker.BrokerThread;
+import dev.shelfmark.plugin.broker.RetentionGuard;
+import dev.shelfmark.plugin.broker.RetentionPasses;
+import dev.shelfmark.plugin.config.PluginEnvironment;
+import dev.shelfmark.plugin.metrics.RlmmMetrics;
+import dev.shelfmark.plugin.writes.WriteRequest;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.errors.ReplicaNotAvailableException;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
+import org.apache.kafka.server.log.remote.storage.RemotePartitionDeleteMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
+
+/**
+ * A running plugin. Each method states one of Kafka's calls for both sources of truth, and the {@link Bridge} chooses
+ * between them. Two workarounds for Kafka's retention watch the calls on their way: {@link RetentionGuard} and
+ * {@link RetentionPasses}. Thread-safe.
+ */
+public final class BrokerCalls {
+
+    private final RetentionGuard retentionGuard = RetentionGuard.forThisBroker();
+    private final RetentionPasses retentionPasses = new RetentionPasses();
+    private final CataloguePlugin plugin;
+    private final CatalogueReads reads;
+    private final Bridge bridge;
+
+    /**
+     * Starts the plugin, which connects in the background.
+     *
+     * @param loader finds the class of Kafka's own manager
+     * @param probe says whether Kafka's own manager could start
+     */
+    public BrokerCalls(RlmmConfig config, ClassLoader loader, TopicProbe probe, PluginEnvironment environment) {
+
+        this.plugin = new CataloguePlugin(config, environment);
+        this.reads = new CatalogueReads(plugin, retentionGuard, environment.ticker());
+        this.bridge = new Bridge(plugin, config, loader, probe, environment);
+        plugin.start(bridge);
+    }
+
+    /** Records that the upload of a segment begins. */
+    public CompletableFuture<Void> add(RemoteLogSegmentMetadata segment) {
+        TopicIdPartition partition = segment.topicIdPartition();
+        // A leader asks for the highest offset only once, before its first upload, even if nothing was tiered then.
+        retentionGuard.onHighestOffsetKnown(partition);
+        return bridge.write(new WriteRequest(
+                "add", partition, KafkaMapping.event(segment), topic -> topic.addRemoteLogSegmentMetadata(segment)));
+    }
+
+    /** Records a segment's next state. */
+    public CompletableFuture<Void> update(RemoteLogSegmentMetadataUpdate update) {
+        MetadataEvent event =
+                KafkaMapping.event(update).because(BrokerThread.current().deletionReason());
+        CompletableFuture<Void> written = bridge.write(new WriteRequest(
+                "update", update.topicIdPartition(), event, topic -> topic.updateRemoteLogSegmentMetadata(update)));
+        return retentionPasses.trackUpdate(update, written);
+    }
+
+    /** Records the next state of a partition's deletion. */
+    public CompletableFuture<Void> deletePartition(RemotePartitionDeleteMetadata deletion) {
+        return bridge.write(new WriteRequest(
+                "delete-partition",
+                deletion.topicIdPartition(),
+                KafkaMapping.event(deletion),
+                topic -> topic.putRemotePartitionDeleteMetadata(deletion)));
+    }
+
+    /** Returns the finished segment that holds an offset of a leader epoch. */
+    public Optional<RemoteLogSegmentMetadata> lookup(TopicIdPartition partition, int epoch, long offset)
+            throws RemoteStorageException {
+        return read(
+                "lookup",
+                catalogue -> reads.lookup(catalogue, partition, epoch, offset),
+                topic -> topic.remoteLogSegmentMetadata(partition, epoch, offset));
+    }
+
+    /** Returns the first segment from an offset on that may have a transaction index. */
+    public Optional<RemoteLogSegmentMetadata> nextWithTxnIndex(TopicIdPartition partition, int epoch, long offset)
+            throws RemoteStorageException {
+        return read(
+                "next-with-txn-index",
+                catalogue -> reads.nextWithTxnIndex(catalogue, partition, epoch, offset),
+                topic -> topic.nextSegmentWithTxnIndex(partition, epoch, offset));
+    }
+
+    /** Returns the highest tiered offset of a leader epoch. */
+    public Optional<Long> highestOffset(TopicIdPartition partition, int epoch) throws RemoteStorageException {
+        Optional<Long> highest = read(
+                "highest-offset",
+                catalogue -> reads.highestOffset(catalogue, partition, epoch),
+                topic -> topic.highestOffsetForEpoch(partition, epoch));
+        // An answer from the topic counts too: Kafka does not ask again after a cutover.
+        if (highest.isPresent() && BrokerThread.current() == BrokerThread.FOLLOWER) {
+            retentionGuard.onFollowerPoll(partition, highest.get());
+        } else if (highest.isPresent()) {
+            retentionGuard.onHighestOffsetKnown(partition);
+        }
+        return highest;
+    }
+
+    /** Lists a partition's segments. Retention and a topic's deletion begin with this call. */
+    public Iterator<RemoteLogSegmentMetadata> list(TopicIdPartition partition) throws RemoteStorageException {
+        retentionPasses.end();
+        try {
+            Iterator<RemoteLogSegmentMetadata> segments = read(
+                    "list",
+                    catalogue -> reads.list(catalogue, partition),
+                    topic -> topic.listRemoteLogSegments(partition));
+            return retentionPasses.begin(partition, segments);
+        } catch (ReplicaNotAvailableException e) {
+            if (BrokerThread.current() == BrokerThread.METADATA) {
+                plugin.deletions().logAbandoned(partition, e);
+            }
+            throw e;
+        }
+    }
+
+    /** Lists the segments of a leader epoch. */
+    public Iterator<RemoteLogSegmentMetadata> list(TopicIdPartition partition, int epoch)
+            throws RemoteStorageException {
+        Iterator<RemoteLogSegmentMetadata> segments = read(
+                "list-epoch",
+                catalogue -> reads.list(catalogue, partition, epoch),
+                topic -> topic.listRemoteLogSegments(partition, epoch));
+        return retentionPasses.ofEpoch(partition, segments);
+    }
+
+    /** Returns the bytes of the segments of a leader epoch. */
+    public long sizeInBytes(TopicIdPartition partition, int epoch) throws RemoteStorageException {
+        return read(
+                "size",
+                catalogue -> reads.sizeInBytes(catalogue, partition, epoch),
+                topic -> topic.remoteLogSize(partition, epoch));
+    }
+
+    private <T> T read(String call, Function<SegmentCatalogue, T> ofCatalogue, TopicCall<T> ofTopic)
+            throws RemoteStorageException {
+        try {
+            return bridge.read(call, ofCatalogue, ofTopic);
+        } catch (ReplicaNotAvailableException e) {
+            retentionPasses.onReadFailure();
+            throw BrokerThread.delayed(e);
+        } catch (RemoteStorageException | RuntimeException e) {
+            retentionPasses.onReadFailure();
+            throw e;
+        }
+    }
+
+    /** Records what this broker leads and follows. Never blocks or throws. */
+    public void onLeadershipChanges(Set<TopicIdPartition> leaders, Set<TopicIdPartition> followers) {
+        retentionGuard.onBecomeLeader(leaders);
+        retentionGuard.onResignation(followers);
+        retentionPasses.onBecomeLeader(leaders);
+        retentionPasses.onResignation(followers);
+        bridge.onLeadershipChanges(leaders, followers);
+    }
+
+    /** Forgets partitions that this broker no longer has. Never blocks or throws. */
+    public void onStopPartitions(Set<TopicIdPartition> partitions) {
+        retentionGuard.onStopPartitions(partitions);
+        retentionPasses.onResignation(partitions);
+        reads.onStopPartitions(partitions);
+        bridge.onStopPartitions(partitions);
+    }
+
+    /** Returns whether the source of truth can answer for a partition. Never blocks or throws. */
+    public boolean isReady(TopicIdPartition partition) {
+        // Each of Kafka's tasks begins with this call.
+        retentionPasses.end();
+        return bridge.isReady(partition);
+    }
+
+    /** Returns the plugin's metrics. */
+    public RlmmMetrics metrics() {
+        return plugin.metrics();
+    }
+
+    /** Waits a limited time for writes under way, then closes everything. Safe to call twice. */
+    public void close() {
+        bridge.close();
+    }
+}

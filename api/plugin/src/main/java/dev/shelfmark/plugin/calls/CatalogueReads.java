@@ -1,0 +1,83 @@
+package dev.shelfmark.plugin.calls;
+
+import dev.shelfmark.catalogue.SegmentCatalogue;
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.plugin.CataloguePlugin;
+import dev.shelfmark.plugin.broker.BrokerThread;
+import dev.shelfmark.plugin.broker.FollowerPolls;
+import dev.shelfmark.plugin.broker.RetentionGuard;
+import dev.shelfmark.retry.Ticker;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+
+/** The catalogue's answers in Kafka's types. Each method gets the catalogue from the gate, once that has let the call in. */
+final class CatalogueReads {
+
+    private final CataloguePlugin plugin;
+    private final RetentionGuard retentionGuard;
+    private final FollowerPolls followerPolls;
+
+    CatalogueReads(CataloguePlugin plugin, RetentionGuard retentionGuard, Ticker ticker) {
+        this.plugin = plugin;
+        this.retentionGuard = retentionGuard;
+        this.followerPolls = new FollowerPolls(ticker);
+    }
+
+    /** A replica fetcher's lookup may be the one with which a replica starts its log. A consumer's drops no local data. */
+    Optional<RemoteLogSegmentMetadata> lookup(
+            SegmentCatalogue catalogue, TopicIdPartition partition, int epoch, long offset) {
+        PartitionKey key = plugin.key(partition);
+        Optional<SegmentRecord> found = catalogue.lookup(key, epoch, offset, Function.identity());
+        if (BrokerThread.current() == BrokerThread.OTHER) {
+            found = plugin.failover().journalled(key, found);
+        }
+        return found.map(toKafka(partition));
+    }
+
+    Optional<RemoteLogSegmentMetadata> nextWithTxnIndex(
+            SegmentCatalogue catalogue, TopicIdPartition partition, int epoch, long offset) {
+        return catalogue.nextWithTxnIndex(plugin.key(partition), epoch, offset, toKafka(partition));
+    }
+
+    Optional<Long> highestOffset(SegmentCatalogue catalogue, TopicIdPartition partition, int epoch) {
+        PartitionKey key = plugin.key(partition);
+        Optional<Long> highest = BrokerThread.current() == BrokerThread.FOLLOWER
+                ? followerPolls.highestOffset(catalogue, key, epoch)
+                : catalogue.highestOffset(key, epoch);
+        return plugin.failover().journalled(key, epoch, highest);
+    }
+
+    Iterator<RemoteLogSegmentMetadata> list(SegmentCatalogue catalogue, TopicIdPartition partition) {
+        PartitionKey key = plugin.key(partition);
+        Iterator<RemoteLogSegmentMetadata> segments = catalogue.list(key, toKafka(partition));
+        if (BrokerThread.current() == BrokerThread.METADATA) {
+            return plugin.listedForDeletion(partition, segments);
+        }
+        if (BrokerThread.current().mayRunRetention() && segments.hasNext()) {
+            retentionGuard.check(partition, () -> catalogue.highestOffsets(key));
+        }
+        return plugin.metrics().led().trackSize(partition, segments);
+    }
+
+    Iterator<RemoteLogSegmentMetadata> list(SegmentCatalogue catalogue, TopicIdPartition partition, int epoch) {
+        return catalogue.list(plugin.key(partition), epoch, toKafka(partition));
+    }
+
+    long sizeInBytes(SegmentCatalogue catalogue, TopicIdPartition partition, int epoch) {
+        return catalogue.sizeInBytes(plugin.key(partition), epoch);
+    }
+
+    void onStopPartitions(Set<TopicIdPartition> partitions) {
+        partitions.forEach(partition -> followerPolls.forget(plugin.key(partition)));
+    }
+
+    private static Function<SegmentRecord, RemoteLogSegmentMetadata> toKafka(TopicIdPartition partition) {
+        return segment -> KafkaMapping.segment(partition, segment);
+    }
+}

@@ -1,0 +1,34 @@
+package dev.shelfmark.plugin.cluster;
+
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.cluster.TopicManagerStatus;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The revision of the cluster's record on which this broker acts, as its heartbeat reports it.
+ *
+ * @param state the state of that revision, or null if there is none
+ * @param revision the revision, or 0
+ * @param waitingFor what keeps the broker from a later revision, for display; may be empty
+ * @param topicManager the report about Kafka's own metadata manager
+ */
+public record Acknowledgement(
+        @Nullable ClusterState state, long revision, String waitingFor, TopicManagerStatus topicManager) {
+
+    public static final Acknowledgement NOTHING = new Acknowledgement(null, 0, "");
+
+    /** Creates an acknowledgement that says nothing about Kafka's own metadata manager. */
+    public Acknowledgement(@Nullable ClusterState state, long revision, String waitingFor) {
+        this(state, revision, waitingFor, TopicManagerStatus.NOT_REPORTED);
+    }
+
+    /** Returns this acknowledgement with another text about what the broker waits for. */
+    public Acknowledgement withWaitingFor(String obstacle) {
+        return new Acknowledgement(state, revision, obstacle, topicManager);
+    }
+
+    /** Returns this acknowledgement with a report about Kafka's own metadata manager. */
+    public Acknowledgement withTopicManager(TopicManagerStatus status) {
+        return new Acknowledgement(state, revision, waitingFor, status);
+    }
+}

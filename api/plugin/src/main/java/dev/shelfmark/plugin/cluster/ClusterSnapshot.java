@@ -1,0 +1,61 @@
+package dev.shelfmark.plugin.cluster;
+
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of a poll of the cluster's record.
+ *
+ * @param state the cluster's state, or null if the record is missing, unreadable or refused
+ * @param reason why the state is null
+ * @param revision the revision of the cluster's record, or 0
+ * @param migrating whether the last record that was read, even a refused one, is {@link ClusterRecord#migrating}
+ * @param lease how long the broker may act on this poll: the short lease if migrating, otherwise the long one
+ * @param seenAtNanos when the poll began, by the broker's monotonic clock
+ */
+public record ClusterSnapshot(
+        @Nullable ClusterState state,
+        String reason,
+        long revision,
+        boolean migrating,
+        Duration lease,
+        long seenAtNanos) {
+
+    /** Returns the snapshot of a broker that has not polled yet. */
+    public static ClusterSnapshot beforeFirstPoll(long nowNanos) {
+        return new ClusterSnapshot(null, "the store has not been reached yet", 0, false, Duration.ZERO, nowNanos);
+    }
+
+    /** Returns this snapshot with an unknown state, after a poll that has not found a usable record. */
+    ClusterSnapshot unknown(String why, long polledAtNanos) {
+        return new ClusterSnapshot(null, why, revision, migrating, lease, polledAtNanos);
+    }
+
+    /** Whether both polls have found the same state and revision. After a failover, a revision may be used again. */
+    public boolean hasSameRecordAs(ClusterSnapshot other) {
+        return state == other.state && revision == other.revision;
+    }
+
+    /** Whether the cluster is ready and stays so: no rollback can proceed until this broker has acknowledged it. */
+    public boolean settled() {
+        return state == ClusterState.READY && !migrating;
+    }
+
+    /** Whether the lease is over. */
+    public boolean expired(long nowNanos) {
+        return nowNanos - seenAtNanos > lease.toNanos();
+    }
+
+    /** Returns where every acknowledged change is: nowhere if the state is unknown. */
+    public SourceOfTruth source() {
+        return state == null ? SourceOfTruth.NOWHERE : state.sourceOfTruth();
+    }
+
+    /** Returns where writes may go: nowhere while the cluster drains. */
+    public SourceOfTruth writable() {
+        return state != null && state.draining() ? SourceOfTruth.NOWHERE : source();
+    }
+}

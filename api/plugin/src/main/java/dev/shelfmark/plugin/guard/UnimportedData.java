@@ -1,0 +1,62 @@
+package dev.shelfmark.plugin.guard;
+
+import dev.shelfmark.plugin.broker.LocalLogs;
+import dev.shelfmark.store.cluster.BrokerRegistration;
+import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Notices that {@code init} was run in the place of {@code migrate}: the catalogue was registered as new, and a broker
+ * that has never used it has tiered data already. Such a broker stays closed, so that the catalogue stays empty and can
+ * still be imported.
+ */
+final class UnimportedData {
+
+    private final BrokerIdentity broker;
+    private final Path logDirectory;
+
+    UnimportedData(BrokerIdentity broker, Path logDirectory) {
+        this.broker = broker;
+        this.logDirectory = logDirectory;
+    }
+
+    /**
+     * Returns why the broker must not use the catalogue, or empty if it may.
+     *
+     * @param seen the broker's checkpoint, or null if it has none
+     */
+    Optional<String> objection(@Nullable CatalogueCheckpoint seen, Observation now) {
+        if (!now.cluster().registeredAsNew() || hasUsedCatalogue(seen, now)) {
+            return Optional.empty();
+        }
+        return evidence(seen)
+                .map(evidence ->
+                        "cluster " + broker.clusterId() + " was registered as new and never imported, but " + evidence
+                                + "; run 'shelfmark migrate'. If Kafka's metadata topic is gone, see"
+                                + " docs/migration.md#metadata-is-missing");
+    }
+
+    /** The registration answers for a broker that has lost its checkpoint. */
+    private boolean hasUsedCatalogue(@Nullable CatalogueCheckpoint seen, Observation now) {
+        return (seen != null && seen.authoritative())
+                || now.coordination().broker(broker.brokerId()).registration().state() != BrokerRegistration.State.NONE;
+    }
+
+    private Optional<String> evidence(@Nullable CatalogueCheckpoint seen) {
+        if (seen != null && seen.source() == SourceOfTruth.TOPIC) {
+            return Optional.of("this broker has last used Kafka's metadata topic");
+        }
+        try {
+            int tiered = LocalLogs.tiered(logDirectory).size();
+            return tiered == 0
+                    ? Optional.empty()
+                    : Optional.of(tiered + " logs in " + logDirectory + " have tiered data");
+        } catch (IOException | RuntimeException e) {
+            // Kafka may be deleting a log. The next poll looks again.
+            return Optional.of("the logs in " + logDirectory + " cannot be read (" + e + ")");
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package dev.shelfmark.tool.migrate;
+
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.store.cluster.BrokerHeartbeat;
+import dev.shelfmark.store.cluster.BrokerRecord;
+import dev.shelfmark.store.cluster.CatalogueCondition;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.support.failure.CommandException;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Makes a cluster importing that {@code init} has registered as new by mistake. A broker that has opened its catalogue
+ * holds the long lease, and could commit to the catalogue after the topic has become the source of truth. So the cluster
+ * is closed first.
+ */
+final class MistakenInit {
+
+    private MistakenInit() {}
+
+    /** Closes the cluster, waits for its brokers, and makes it importing if the catalogue is still empty. Repeatable. */
+    static void undo(Migration run) {
+        run.move(ClusterState.RESTORING, CatalogueCondition.REGISTERED_AS_NEW, "shelfmark migrate: undoing 'init'");
+        Deadline deadline = Deadline.in(run.options.deadline());
+        for (List<Integer> open = openBrokers(run); !open.isEmpty(); open = openBrokers(run)) {
+            if (deadline.passed()) {
+                throw CommandException.refused("broker " + Obstacles.some(open)
+                        + " may still write to the catalogue, so the cluster stays closed. Start it, or confirm with --absent"
+                        + " that its process has ended, and run 'shelfmark migrate' again");
+            }
+            run.pause(Migration.POLL);
+        }
+        if (!run.registeredByMistake()) {
+            throw CommandException.refused(
+                    "a broker has written to the catalogue meanwhile, so nothing can be imported, and"
+                            + " the cluster stays closed; " + Migration.RECOVERY);
+        }
+        run.move(ClusterState.IMPORTING, "shelfmark migrate");
+    }
+
+    /** Returns the brokers that have not acknowledged the closing. A broker registers before its first write. */
+    private static List<Integer> openBrokers(Migration run) {
+        Set<Integer> closed = run.administration.heartbeats(run.clusterId).stream()
+                .filter(beat -> beat.acknowledgedRevision() == run.record().revision())
+                .map(BrokerHeartbeat::brokerId)
+                .collect(Collectors.toSet());
+        return run.administration.coordination(run.clusterId).stream()
+                .flatMap(coordination -> coordination.brokers().stream())
+                .filter(broker -> broker.registration().isRunning())
+                .map(BrokerRecord::brokerId)
+                .filter(id -> !closed.contains(id) && !run.options.absent.contains(id))
+                .toList();
+    }
+}
