@@ -3,6 +3,7 @@ package dev.shelfmark.tool.migrate;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerRecord;
+import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -26,8 +27,8 @@ final class MistakenInit {
         for (List<Integer> open = openBrokers(run); !open.isEmpty(); open = openBrokers(run)) {
             if (deadline.passed()) {
                 throw CommandException.refused("broker " + Obstacles.some(open)
-                        + " may still write to the catalogue, so the cluster stays closed. Start it, or confirm with --absent"
-                        + " that its process has ended, and run 'shelfmark migrate' again");
+                        + " may still write to the catalogue, so the cluster stays closed. Start it with the plugin, or confirm with --absent"
+                        + " that its last process with the plugin has ended, and run 'shelfmark migrate' again");
             }
             run.pause(Migration.POLL);
         }
@@ -39,7 +40,10 @@ final class MistakenInit {
         run.move(ClusterState.IMPORTING, "shelfmark migrate");
     }
 
-    /** Returns the brokers that have not acknowledged the closing. A broker registers before its first write. */
+    /**
+     * Returns the brokers that have ever registered, and have not acknowledged the closing. One that counts as stopped may only
+     * be frozen. One that registers later reads the cluster's record again before it opens.
+     */
     private static List<Integer> openBrokers(Migration run) {
         Set<Integer> closed = run.administration.heartbeats(run.clusterId).stream()
                 .filter(beat -> beat.acknowledgedRevision() == run.record().revision())
@@ -47,7 +51,7 @@ final class MistakenInit {
                 .collect(Collectors.toSet());
         return run.administration.coordination(run.clusterId).stream()
                 .flatMap(coordination -> coordination.brokers().stream())
-                .filter(broker -> broker.registration().isRunning())
+                .filter(broker -> broker.registration().state() != BrokerRegistration.State.NONE)
                 .map(BrokerRecord::brokerId)
                 .filter(id -> !closed.contains(id) && !run.options.absent.contains(id))
                 .toList();

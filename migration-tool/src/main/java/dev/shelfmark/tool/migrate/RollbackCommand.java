@@ -5,8 +5,10 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.CatalogueCondition;
+import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.support.cli.ToolCommand;
+import dev.shelfmark.tool.support.cluster.StateMeaning;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import picocli.CommandLine.Command;
@@ -91,6 +93,12 @@ public final class RollbackCommand extends ToolCommand {
     private void tryToRestoreLongLease(Migration run) {
         try {
             run.restoreLongLease("shelfmark rollback: stopped");
+            // Another run's record, or an earlier one of this run that a failover has brought back.
+            run.administration
+                    .cluster(run.clusterId)
+                    .filter(ClusterRecord::preparingRollback)
+                    .flatMap(StateMeaning::nextStep)
+                    .ifPresent(step -> progress().line("warning  " + step));
         } catch (StoreException | CommandException e) {
             progress().line("warning  brokers may keep their short lease: " + e.getMessage());
         }

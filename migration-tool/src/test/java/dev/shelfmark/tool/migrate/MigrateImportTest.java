@@ -110,11 +110,11 @@ class MigrateImportTest extends MigratingCluster {
         assertThat(migrate().exits(0).err()).contains("4 partitions match");
     }
 
-    /** Broker 1 has opened the catalogue of a cluster that was registered as new, and does not see it being closed. */
+    /** Broker 1 has opened the catalogue of a cluster that was registered as new, and is frozen. The others have marked it as stopped. */
     private void registerWithADeafBroker() {
         shell.registered();
         shell.store().initCatalogueId(Shell.CLUSTER, "new");
-        shell.store().putRegistration(Shell.CLUSTER, 1, BrokerRegistration.running("1@kafka", ""));
+        shell.store().putRegistration(Shell.CLUSTER, 1, BrokerRegistration.stopped(""));
         brokers.awaitAll(Shell.CLUSTER);
         brokers.deaf.add(1);
     }

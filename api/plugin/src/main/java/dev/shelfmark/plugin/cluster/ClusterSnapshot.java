@@ -34,9 +34,9 @@ public record ClusterSnapshot(
         return new ClusterSnapshot(null, why, revision, migrating, lease, polledAtNanos);
     }
 
-    /** Whether both polls have found the same state and revision. After a failover, a revision may be used again. */
+    /** Whether both polls have found the same record. After a failover, a revision may be used again. */
     public boolean hasSameRecordAs(ClusterSnapshot other) {
-        return state == other.state && revision == other.revision;
+        return state == other.state && revision == other.revision && migrating == other.migrating;
     }
 
     /** Whether the cluster is ready and stays so: no rollback can proceed until this broker has acknowledged it. */

@@ -140,8 +140,18 @@ public final class CatalogueGuard {
         if (copy.isPresent()) {
             return refuseAlone(copy.get(), now);
         }
+        if (hasChangedDuringFirstRegistration(now)) {
+            return new Verdict.Closed("the cluster's record has just changed");
+        }
         useCatalogue(now.coordination().catalogueId());
         return open(now);
+    }
+
+    /** A command that closes the cluster waits only for brokers that it finds registered, which this one was not. */
+    private boolean hasChangedDuringFirstRegistration(Observation now) {
+        BrokerRegistration before = now.coordination().broker(broker.brokerId()).registration();
+        return before.state() == BrokerRegistration.State.NONE
+                && !store.cluster(broker.clusterId()).equals(Optional.of(now.cluster()));
     }
 
     private Observation observe(ClusterRecord cluster, long serverChanges) {

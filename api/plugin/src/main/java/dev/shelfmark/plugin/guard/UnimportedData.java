@@ -35,7 +35,7 @@ final class UnimportedData {
         return evidence(seen)
                 .map(evidence ->
                         "cluster " + broker.clusterId() + " was registered as new and never imported, but " + evidence
-                                + "; run 'shelfmark migrate'. If Kafka's metadata topic is gone, see"
+                                + "; run 'shelfmark migrate'. If that refuses, set the cluster to restoring and recover it:"
                                 + " docs/migration.md#metadata-is-missing");
     }
 

@@ -715,6 +715,23 @@ final class BridgeTest {
     }
 
     @Test
+    void aBrokerThatRegistersJustAfterTheClusterWasClosedDoesNotOpen(@TempDir Path logs) {
+        put(ClusterState.READY, CatalogueCondition.REGISTERED_AS_NEW);
+        // The first read of the record is outdated by the time that the broker has registered.
+        server.restored = server.database.clusters().stream().findFirst();
+        move(ClusterState.RESTORING);
+        AtomicInteger reads = new AtomicInteger();
+        server.beforePoll = () -> server.restored = server.restored.filter(stale -> reads.incrementAndGet() == 1);
+        List<ClusterState> acknowledged = new CopyOnWriteArrayList<>();
+        server.beforeHeartbeat = () -> beat().map(BrokerHeartbeat::acknowledged).ifPresent(acknowledged::add);
+
+        broker.configure(settings("log.dir", logs.toString()));
+
+        awaitAcknowledged();
+        assertThat(acknowledged).doesNotContain(ClusterState.READY);
+    }
+
+    @Test
     void aBrokerOfANewClusterThatHasTieredAndLostItsCheckpointOpens(@TempDir Path logs) throws IOException {
         put(ClusterState.READY, CatalogueCondition.REGISTERED_AS_NEW);
         try (CatalogueRemoteLogMetadataManager earlier = Plugins.probing(() -> probed)) {

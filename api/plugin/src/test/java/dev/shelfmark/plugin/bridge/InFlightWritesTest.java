@@ -34,6 +34,14 @@ final class InFlightWritesTest {
     }
 
     @Test
+    void aWriteOfTheLongLeaseHoldsUpARollbackThatReusesItsRevision() {
+        writes.onPoll(new ClusterSnapshot(ClusterState.READY, "", 6, false, Duration.ofDays(1), System.nanoTime()));
+        assertThat(writes.beginIfSettled()).isPresent();
+
+        assertThat(poll(ClusterState.READY, 6, "").state()).isNull();
+    }
+
+    @Test
     void aWriteThatALostRevisionHasPermittedHoldsUpALowerOne() {
         poll(IMPORTING, 3, "");
         Permit permit = writes.begin().orElseThrow();

@@ -43,6 +43,7 @@ class ReturningBrokerTest {
             new InMemoryCatalogueStore.Database(Clock.systemUTC()), Retention.NONE, StoreListener.NONE);
 
     ReturningBrokerTest() {
+        assertThat(store.administration().putCluster(READY)).isTrue();
         store.initCatalogueId("c", "catalogue");
     }
 

@@ -1,5 +1,4 @@
 package dev.shelfmark.compat.broker;
-import java.util.Comparator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +9,7 @@ import dev.shelfmark.servers.LocalPostgres;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -207,7 +207,10 @@ class MigrationBrokerTest {
             ledger.write(150);
             frozen.ifPresent(broker -> {
                 thaw(broker);
-                topic.lead(0, broker.id(), replicas.stream().sorted(Comparator.reverseOrder()).toList());
+                topic.lead(
+                        0,
+                        broker.id(),
+                        replicas.stream().sorted(Comparator.reverseOrder()).toList());
             });
         }
 

@@ -98,9 +98,12 @@ public final class InitCommand extends ToolCommand {
 
         String note = "registered as new; " + cluster.howChecked()
                 + (cluster.objection() == null ? "" : "; given up: " + cluster.objection());
+        // Brokers with tiered data refuse a cluster that is new. Not so once the operator has given that data up.
+        CatalogueCondition condition =
+                cluster.objection() == null ? CatalogueCondition.REGISTERED_AS_NEW : CatalogueCondition.ORDINARY;
         if (!known
                 && target().clusters()
-                        .put(id, ClusterState.READY, CatalogueCondition.REGISTERED_AS_NEW, 1, note)
+                        .put(id, ClusterState.READY, condition, 1, note)
                         .isPresent()) {
             out().println(cluster.howChecked());
             out().println("cluster " + id + " is registered as ready");

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.migrate.setup;
 
+import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -106,14 +107,14 @@ public final class StateSetCommand extends ToolCommand {
         }
     }
 
-    /** Brokers would follow the state to a topic that may lack their commits, and may have no cutover marker. */
+    /** Brokers would follow the state to a topic that may lack their commits, and may have no cutover marker. A broker registers before its first commit. */
     private void requireUnusedCatalogue() {
         boolean isUsed = target().administration().coordination(clusterId).stream()
                 .flatMap(coordination -> coordination.brokers().stream())
-                .anyMatch(broker -> broker.counter() > 0);
+                .anyMatch(broker -> broker.registration().state() != BrokerRegistration.State.NONE);
         if (isUsed && !clusterId.equals(loseHistoryOf)) {
             throw CommandException.refused(
-                    "brokers have written to this catalogue, and Kafka's topic may lack that. Make the"
+                    "brokers have used this catalogue, and Kafka's topic may lack their changes. Make the"
                             + " cluster ready and run 'shelfmark rollback'. If it was rolled back since, confirm with"
                             + " --yes-lose-history-of " + clusterId + ". Nothing was changed");
         }

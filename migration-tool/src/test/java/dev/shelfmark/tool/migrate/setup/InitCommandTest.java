@@ -132,6 +132,9 @@ class InitCommandTest {
         assertThat(shell.runConfigured(confirmed).exits(0).out())
                 .contains("lost to cluster " + Shell.CLUSTER, "holds 1 records");
         assertThat(shell.provider.database.clusters().get(0).note()).contains("given up", "holds 1 records");
+        assertThat(shell.provider.database.clusters().get(0).registeredAsNew())
+                .as("brokers with tiered logs would stay closed")
+                .isFalse();
     }
 
     @Test

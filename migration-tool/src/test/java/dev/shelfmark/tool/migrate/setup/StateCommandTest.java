@@ -2,8 +2,7 @@ package dev.shelfmark.tool.migrate.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.shelfmark.store.cluster.BrokerRecord;
-import dev.shelfmark.store.cluster.BrokerStatus;
+import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -149,13 +148,13 @@ class StateCommandTest {
     }
 
     @Test
-    void aCatalogueThatBrokersHaveWrittenToIsNotLeftForTheTopicByHand() {
+    void aCatalogueThatBrokersHaveUsedIsNotLeftForTheTopicByHand() {
         registered(ClusterState.RESTORING);
         shell.store().initCatalogueId(Shell.CLUSTER, "used");
-        shell.store().putBrokerRecord(Shell.CLUSTER, new BrokerRecord(1, 3, BrokerStatus.of("used")));
+        shell.store().putRegistration(Shell.CLUSTER, 1, BrokerRegistration.stopped(""));
         String command = "state set " + Shell.CLUSTER + " importing --note x --yes";
 
-        assertThat(shell.runConfigured(command).exits(1).err()).contains("brokers have written", "shelfmark rollback");
+        assertThat(shell.runConfigured(command).exits(1).err()).contains("brokers have used", "shelfmark rollback");
         shell.runConfigured(command + " --yes-lose-history-of " + Shell.CLUSTER).exits(0);
     }
 
