@@ -52,8 +52,10 @@ public abstract class DeletionContract extends PluginContract {
     private Path disk;
 
     @BeforeEach
-    final void chooseDisk(@TempDir Path directory) {
+    final void reset(@TempDir Path directory) {
         disk = directory;
+        // All tests share this instance.
+        mayWriteInBackground.set(false);
     }
 
     @ParameterizedTest(name = "more than {0} commits of rows")
