@@ -38,8 +38,8 @@ final class Recovery implements AutoCloseable {
     private final RenewedClaim claim;
     private ClusterRecord cluster;
 
-    /** The server that takes the recovery's writes. Only a catalogue that has an id reports one. */
-    private Optional<DatabaseServer> server;
+    /** The server that takes the recovery's writes. */
+    private final DatabaseServer server;
 
     /** Closes a cluster's catalogue. Registers the cluster if it is unknown. */
     Recovery(
@@ -60,7 +60,12 @@ final class Recovery implements AutoCloseable {
             // Only after closing: the discarded state may have held quarantines, and this recovery's proof replaces
             // them.
             administration.discardUnreadableCoordination(clusterId);
-            server = readServer();
+            if (readServer().isEmpty()) {
+                // Only a catalogue with an id reports its server. A broker may create the id first, which is as good.
+                administration.replaceCatalogueId(
+                        clusterId, Optional.empty(), TextualId.of(UUID.randomUUID()), Set.of());
+            }
+            server = readServer().orElseThrow(Recovery::failedOver);
         } catch (RuntimeException e) {
             close();
             throw e;
@@ -75,13 +80,10 @@ final class Recovery implements AutoCloseable {
      */
     boolean awaitBrokers(Map<Integer, Boolean> brokers, Supplier<Refusals> refusals, BrokerWait wait) {
         Predicate<BrokerHeartbeat> stopped = beat -> beat.acknowledgedRevision() == cluster.revision();
-        boolean haveStopped = wait.until(
+        return wait.until(
                 () -> Heartbeats.brokersWithout(brokers, administration.heartbeats(cluster.clusterId()), stopped)
                                 .isEmpty()
                         || refusals.get().isCatalogueRefused());
-        // A lost catalogue gets its id only now, from the first broker that finds the cluster registered.
-        server = server.or(this::readServer);
-        return haveStopped;
     }
 
     /** Fails if the catalogue is no longer closed, or someone else recovers it. */
@@ -97,10 +99,14 @@ final class Recovery implements AutoCloseable {
      */
     void writeBarrier() {
         cluster = records.move(cluster, ClusterState.RESTORING, CatalogueCondition.REPAIR_UNFINISHED, UNFINISHED_NOTE);
-        if (server.isPresent() && readServer().map(server.get()::differsFrom).orElse(true)) {
-            throw CommandException.refused(
-                    "the catalogue stays closed: the database has failed over during the repair; run this again");
+        if (readServer().map(server::differsFrom).orElse(true)) {
+            throw failedOver();
         }
+    }
+
+    private static CommandException failedOver() {
+        return CommandException.refused(
+                "the catalogue stays closed: the database has failed over during the repair; run this again");
     }
 
     private Optional<DatabaseServer> readServer() {
@@ -121,11 +127,7 @@ final class Recovery implements AutoCloseable {
      */
     void open(Refusals refusals, List<QuarantinedPartition> unproved, PartitionLocker locker) {
         writeBarrier();
-        Optional<CoordinationState> coordination = administration.coordination(cluster.clusterId());
-        // A catalogue that no broker has used needs an id only for a repair lock.
-        if (coordination.isPresent() || !unproved.isEmpty()) {
-            replaceId(coordination, refusals);
-        }
+        replaceId(administration.coordination(cluster.clusterId()).orElseThrow(Recovery::failedOver), refusals);
         if (!unproved.isEmpty()) {
             locker.add(unproved);
         }
@@ -134,13 +136,15 @@ final class Recovery implements AutoCloseable {
         cluster = records.move(cluster, ClusterState.READY, CatalogueCondition.RECONCILED, RECONCILED_NOTE);
     }
 
-    private void replaceId(Optional<CoordinationState> coordination, Refusals refusals) {
-        Optional<String> current = coordination.map(CoordinationState::catalogueId);
+    private void replaceId(CoordinationState coordination, Refusals refusals) {
         Set<String> replaced = new TreeSet<>(refusals.seenIds());
-        current.ifPresent(replaced::add);
-        coordination.map(CoordinationState::replaces).ifPresent(replaced::addAll);
+        replaced.add(coordination.catalogueId());
+        replaced.addAll(coordination.replaces());
         if (!administration.replaceCatalogueId(
-                cluster.clusterId(), current, TextualId.of(UUID.randomUUID()), replaced)) {
+                cluster.clusterId(),
+                Optional.of(coordination.catalogueId()),
+                TextualId.of(UUID.randomUUID()),
+                replaced)) {
             throw claim.takenOver();
         }
     }

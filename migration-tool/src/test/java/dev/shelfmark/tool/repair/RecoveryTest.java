@@ -130,8 +130,8 @@ final class RecoveryTest extends TieredCluster {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void failoverBeforeTheProofOpensNothing(boolean asksBrokers) {
+        // No broker has used this catalogue, so it has no id.
         shell.registered(ClusterState.RESTORING);
-        shell.store().initCatalogueId(Shell.CLUSTER, "id");
         whole(segment(0, 99));
         upload(segment(100, 199));
         shell.provider.beforeRecord = next -> {
