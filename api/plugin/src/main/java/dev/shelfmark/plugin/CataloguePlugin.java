@@ -303,7 +303,7 @@ public final class CataloguePlugin {
         try {
             return failover.deferDeletions(key(partition), segmentIds)
                     ? CompletableFuture.completedFuture(null)
-                    : refusal("too many deletions wait in the journal");
+                    : refusal("the journal cannot take these deletions now");
         } catch (StoreException e) {
             deletions.logAbandoned(partition, e);
             return CompletableFuture.failedFuture(

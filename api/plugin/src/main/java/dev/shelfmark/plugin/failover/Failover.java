@@ -151,6 +151,9 @@ public final class Failover {
         if (!scheduler.isIdle()) {
             return Optional.of("the comparison of its journal with the catalogue");
         }
+        if (journal.hasUnwrittenDeletions()) {
+            return Optional.of("the rows of a deleted topic, which it writes in a ready cluster");
+        }
         List<PartitionKey> behind = partitionsBehind();
         if (behind.isEmpty()) {
             return Optional.empty();
@@ -217,7 +220,8 @@ public final class Failover {
      * @throws StoreException if it cannot be journalled
      */
     public boolean deferDeletions(PartitionKey key, List<UUID> segmentIds) {
-        if (!writer.deferDeletions(key, segmentIds)) {
+        // During a rollback nothing would write the rows, and the journal is dropped afterwards.
+        if (clusterState != ClusterState.READY || !writer.deferDeletions(key, segmentIds)) {
             return false;
         }
         scheduler.examineSoon(List.of(key));

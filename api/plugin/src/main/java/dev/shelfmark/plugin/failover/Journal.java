@@ -145,6 +145,11 @@ final class Journal {
         return partitions.values().stream().flatMap(partition -> Stream.ofNullable(partition.unwritten));
     }
 
+    /** Whether any deferred deletions may not be in the catalogue yet. */
+    synchronized boolean hasUnwrittenDeletions() {
+        return unwrittenLines().findAny().isPresent();
+    }
+
     /** Returns a partition's deferred deletions that the catalogue may not have yet, for {@link #onWritten}. */
     synchronized @Nullable JournalLine unwrittenLine(PartitionKey key) {
         Partition partition = partitions.get(key);
@@ -281,7 +286,8 @@ final class Journal {
             long expiredBefore = partition.confirmedAtMs - HORIZON.toMillis();
             boolean isLongGone =
                     now - partition.changedAtMs > UNASSIGNED_RETENTION.toMillis() && isUnassigned.test(key);
-            removeLines(partition, line -> isLongGone || line.timeMs() < expiredBefore);
+            removeLines(
+                    partition, line -> isLongGone || (partition.unwritten == null && line.timeMs() < expiredBefore));
             if (isLongGone || (partition.isStopped && partition.lines.isEmpty())) {
                 partitions.remove(key);
             }

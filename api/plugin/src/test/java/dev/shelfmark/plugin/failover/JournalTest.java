@@ -283,6 +283,21 @@ class JournalTest {
     }
 
     @Test
+    void deferredDeletionsDoNotExpireUntilTheyAreWritten() throws IOException {
+        Journal journal = start();
+        journal.append(ORDERS, deferred(10));
+        now = now.plus(Journal.HORIZON).plusSeconds(1);
+        journal.onReached(ORDERS);
+
+        journal.expire(key -> false);
+        assertThat(journal.hasUnwrittenDeletions()).isTrue();
+
+        journal.onWritten(ORDERS, journal.unwrittenLine(ORDERS));
+        journal.expire(key -> false);
+        assertThat(journal.deletions(ORDERS)).isEmpty();
+    }
+
+    @Test
     void noMoreDeletionsAreDeferredThanTheJournalCanKeep() throws IOException {
         Journal journal = start();
         PartitionKey next = new PartitionKey("c", ORDERS.topicId(), 1);
