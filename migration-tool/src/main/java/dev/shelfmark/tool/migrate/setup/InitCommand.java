@@ -99,8 +99,8 @@ public final class InitCommand extends ToolCommand {
         String note = "registered as new; " + cluster.howChecked()
                 + (cluster.objection() == null ? "" : "; given up: " + cluster.objection());
         // Brokers with tiered data refuse a cluster that is new. Not so once the operator has given that data up.
-        CatalogueCondition condition =
-                cluster.objection() == null ? CatalogueCondition.REGISTERED_AS_NEW : CatalogueCondition.ORDINARY;
+        boolean isGivenUp = cluster.objection() != null || id.equals(loseHistoryOf);
+        CatalogueCondition condition = isGivenUp ? CatalogueCondition.ORDINARY : CatalogueCondition.REGISTERED_AS_NEW;
         if (!known
                 && target().clusters()
                         .put(id, ClusterState.READY, condition, 1, note)
