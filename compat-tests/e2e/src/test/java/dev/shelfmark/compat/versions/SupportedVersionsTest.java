@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.shelfmark.catalogue.SegmentCatalogue;
 import dev.shelfmark.compat.plugin.HarnessStoreProvider;
+import dev.shelfmark.store.CatalogueStore;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -97,6 +99,8 @@ class SupportedVersionsTest {
                 dev.shelfmark.CatalogueRemoteLogMetadataManager.class,
                 com.github.benmanes.caffeine.cache.Caffeine.class,
                 org.slf4j.Logger.class,
+                SegmentCatalogue.class,
+                CatalogueStore.class,
                 HarnessStoreProvider.class,
                 PluginTour.class)) {
             urls.add(with.getProtectionDomain().getCodeSource().getLocation());
