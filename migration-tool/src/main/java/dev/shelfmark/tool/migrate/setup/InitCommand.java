@@ -15,6 +15,7 @@ import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -96,10 +97,12 @@ public final class InitCommand extends ToolCommand {
         administration.migrate().forEach(step -> out().println("done: " + step));
         out().println("the schema is at version " + administration.schema().current());
 
-        String note = "registered as new; " + cluster.howChecked()
-                + (cluster.objection() == null ? "" : "; given up: " + cluster.objection());
         // Brokers with tiered data refuse a cluster that is new. Not so once the operator has given that data up.
-        boolean isGivenUp = cluster.objection() != null || id.equals(loseHistoryOf);
+        boolean isGivenUp = id.equals(loseHistoryOf);
+        String note = "registered as new; " + cluster.howChecked()
+                + (isGivenUp
+                        ? "; given up: " + Objects.requireNonNullElse(cluster.objection(), "whatever it has tiered")
+                        : "");
         CatalogueCondition condition = isGivenUp ? CatalogueCondition.ORDINARY : CatalogueCondition.REGISTERED_AS_NEW;
         if (!known
                 && target().clusters()
