@@ -151,6 +151,10 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
         if (snapshot.state() == ClusterState.DRAINING_TO_BRIDGED) {
             return catalogue.failover().obstacleToRollback();
         }
+        if (snapshot.state() == ClusterState.READY && snapshot.migrating()) {
+            // Before the drain, because that stops all commits.
+            return catalogue.failover().unwrittenDeletions();
+        }
         boolean lacksTopic =
                 snapshot.writable() == SourceOfTruth.TOPIC && topic.current().isEmpty();
         return lacksTopic ? Optional.of("Kafka's own metadata manager to be started") : Optional.empty();

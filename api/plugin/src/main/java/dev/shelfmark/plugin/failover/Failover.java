@@ -151,12 +151,9 @@ public final class Failover {
         if (!scheduler.isIdle()) {
             return Optional.of("the comparison of its journal with the catalogue");
         }
-        if (journal.hasUnwrittenDeletions()) {
-            return Optional.of("the rows of a deleted topic, which it writes in a ready cluster");
-        }
         List<PartitionKey> behind = partitionsBehind();
         if (behind.isEmpty()) {
-            return Optional.empty();
+            return unwrittenDeletions();
         }
         PartitionKey first = behind.get(0);
         String name = assignments.isAssigned(first)
@@ -164,6 +161,13 @@ public final class Failover {
                 : first.toString();
         return Optional.of("lost commits of " + behind.size() + " partitions, such as " + name
                 + ", which it replays when it leads them in a ready cluster");
+    }
+
+    /** Returns a text if deletions that Kafka has finished are only in the journal. A rollback would drop them. */
+    public Optional<String> unwrittenDeletions() {
+        return journal.hasUnwrittenDeletions()
+                ? Optional.of("the rows of a deleted topic, which it writes while the cluster is ready")
+                : Optional.empty();
     }
 
     private List<PartitionKey> partitionsBehind() {

@@ -228,6 +228,9 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
                 return true;
             }
             if (allowed == Permission.READ) {
+                if (!replay.hasMarkedDeletion(key, found)) {
+                    journal.onWritten(key, deferred);
+                }
                 recordOutcome(key, watermark, found, found);
             } else if (!waitsForMarkedDeletion(key, found, hasTurn)) {
                 journal.onWritten(key, deferred);

@@ -520,25 +520,55 @@ final class BridgeTest {
         start(ClusterState.READY);
         prepareRollback();
         awaitAcknowledged();
+        CatalogueStore store = storeWithALargePartition();
+
+        onMetadataThread(() -> reportAll(listedSegments(), RemoteLogSegmentState.DELETE_SEGMENT_STARTED));
+
+        assertThat(store.listing().head(KafkaMapping.key(cluster, partition)).deletion())
+                .isEqualTo(PartitionDeletion.ALL_SEGMENTS_IN_DELETION);
+    }
+
+    @Test
+    void aRollbackWaitsBeforeItsDrainForTheRowsOfADeletedTopic() throws Exception {
+        start(ClusterState.READY);
+        CatalogueStore store = storeWithALargePartition();
+        onMetadataThread(() -> {
+            List<RemoteLogSegmentMetadata> segments = listedSegments();
+            reportAll(segments, RemoteLogSegmentState.DELETE_SEGMENT_STARTED);
+            server.sleep = new CountDownLatch(1);
+            reportAll(segments, RemoteLogSegmentState.DELETE_SEGMENT_FINISHED);
+        });
+
+        prepareRollback();
+
+        soon(() -> assertThat(beat().orElseThrow().waitingFor()).contains("the rows of a deleted topic"));
+        assertThat(beat().orElseThrow().acknowledgedRevision()).isLessThan(revision);
+        server.sleep.countDown();
+        awaitAcknowledged();
+        assertThat(store.listing().head(KafkaMapping.key(cluster, partition)).liveSegments())
+                .isZero();
+    }
+
+    /** Begins more uploads than one commit can delete. */
+    private CatalogueStore storeWithALargePartition() throws Exception {
         CatalogueStore store = new InMemoryCatalogueStore(server.database, Retention.NONE, StoreListener.NONE);
         done(CompletableFuture.allOf(IntStream.rangeClosed(0, store.maxSegmentsPerCommit())
                 .mapToObj(i -> broker.addRemoteLogSegmentMetadata(started(10L * i)))
                 .toArray(CompletableFuture<?>[]::new)));
+        return store;
+    }
 
-        onMetadataThread(() -> {
-            List<CompletableFuture<Void>> reports = new ArrayList<>();
-            broker.listRemoteLogSegments(partition)
-                    .forEachRemaining(segment -> reports.add(update(new RemoteLogSegmentMetadataUpdate(
-                            segment.remoteLogSegmentId(),
-                            1,
-                            Optional.empty(),
-                            RemoteLogSegmentState.DELETE_SEGMENT_STARTED,
-                            1))));
-            done(CompletableFuture.allOf(reports.toArray(CompletableFuture<?>[]::new)));
-        });
+    private List<RemoteLogSegmentMetadata> listedSegments() throws Exception {
+        List<RemoteLogSegmentMetadata> segments = new ArrayList<>();
+        broker.listRemoteLogSegments(partition).forEachRemaining(segments::add);
+        return segments;
+    }
 
-        assertThat(store.listing().head(KafkaMapping.key(cluster, partition)).deletion())
-                .isEqualTo(PartitionDeletion.ALL_SEGMENTS_IN_DELETION);
+    private void reportAll(List<RemoteLogSegmentMetadata> segments, RemoteLogSegmentState state) throws Exception {
+        done(CompletableFuture.allOf(segments.stream()
+                .map(segment -> update(new RemoteLogSegmentMetadataUpdate(
+                        segment.remoteLogSegmentId(), 1, Optional.empty(), state, 1)))
+                .toArray(CompletableFuture<?>[]::new)));
     }
 
     private static void slowPoll() {
