@@ -2,12 +2,15 @@ package dev.shelfmark.plugin.broker;
 
 import dev.shelfmark.kafka.KafkaExceptions;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
@@ -20,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * keep, moves the log start offset, and then deletes one segment after the other. Segments below the log start offset
  * count towards the size, but their deletion does not lower it. So a pass that finds such segments deletes as many
  * bytes again from the live log. Such segments exist after a deletion has failed, after another leader was interrupted,
- * when deleted rows come back, and after the deletion of a segment within which another one lies.
+ * when deleted rows come back, and after the deletion of a segment within which another one lies. Such an inner segment may also lie below the log start offset while
+ * the outer one ends the walk before it, so inner segments never count.
  *
  * <p>Kafka does not tell the log start offset. So <b>a pass may count tiered segments only if it finds exactly the
  * segments that this leader's last pass has left</b>, plus newer uploads. Any other pass sees the segments {@link
@@ -140,6 +144,9 @@ public final class RetentionPasses {
          */
         private boolean hasNestedSegments;
 
+        /** The finished segments that end before one that is listed earlier. */
+        private final Set<RemoteLogSegmentId> inner = new HashSet<>();
+
         private @Nullable RemoteLogSegmentMetadata withHighestEnd;
 
         Pass(TopicIdPartition partition, Term term) {
@@ -168,7 +175,7 @@ public final class RetentionPasses {
                     RemoteLogSegmentMetadata segment = segments.next();
                     found.add(segment);
                     noteNesting(segment);
-                    return segment;
+                    return expected != null && isInner(segment) ? Uncounted.inPartition(segment) : segment;
                 }
             };
             return expected == null ? Uncounted.ofPartition(digested) : digested;
@@ -182,7 +189,14 @@ public final class RetentionPasses {
             } else if (segment.startOffset() >= outer.startOffset()
                     && segment.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED) {
                 hasNestedSegments = true;
+                if (segment.endOffset() < outer.endOffset()) {
+                    inner.add(segment.remoteLogSegmentId());
+                }
             }
+        }
+
+        private boolean isInner(RemoteLogSegmentMetadata segment) {
+            return inner.contains(segment.remoteLogSegmentId());
         }
 
         private void onListed() {
@@ -195,14 +209,15 @@ public final class RetentionPasses {
         /** Kafka asks for these lists before it moves the log start offset. */
         Iterator<RemoteLogSegmentMetadata> ofEpoch(Iterator<RemoteLogSegmentMetadata> segments) {
             if (expected == null) {
-                return Uncounted.ofEpoch(segments, Long.MAX_VALUE);
+                return Uncounted.ofEpoch(segments, segment -> true);
             }
             if (found.differs()) {
                 throw KafkaExceptions.notReady("retention of " + partition.topicPartition()
                         + " begins again, because its segments are not those that the last pass has left");
             }
             // Rows may also come back between two lists.
-            return Uncounted.ofEpoch(segments, found.lowestStartOffset());
+            return Uncounted.ofEpoch(
+                    segments, segment -> segment.startOffset() < found.lowestStartOffset() || isInner(segment));
         }
 
         CompletableFuture<Void> trackDeletion(RemoteLogSegmentMetadataUpdate update, CompletableFuture<Void> write) {

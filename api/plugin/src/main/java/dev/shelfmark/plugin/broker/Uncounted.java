@@ -6,6 +6,7 @@ import static org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState.D
 
 import java.util.Iterator;
 import java.util.NoSuchElementException;
+import java.util.function.Predicate;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
@@ -50,7 +51,7 @@ final class Uncounted {
                         newest = segment;
                     }
                     if (older != null) {
-                        return inState(older, DELETE_SEGMENT_STARTED);
+                        return inPartition(older);
                     }
                 }
                 RemoteLogSegmentMetadata last = newest;
@@ -63,12 +64,18 @@ final class Uncounted {
         };
     }
 
+    /** Changes one finished segment in the list of a whole partition. */
+    static RemoteLogSegmentMetadata inPartition(RemoteLogSegmentMetadata segment) {
+        return inState(segment, DELETE_SEGMENT_STARTED);
+    }
+
     /**
-     * Changes the segments in the list of an epoch that start below an offset. No version counts an unfinished upload,
+     * Changes some segments in the list of an epoch. No version counts an unfinished upload,
      * and every version deletes an unfinished upload like any other segment if it is below the log start offset or too
      * old.
      */
-    static Iterator<RemoteLogSegmentMetadata> ofEpoch(Iterator<RemoteLogSegmentMetadata> segments, long below) {
+    static Iterator<RemoteLogSegmentMetadata> ofEpoch(
+            Iterator<RemoteLogSegmentMetadata> segments, Predicate<RemoteLogSegmentMetadata> isUncounted) {
         return new Iterator<>() {
             @Override
             public boolean hasNext() {
@@ -78,7 +85,7 @@ final class Uncounted {
             @Override
             public RemoteLogSegmentMetadata next() {
                 RemoteLogSegmentMetadata segment = segments.next();
-                return segment.startOffset() < below ? inState(segment, COPY_SEGMENT_STARTED) : segment;
+                return isUncounted.test(segment) ? inState(segment, COPY_SEGMENT_STARTED) : segment;
             }
         };
     }

@@ -135,7 +135,24 @@ final class RetentionPassesTest {
 
     @Test
     void aSegmentInsideADeletedSegmentDeletesNoExtraRecords() {
-        // It holds the offsets 0 to 2, and has the size of any other.
+        replaceTheFirstSegmentByAnOuterOne();
+        limit = 8 * BYTES;
+
+        assertThat(run(5)).isEqualTo(3);
+        assertThat(rows).hasSize(7);
+    }
+
+    @Test
+    void aSegmentBelowTheLogStartThatAnOuterSegmentHidesDeletesNoExtraRecords() {
+        replaceTheFirstSegmentByAnOuterOne();
+        logStart = 2;
+        limit = 9 * BYTES;
+
+        assertThat(run(5)).isEqualTo(2);
+    }
+
+    /** The outer segment holds the offsets 0 to 2, and has the size of any other. */
+    private void replaceTheFirstSegmentByAnOuterOne() {
         RemoteLogSegmentMetadata outer = new RemoteLogSegmentMetadata(
                 RemoteLogSegmentId.generateNew(ORDERS),
                 0,
@@ -150,10 +167,6 @@ final class RetentionPassesTest {
         rows.set(0, outer);
         // The model reverses the rows again, so it lists them in order, as the catalogue does.
         Collections.reverse(rows);
-        limit = 9 * BYTES;
-
-        assertThat(run(5)).isEqualTo(3);
-        assertThat(rows).hasSize(7);
     }
 
     @Test
