@@ -94,6 +94,8 @@ public abstract class PluginContract extends StoreContract {
     final CatalogueRemoteLogMetadataManager counted(CountingListener counted, Map<String, ?> settings) {
         Map<String, Object> rare = new LinkedHashMap<>(settings);
         rare.put("cluster.state.poll.ms", "60000");
+        // The first purge comes at a random moment of its interval.
+        rare.put("purge.interval.ms", Long.toString(Duration.ofDays(365).toMillis()));
         return awaitReady(start((retention, listener) -> harness().open(retention, counted.alsoTo(listener)), 1, rare));
     }
 
