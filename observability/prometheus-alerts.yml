@@ -18,7 +18,8 @@ groups:
           summary: "There are no metrics of 'shelfmark check', so the alerts about its findings cannot fire"
           description: "Run 'shelfmark check --metrics' once an hour, and let node exporter's textfile collector read its file."
       - alert: ShelfmarkNotReady
-        expr: shelfmark_ready == 0
+        # Until the cutover of a migration, a broker serves from Kafka's topic.
+        expr: shelfmark_ready == 0 unless shelfmark_bridge_source_of_truth == 1
         for: 2m
         labels: {severity: critical}
         annotations:

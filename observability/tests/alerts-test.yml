@@ -42,6 +42,10 @@ tests:
         values: 1 0x5
       - series: shelfmark_ready{broker="2"}
         values: 1x6
+      - series: shelfmark_ready{broker="3"}
+        values: 0x6
+      - series: shelfmark_bridge_source_of_truth{broker="3"}
+        values: 1x6
     alert_rule_test:
       - {eval_time: 2m, alertname: ShelfmarkNotReady, exp_alerts: []}
       - eval_time: 4m

@@ -10,3 +10,5 @@ comment on column broker_heartbeat.at is 'When it was written, by the database''
 comment on column broker_progress.refusal_at is 'When it last said so, by the database''s clock as the process knows it.';
 comment on column broker_progress.mark_number is 'Rises at least once a minute while the broker works. Nothing needs the other mark, round and doubt columns any more.';
 comment on column topic_partition.deletion is 'Deletion of the whole partition: null none, 0 marked, 1 started, 2 finished; 3 if every live segment counts as DELETE_SEGMENT_STARTED.';
+comment on column cluster.condition is
+  'ordinary, registered_as_new, preparing_rollback, repair_unfinished, reconciled, restore_unfinished or replaced. Null in a row of version 1, whose note and revision say it.';
