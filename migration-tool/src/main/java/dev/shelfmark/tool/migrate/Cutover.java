@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.errors.AuthorizationException;
 
-/** Makes the catalogue complete: imports the metadata topic, compares the two, and fences the topic. */
+/** Makes the catalogue complete: imports the metadata topic, compares the two, and writes the cutover marker. */
 final class Cutover implements Switchover.Work {
     private static final Duration RENEWAL = Duration.ofSeconds(10);
     private static final String START_AGAIN =
@@ -26,7 +26,7 @@ final class Cutover implements Switchover.Work {
     private Duration verifying = Duration.ZERO;
     private Deadline renewal = Deadline.in(RENEWAL);
     private boolean resumed;
-    private boolean fenced;
+    private boolean isMarked;
 
     /**
      * Prepares a cutover without changing anything.
@@ -47,7 +47,7 @@ final class Cutover implements Switchover.Work {
             throw CommandException.refused(
                     CutoverMarker.outdatedTopic(run.clusterId).text());
         }
-        fenced = true;
+        isMarked = true;
         return true;
     }
 
@@ -91,13 +91,13 @@ final class Cutover implements Switchover.Work {
 
     @Override
     public void commit() {
-        boolean before = fenced;
-        fenced = true;
+        boolean before = isMarked;
+        isMarked = true;
         try {
             CutoverMarker.put(run);
         } catch (CommandException e) {
             // After any other failure, some partitions may have the record.
-            fenced = before || !(e.getCause() instanceof AuthorizationException);
+            isMarked = before || !(e.getCause() instanceof AuthorizationException);
             throw e;
         }
         run.progress.line(CutoverMarker.IN_PLACE);
@@ -127,7 +127,7 @@ final class Cutover implements Switchover.Work {
 
     @Override
     public boolean reversible() {
-        return !fenced && !(resumed && CutoverMarker.count(run) > 0);
+        return !isMarked && !(resumed && CutoverMarker.count(run) > 0);
     }
 
     @Override

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Keeps Kafka's own manager from using the metadata topic while the catalogue is the source of truth. The fence is one
+ * Keeps Kafka's own manager from using the metadata topic while the catalogue is the source of truth. The cutover marker is one
  * record of plain text in each partition. Kafka's manager stops reading there and never becomes ready, so a broker that
  * starts with its old settings neither answers from outdated metadata nor deletes by it.
  */
@@ -24,19 +24,19 @@ final class CutoverMarker {
             + " brokers would delete tiered data. Start the broker with the Shelfmark plugin. To return to Kafka's"
             + " manager, run 'shelfmark rollback'.";
 
-    /** Tells the operator that the fence stands. */
+    /** Tells the operator that the cutover marker stands. */
     static final String IN_PLACE =
             MetadataTopic.NAME + " is marked as out of date: Kafka's own manager cannot use it any more";
 
     private CutoverMarker() {}
 
-    /** Whether a record is a fence. */
+    /** Whether a record is a cutover marker. */
     static boolean is(MetadataRecord record) {
         byte[] value = record.value();
         return value != null && new String(value, StandardCharsets.US_ASCII).startsWith(MARK);
     }
 
-    /** Returns the obstacle that a fence is for an import. */
+    /** Returns the obstacle that a cutover marker is for an import. */
     static Obstacle outdatedTopic(String clusterId) {
         return Obstacle.error(
                 Obstacle.Kind.TOPIC_FENCED,
@@ -46,7 +46,7 @@ final class CutoverMarker {
                         + Migration.RECOVERY);
     }
 
-    /** Counts the partitions that end with a fence. */
+    /** Counts the partitions that end with a cutover marker. */
     static int count(Migration run) {
         List<MetadataRecord> last = new ArrayList<>();
         try (MetadataReader reader = run.kafka.reader()) {
@@ -58,7 +58,7 @@ final class CutoverMarker {
         return (int) last.stream().filter(CutoverMarker::is).count();
     }
 
-    /** Appends a fence to each partition, and returns the offset after it by partition. */
+    /** Appends a cutover marker to each partition, and returns the offset after it by partition. */
     static Map<Integer, Long> put(Migration run) {
         List<Offsets> partitions = run.topic().partitions();
         run.kafka.write(topic -> {

@@ -6,8 +6,8 @@ enum Goal {
     IMPORT,
     /** Make the catalogue the source of truth. */
     CUTOVER,
-    /** Check the brokers and the fence of a cluster that is migrated already. */
-    FENCE,
+    /** Check the brokers and the cutover marker of a cluster that is migrated already. */
+    MARKER,
     /** Make the metadata topic the source of truth. */
     ROLLBACK
 }

@@ -157,7 +157,7 @@ final class KafkaRules {
                         + " (remote.log.metadata.version 1 or 2) that needs a newer Shelfmark"));
     }
 
-    /** Finds a metadata topic that does not keep all records. The fence must stay too. */
+    /** Finds a metadata topic that does not keep all records. The cutover marker must stay too. */
     static Optional<Obstacle> retention(TopicInfo settings) {
         if (settings.retentionMs() < 0 && settings.retentionBytes() < 0) {
             return Optional.empty();
@@ -188,7 +188,7 @@ final class KafkaRules {
                 .filter(Topic::tiered)
                 .flatMap(topic -> partitions(topic, partition -> partition.leader() == null).stream())
                 .toList();
-        if (!leaderless.isEmpty() && goal != Goal.FENCE) {
+        if (!leaderless.isEmpty() && goal != Goal.MARKER) {
             found.add(Obstacle.error(
                     Kind.PARTITION_WITHOUT_LEADER,
                     "there is no leader for " + Obstacles.some(leaderless)

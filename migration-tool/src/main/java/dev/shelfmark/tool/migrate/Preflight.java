@@ -35,7 +35,7 @@ final class Preflight {
     /**
      * Returns every obstacle.
      *
-     * @param wanted {@code CUTOVER} stands for {@code FENCE} too, if the cluster is migrated already
+     * @param wanted {@code CUTOVER} stands for {@code MARKER} too, if the cluster is migrated already
      */
     static List<Obstacle> check(Migration run, Goal wanted) {
         ClusterLayout layout = run.readLayout();
@@ -102,7 +102,7 @@ final class Preflight {
         }
         ClusterRecord record = run.administration.cluster(run.clusterId).orElse(null);
         boolean migrated = record != null && record.state() == ClusterState.READY && !record.registeredAsNew();
-        Preflight preflight = new Preflight(run, wanted == Goal.CUTOVER && migrated ? Goal.FENCE : wanted);
+        Preflight preflight = new Preflight(run, wanted == Goal.CUTOVER && migrated ? Goal.MARKER : wanted);
         preflight.checkStore();
         return preflight.checkCluster(layout, record);
     }
@@ -148,7 +148,7 @@ final class Preflight {
     private boolean createsTopic(ClusterLayout layout) {
         return run.options.createTopic != null
                 && layout.metadataTopicPresence() == Presence.GONE
-                && (goal == Goal.ROLLBACK || goal == Goal.FENCE);
+                && (goal == Goal.ROLLBACK || goal == Goal.MARKER);
     }
 
     static boolean preventsReading(Obstacle obstacle) {
@@ -165,7 +165,7 @@ final class Preflight {
             found.add(wrongState.get());
         } else if (goal == Goal.ROLLBACK) {
             run.missingOffsets(() -> {}).ifPresent(found::add);
-        } else if (goal != Goal.FENCE && !isCuttingOver(record) && CutoverMarker.count(run) > 0) {
+        } else if (goal != Goal.MARKER && !isCuttingOver(record) && CutoverMarker.count(run) > 0) {
             found.add(CutoverMarker.outdatedTopic(run.clusterId));
         }
     }

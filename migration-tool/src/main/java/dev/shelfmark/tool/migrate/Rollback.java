@@ -29,8 +29,8 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the metadata topic complete. It writes the whole catalogue behind a new fence, and at the very end deletes
- * everything up to that fence. So Kafka's own manager never reads a part of an export, nor what an earlier one left.
+ * Makes the metadata topic complete. It writes the whole catalogue behind a new cutover marker, and at the very end deletes
+ * everything up to that cutover marker. So Kafka's own manager never reads a part of an export, nor what an earlier one left.
  */
 final class Rollback implements Switchover.Work {
     private static final int MOST_PASSES = 4;
@@ -68,7 +68,7 @@ final class Rollback implements Switchover.Work {
         exportAndCompare(verification());
     }
 
-    /** Commands look for the fence at the end of each partition, where the export now is. */
+    /** Commands look for the cutover marker at the end of each partition, where the export now is. */
     @Override
     public void postpone() {
         CutoverMarker.put(run);
@@ -114,7 +114,7 @@ final class Rollback implements Switchover.Work {
     }
 
     /**
-     * Replays what follows the fence into Kafka's own cache, and writes the events that are missing. Where none are, it
+     * Replays what follows the cutover marker into Kafka's own cache, and writes the events that are missing. Where none are, it
      * compares the answers of both. In memory are the caches of one metadata partition at a time.
      *
      * @return whether nothing was missing, and no partition changed meanwhile

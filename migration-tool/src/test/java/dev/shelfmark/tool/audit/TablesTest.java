@@ -98,7 +98,9 @@ final class TablesTest {
     @Test
     void theReasonsOfARepairAreNeverCut() {
         assertThat(shell.runConfigured("repair").out())
-                .contains(LONG, "begun by broker 7; no leader is known, so it may continue (--bootstrap-server asks for the leader)");
+                .contains(
+                        LONG,
+                        "begun by broker 7; no leader is known, so it may continue (--bootstrap-server asks for the leader)");
     }
 
     @Test

@@ -59,7 +59,7 @@ public record SchemaUpgrade(List<BrokerHeartbeat> running, List<BrokerHeartbeat>
     }
 
     private static boolean hasStopped(BrokerHeartbeat beat, Optional<CoordinationState> coordination, Instant now) {
-        // A broker in bridge mode runs without registering while Kafka's topic is the source of truth.
+        // A broker runs without registering while Kafka's topic is the source of truth.
         boolean hasShutDown = beat.mode() == BrokerHeartbeat.Mode.CATALOGUE
                 && coordination
                         .map(found ->
