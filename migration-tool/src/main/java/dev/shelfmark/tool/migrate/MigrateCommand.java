@@ -192,10 +192,9 @@ public final class MigrateCommand extends ToolCommand {
         } else if (run.record().state() == ClusterState.BRIDGED) {
             run.move(ClusterState.IMPORTING, "shelfmark migrate");
         }
-        if (run.record().state() == ClusterState.IMPORTING) {
+        // An operator who gives a broker's new file has added these lines already.
+        if (run.record().state() == ClusterState.IMPORTING && brokerConfig == null) {
             BrokerInstructions.print(target(), out());
-
-            out().flush();
         }
     }
 

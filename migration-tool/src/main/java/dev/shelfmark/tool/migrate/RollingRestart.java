@@ -128,8 +128,9 @@ final class RollingRestart {
         }
         return new Status(
                 Condition.TROUBLE,
-                "broker " + id + " runs the plugin, but cannot use the catalogue, and so serves no tiered data. Its log"
-                        + " says why, and 'shelfmark migrate --dry-run --broker-config FILE' tries its file");
+                "broker " + id + " runs the plugin, but has not reached the catalogue, and so serves no tiered data."
+                        + " If it is not just starting, its log says why, and"
+                        + " 'shelfmark migrate --dry-run --broker-config FILE' tries its file");
     }
 
     private static Status acceptedStatus(int id, @Nullable BrokerHeartbeat beat) {

@@ -76,11 +76,13 @@ final class RollingRestartTest {
     void aBrokerThatCannotReachTheCatalogueStopsTheAdvice() {
         runs(2, BrokerInstructions.PLUGIN_CLASS);
 
-        assertThat(show(TWO_ARE_LEFT)).contains("wait for broker 2").doesNotContain("trouble");
+        assertThat(show(TWO_ARE_LEFT))
+                .contains("wait for broker 2", "If it is not just starting")
+                .doesNotContain("trouble");
         assertThat(show(TWO_ARE_LEFT))
                 .contains(
                         "untouched: 3; trouble: 2",
-                        "cannot use the catalogue",
+                        "has not reached the catalogue",
                         "restart no other broker: first correct broker 2")
                 .doesNotContain(GO_ON);
     }

@@ -197,11 +197,10 @@ final class WrongSetUpsTest {
         SetUp setUp = new SetUp();
         setUp.broker.remove(LISTENER);
 
-        assertThat(setUp.migrate("--yes --wait 0s --broker-config " + setUp.brokerFile())
-                        .exits(1)
-                        .err())
-                .contains("restart no broker with")
-                .doesNotContain("next ");
+        Result refused = setUp.migrate("--yes --wait 0s --broker-config " + setUp.brokerFile())
+                .exits(1);
+        assertThat(refused.err()).contains("restart no broker with").doesNotContain("next ");
+        assertThat(refused.out()).doesNotContain("Add to the file");
         new SetUp().check(0);
     }
 
