@@ -76,7 +76,7 @@ class UpgradeTest {
                 upload(broker, ORDERS, 2, COPY_SEGMENT_FINISHED);
                 upload(broker, ORDERS, 3, COPY_SEGMENT_FINISHED);
                 upload(broker, ORDERS, 4);
-                upload(broker, LOST, 0);
+                upload(broker, LOST, 0, COPY_SEGMENT_FINISHED);
                 await().atMost(LIMIT).until(() -> hasHeartbeat(catalogue));
             }
             Dumps.save(catalogue, recording);
@@ -159,8 +159,9 @@ class UpgradeTest {
                         segment(ORDERS, 3, COPY_SEGMENT_FINISHED),
                         segment(ORDERS, 4, COPY_SEGMENT_STARTED));
         assertThatThrownBy(() -> broker.remoteLogSegmentMetadata(LOST, 0, 0))
-                .as("only the checkpoint file says that this partition had a version")
-                .hasMessageContaining("this broker has seen version 1");
+                .as("a partition that has lost its head")
+                // DynamoDB keeps highest offsets apart from the head, and notices their loss first.
+                .hasMessageFindingMatch("and this broker has seen|has records, but no head");
     }
 
     private static boolean hasHeartbeat(CatalogueServer catalogue) {
