@@ -155,7 +155,7 @@ final class LifecycleTest {
     }
 
     private void deleteTheOldCopy() throws Exception {
-        assertThat(run("Delete a cluster", 0)).contains("  orders", "deleted;");
+        assertThat(run("Delete a cluster", 0)).contains("  orders", "deleted the cluster's catalogue;");
         for (String table : server.query(
                 "kafka",
                 "select tablename from pg_tables where schemaname = 'shelfmark' and tablename <> 'schema_history'")) {
