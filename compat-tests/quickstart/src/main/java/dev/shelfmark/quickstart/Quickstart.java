@@ -191,13 +191,14 @@ public final class Quickstart implements Callable<Integer> {
         ShelfmarkCommand command = ShelfmarkCommand.in(workspace.directory(), database.ownerSettings(), "");
         narrator.step("Prepare the database and register the new cluster: bin/shelfmark init");
         ShelfmarkCommand.Result init = command.ask("init", "--cluster", clusterId, "--no-broker-check");
-        narrator.done(withoutPolicies(init.exits(0).output()));
+        narrator.done(shortened(init.exits(0).output()));
     }
 
-    /** Keeps only the headings of IAM policies, which would fill the screen. */
-    private static String withoutPolicies(String said) {
+    /** Leaves out the brokers' block, whose paths are not those used here, and the text of IAM policies. */
+    private static String shortened(String said) {
         return said.lines()
                 .filter(line -> !line.isEmpty() && Character.isLetter(line.charAt(0)))
+                .filter(line -> !line.startsWith("remote.log.") && !line.startsWith("rlmm.config."))
                 .map(line -> line.startsWith("IAM policy") ? line + " (left out here)" : line)
                 .collect(Collectors.joining("\n"));
     }
