@@ -35,8 +35,8 @@ final class UnimportedData {
         return evidence(seen)
                 .map(evidence ->
                         "cluster " + broker.clusterId() + " was registered as new and never imported, but " + evidence
-                                + "; run 'shelfmark migrate'. If that refuses, set the cluster to restoring and recover it:"
-                                + " docs/migration.md#metadata-is-missing");
+                                + "; if this is the right database, run 'shelfmark migrate'. If that refuses, set the cluster to"
+                                + " restoring and recover it: docs/migration.md#metadata-is-missing");
     }
 
     /** The registration answers for a broker that has lost its checkpoint. */

@@ -87,7 +87,7 @@ final class CopiesBrokerTest {
             broker.start();
             cluster.awaitUp(broker);
 
-            awaitLine(broker, "is quarantined, because the database has lost commits");
+            awaitLine(broker, "was registered as new and never imported");
             SingleBroker.stays(
                     "the log start", () -> assertThat(topic.offsets(0).start()).isZero());
         }
