@@ -63,6 +63,8 @@ final class Prometheus implements AutoCloseable {
             Files.writeString(
                     directory.resolve("rules.yml"),
                     Files.readString(rules)
+                            // Failures of writes are a write's timeout apart, which is not shortened as much.
+                            .replace("[3m]", "[30s]")
                             .replaceAll("(\\[|for: |offset )([0-9]+)[mh]\\b", "$1$2s")
                             .replace("_seconds > 600", "_seconds > 10"));
             Path config = Files.writeString(directory.resolve("prometheus.yml"), """
