@@ -172,6 +172,9 @@ final class SoakRun implements AutoCloseable {
                 step(() -> keptRecords.accept(requireEnoughRecords(topic)));
                 pause(Duration.ofSeconds(1));
             }
+            // A failover may have brought expired rows back. Under the raised limit they would stay.
+            step(() -> ledger.write(EXPIRED_SEGMENTS * RECORDS_PER_SEGMENT));
+            step(() -> retain(topic, KEPT_SEGMENTS));
             note("retention by size has always kept at least " + keptRecords.getMin() + " of " + ledger.size()
                     + " records");
         }
