@@ -1,8 +1,6 @@
 package dev.shelfmark.bench;
 
 import dev.shelfmark.compat.harness.Concurrently;
-import dev.shelfmark.retry.Backoff;
-import dev.shelfmark.retry.Deadline;
 import java.io.IOException;
 import java.lang.management.CompilationMXBean;
 import java.lang.management.ManagementFactory;
@@ -306,21 +304,21 @@ final class ManagerMeasurement {
     /** The rows of a large partition follow in the background, and until then it is not listed. */
     private static void awaitEmpty(RemoteLogMetadataManager manager, TopicIdPartition partition)
             throws RemoteStorageException {
-        Deadline deadline = Deadline.in(LIMIT);
+        long deadline = System.nanoTime() + LIMIT.toNanos();
         while (true) {
             try {
                 if (!manager.listRemoteLogSegments(partition).hasNext()) {
                     return;
                 }
-                if (deadline.passed()) {
+                if (System.nanoTime() - deadline > 0) {
                     throw new AssertionError(partition + " still has segments after its deletion");
                 }
             } catch (ReplicaNotAvailableException e) {
-                if (deadline.passed()) {
+                if (System.nanoTime() - deadline > 0) {
                     throw e;
                 }
             }
-            Backoff.sleep(Duration.ofMillis(100));
+            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
         }
     }
 
