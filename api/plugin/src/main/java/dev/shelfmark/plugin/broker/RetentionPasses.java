@@ -189,10 +189,23 @@ public final class RetentionPasses {
             } else if (segment.startOffset() >= outer.startOffset()
                     && segment.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED) {
                 hasNestedSegments = true;
-                if (segment.endOffset() < outer.endOffset()) {
+                if (segment.endOffset() < outer.endOffset() && hasSameLineage(segment, outer)) {
                     inner.add(segment.remoteLogSegmentId());
                 }
             }
+        }
+
+        /** A segment of a lost lineage must stay visible, or Kafka would conclude that all segments belong to its log. */
+        private static boolean hasSameLineage(RemoteLogSegmentMetadata segment, RemoteLogSegmentMetadata outer) {
+            return epochAt(segment.endOffset(), segment) == epochAt(segment.endOffset(), outer);
+        }
+
+        private static int epochAt(long offset, RemoteLogSegmentMetadata segment) {
+            return segment.segmentLeaderEpochs().entrySet().stream()
+                    .filter(epoch -> epoch.getValue() <= offset)
+                    .mapToInt(Map.Entry::getKey)
+                    .max()
+                    .orElse(-1);
         }
 
         private boolean isInner(RemoteLogSegmentMetadata segment) {

@@ -151,6 +151,28 @@ final class RetentionPassesTest {
         assertThat(run(5)).isEqualTo(2);
     }
 
+    @Test
+    void anInnerSegmentOfALostLineageDoesNotMakeKafkaCountLostLineages() {
+        replaceTheFirstSegmentByAnOuterOne();
+        RemoteLogSegmentMetadata lost = new RemoteLogSegmentMetadata(
+                RemoteLogSegmentId.generateNew(ORDERS),
+                1,
+                1,
+                0,
+                1,
+                0,
+                BYTES,
+                Optional.empty(),
+                COPY_SEGMENT_FINISHED,
+                Map.of(1, 1L));
+        rows.add(rows.size() - 1, lost);
+        ofLostLineage.add(lost.remoteLogSegmentId());
+
+        run(2);
+
+        assertThat(allAreValid).isFalse();
+    }
+
     /** The outer segment holds the offsets 0 to 2, and has the size of any other. */
     private void replaceTheFirstSegmentByAnOuterOne() {
         RemoteLogSegmentMetadata outer = new RemoteLogSegmentMetadata(
