@@ -88,6 +88,8 @@ class AssessCommandTest extends MigratingCluster {
         assertThat(found.findValues("defaultHeapBytes")).map(JsonNode::asLong).containsExactly(3 * 583L, 3 * 583L);
         assertThat(found.findValues("shelfmarkHeapBytes")).map(JsonNode::asLong).containsExactly(3 * 81L, 0L);
         assertThat(found.at("/catalogue/segmentsPerDay").asLong()).isEqualTo(2);
+        // By the formula of docs/dynamodb.md: 0.42 for two brokers, 0.11 for their records, and 0.35 for the rest.
+        assertThat(found.at("/catalogue/dynamoDbDollarsPerMonth").asDouble()).isEqualTo(0.88);
         assertThat(found.get("findings").findValuesAsText("cause")).containsExactly("DANGLING_COPY");
         assertThat(found.get("obstacles")).isEmpty();
         assertThat(shell.brokers.size()).isEqualTo(9);

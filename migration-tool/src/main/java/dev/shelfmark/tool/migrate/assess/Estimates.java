@@ -34,8 +34,14 @@ final class Estimates {
     private static final double DOLLARS_PER_BYTE_AND_MONTH = (0.25 + 0.20) / 1e9;
     private static final double DOLLARS_PER_BROKER_AND_MONTH = 0.12;
 
+    private static final long POLLS_PER_MONTH = 576_000;
+    private static final long MINUTES_PER_MONTH = 43_200;
+    private static final long COMMITS_PER_SEGMENT = 4;
+
     /** For one read unit in each poll of a broker. The records of eight brokers make a unit. */
-    private static final double DOLLARS_PER_POLLED_UNIT_AND_MONTH = 576_000 * 0.125 / 1e6;
+    private static final double DOLLARS_PER_POLLED_UNIT_AND_MONTH = POLLS_PER_MONTH * 0.125 / 1e6;
+
+    private static final double DOLLARS_PER_BROKER_RECORD = 2 * 0.625 / 1e6;
 
     private static final int DAYS_PER_MONTH = 30;
 
@@ -88,7 +94,12 @@ final class Estimates {
                 .mapToLong(partition -> partition.replicas().size())
                 .sum();
         long dynamoDbBytes = rows * DYNAMODB_BYTES_PER_SEGMENT + recent * DYNAMODB_HISTORY_BYTES_PER_SEGMENT;
-        double dollars = uploadsPerDay * DAYS_PER_MONTH * DOLLARS_PER_UPLOAD
+        double uploadsPerMonth = uploadsPerDay * DAYS_PER_MONTH;
+        // A broker writes its record once a minute, and with each poll that follows a commit.
+        double brokerRecords = brokers * MINUTES_PER_MONTH
+                + Math.min(uploadsPerMonth * COMMITS_PER_SEGMENT, (double) brokers * POLLS_PER_MONTH);
+        double dollars = uploadsPerMonth * DOLLARS_PER_UPLOAD
+                + brokerRecords * DOLLARS_PER_BROKER_RECORD
                 + replicas * DOLLARS_PER_REPLICA_AND_MONTH
                 + dynamoDbBytes * DOLLARS_PER_BYTE_AND_MONTH
                 + brokers * DOLLARS_PER_BROKER_AND_MONTH
