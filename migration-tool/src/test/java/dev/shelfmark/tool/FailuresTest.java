@@ -65,7 +65,10 @@ class FailuresTest {
 
     @Test
     void theSchemaIsMissing() {
-        assertOneLine(shell.runConfigured("state"), 3, "shelfmark upgrade-schema");
+        Result result = shell.runConfigured("state");
+
+        assertOneLine(result, 3, "'shelfmark migrate'");
+        assertThat(result.err()).contains("'shelfmark init'", "docs/restore.md").doesNotContain("upgrade-schema");
     }
 
     @Test

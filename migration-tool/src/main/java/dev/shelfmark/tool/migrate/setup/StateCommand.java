@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.migrate.setup;
 
+import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
@@ -13,6 +14,7 @@ import dev.shelfmark.tool.support.cluster.StateMeaning;
 import dev.shelfmark.tool.support.console.Column;
 import dev.shelfmark.tool.support.console.Column.Form;
 import dev.shelfmark.tool.support.console.OutputOption;
+import dev.shelfmark.tool.support.failure.CommandException;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;
@@ -61,7 +63,7 @@ public final class StateCommand extends ToolCommand {
 
     @Override
     protected void run() {
-        StoreAdministration administration = target().administration();
+        StoreAdministration administration = administrationOfCatalogue();
         List<ClusterRecord> clusters = administration.clusters();
         List<BrokerHeartbeat> beats = clusters.stream()
                 .flatMap(cluster -> administration.heartbeats(cluster.clusterId()).stream())
@@ -89,6 +91,22 @@ public final class StateCommand extends ToolCommand {
             }
         }
         print(CLUSTERS, clusters, ClusterRecords.NO_CLUSTER);
+    }
+
+    /** A store without a schema advises {@code upgrade-schema}, but that registers no cluster. */
+    private StoreAdministration administrationOfCatalogue() {
+        try {
+            return target().administration();
+        } catch (StoreException.SchemaMismatch e) {
+            if (target().schemaAdministration().schema().current() > 0) {
+                throw e;
+            }
+            throw CommandException.store(
+                    "found no catalogue in " + target().store().address()
+                            + ". If 'shelfmark migrate' or 'shelfmark init' was interrupted or has not run yet, run it;"
+                            + " otherwise check the store's settings. If a catalogue was there before, see docs/restore.md",
+                    e);
+        }
     }
 
     private void printQuarantines(String clusterId, QuarantineStatus quarantineStatus) {
