@@ -105,7 +105,7 @@ groups:
         expr: shelfmark_findings{kind="PURGE_BACKLOG"} > 0
         labels: {severity: warning}
         annotations:
-          summary: "Cluster {{ $labels.cluster }}: records of deleted segments are not purged"
+          summary: "Cluster {{ $labels.cluster }}: rows of deleted segments are not purged"
           description: "Do brokers run, and do their logs tell of failed purges? On DynamoDB: is the table's time to live on?"
       - alert: ShelfmarkCheckStale
         expr: time() - shelfmark_check_completed_timestamp_seconds > 10800

@@ -160,7 +160,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, cluster: c, kind: PURGE_BACKLOG}
             exp_annotations:
-              summary: "Cluster c: records of deleted segments are not purged"
+              summary: "Cluster c: rows of deleted segments are not purged"
               description: "Do brokers run, and do their logs tell of failed purges? On DynamoDB: is the table's time to live on?"
       - eval_time: 26h
         alertname: ShelfmarkCheckStale

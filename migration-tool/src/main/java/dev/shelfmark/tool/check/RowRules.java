@@ -73,7 +73,7 @@ final class RowRules {
         if (due.getCount() == 0) {
             return Optional.empty();
         }
-        String detail = "not purged: " + Formats.count(due.getCount(), "record") + " of deleted segments";
+        String detail = "not purged: " + Formats.count(due.getCount(), "row") + " of deleted segments";
         return Optional.of(Finding.of(FindingCause.PURGE_BACKLOG, snapshot.place(), detail)
                 .withSince(Instant.ofEpochMilli(due.getMin())));
     }

@@ -174,7 +174,7 @@ final class CheckCommandTest {
                 .put(
                         AuditFixture.segment(DELETE_SEGMENT_FINISHED, 0, 9, Map.of(1, 0L), MONTH),
                         AuditFixture.segment(DELETE_SEGMENT_FINISHED, 10, 19, Map.of(1, 10L), MONTH));
-        finds(FindingCause.PURGE_BACKLOG, "2 records");
+        finds(FindingCause.PURGE_BACKLOG, "2 rows");
         shell.configure("rlmm.config.deleted.segments.retention.ms="
                 + Duration.ofDays(37).toMillis());
         check().exits(0);

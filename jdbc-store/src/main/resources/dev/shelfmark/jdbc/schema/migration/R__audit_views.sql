@@ -197,7 +197,7 @@ with found (kind, partition_id, segment_id, start_offset, end_offset, leader_epo
      or cardinality(s.leader_epochs) = 0 or cardinality(s.leader_epochs) <> cardinality(s.epoch_start_offsets)
   union all
   select 'PURGE_BACKLOG', s.partition_id, null, null, null, null, min(s.event_timestamp_ms),
-         count(*) || ' records of deleted segments are still there'
+         count(*) || ' rows of deleted segments are still there'
   from segment s
   where s.deleted_at < now() - interval '10 days'
   group by s.partition_id
