@@ -39,6 +39,9 @@ public final class BridgedBrokers implements AutoCloseable {
     /** Whether a broker of a ready cluster writes one heartbeat for each revision, as within a minute real ones do. */
     public volatile boolean quietWhenReady;
 
+    /** The date of the heartbeats. */
+    public volatile Instant time = Instant.EPOCH;
+
     private final InMemoryCatalogueStore.Database database;
     private final Map<Integer, ClusterRecord> acknowledged = new TreeMap<>();
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
@@ -114,7 +117,7 @@ public final class BridgedBrokers implements AutoCloseable {
                             claimedStates.getOrDefault(id, seen.state()),
                             seen.revision(),
                             LEASE,
-                            Instant.EPOCH,
+                            time,
                             deaf.contains(id) ? "2 writes that are under way" : "",
                             seen.migrating() && mode == Mode.BRIDGE
                                     ? topicManager(id, seen.state())

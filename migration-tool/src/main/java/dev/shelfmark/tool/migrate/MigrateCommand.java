@@ -2,14 +2,17 @@ package dev.shelfmark.tool.migrate;
 
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.migrate.setup.BrokerInstructions;
 import dev.shelfmark.tool.migrate.setup.RoleOptions;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cli.ToolCommand;
+import dev.shelfmark.tool.support.cluster.Heartbeats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -193,9 +196,17 @@ public final class MigrateCommand extends ToolCommand {
             run.move(ClusterState.IMPORTING, "shelfmark migrate");
         }
         // An operator who gives a broker's new file has added these lines already.
-        if (run.record().state() == ClusterState.IMPORTING && brokerConfig == null) {
+        if (run.record().state() == ClusterState.IMPORTING && brokerConfig == null && !brokersRunThePlugin(run)) {
             BrokerInstructions.print(target(), out());
         }
+    }
+
+    /** They do after a rollback, unless the operator has removed the plugin since. */
+    private boolean brokersRunThePlugin(Migration run) {
+        Instant since =
+                Heartbeats.storeTime(run.administration, context().now()).minus(Heartbeats.SILENT);
+        List<BrokerHeartbeat> beats = run.administration.heartbeats(run.clusterId);
+        return !beats.isEmpty() && beats.stream().allMatch(beat -> beat.at().isAfter(since));
     }
 
     private void checkMarker(Migration run) {

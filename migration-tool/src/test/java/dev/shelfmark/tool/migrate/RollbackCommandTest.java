@@ -62,6 +62,20 @@ class RollbackCommandTest extends MigratingCluster {
         assertThat(fenced()).hasSize(3);
     }
 
+    @Test
+    void theNextMigrationPrintsTheBrokersSettingsOnlyIfThePluginWasRemoved() {
+        String setting = "remote.log.metadata.manager.class.name=";
+        brokers.time = Shell.NOW;
+        rollback().exits(0);
+
+        assertThat(migrate("--import-only").exits(0).out()).doesNotContain(setting);
+
+        // The operator has removed the plugin since, so the last heartbeats are old.
+        brokers.time = Shell.NOW.minus(Duration.ofHours(1));
+        brokers.beat();
+        assertThat(migrate("--import-only").exits(0).out()).contains(setting);
+    }
+
     /** While it puts its fence, while it writes, and before and while it lifts the fence. */
     @ParameterizedTest
     @CsvSource({"READY,3,3", "READY,20,3", "DRAINING_TO_BRIDGED,1,3", "DRAINING_TO_BRIDGED,3,1"})
