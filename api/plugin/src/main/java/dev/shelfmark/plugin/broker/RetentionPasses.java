@@ -144,7 +144,7 @@ public final class RetentionPasses {
          */
         private boolean hasNestedSegments;
 
-        /** The finished segments that end before one that is listed earlier. */
+        /** The finished segments that end before a finished one that is listed earlier. */
         private final Set<RemoteLogSegmentId> inner = new HashSet<>();
 
         private @Nullable RemoteLogSegmentMetadata withHighestEnd;
@@ -189,15 +189,20 @@ public final class RetentionPasses {
             } else if (segment.startOffset() >= outer.startOffset()
                     && segment.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED) {
                 hasNestedSegments = true;
-                if (segment.endOffset() < outer.endOffset() && hasSameLineage(segment, outer)) {
+                if (isCountedWithin(segment, outer)) {
                     inner.add(segment.remoteLogSegmentId());
                 }
             }
         }
 
-        /** A segment of a lost lineage must stay visible, or Kafka would conclude that all segments belong to its log. */
-        private static boolean hasSameLineage(RemoteLogSegmentMetadata segment, RemoteLogSegmentMetadata outer) {
-            return epochAt(segment.endOffset(), segment) == epochAt(segment.endOffset(), outer);
+        /**
+         * Whether counting the outer segment counts this one's records too. Otherwise it must stay visible: it may be the
+         * only finished copy, or of a lost lineage, without which Kafka would conclude that all segments belong to its log.
+         */
+        private static boolean isCountedWithin(RemoteLogSegmentMetadata segment, RemoteLogSegmentMetadata outer) {
+            return outer.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED
+                    && segment.endOffset() < outer.endOffset()
+                    && epochAt(segment.endOffset(), segment) == epochAt(segment.endOffset(), outer);
         }
 
         private static int epochAt(long offset, RemoteLogSegmentMetadata segment) {

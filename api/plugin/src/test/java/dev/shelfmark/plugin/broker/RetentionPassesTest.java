@@ -135,7 +135,7 @@ final class RetentionPassesTest {
 
     @Test
     void aSegmentInsideADeletedSegmentDeletesNoExtraRecords() {
-        replaceTheFirstSegmentByAnOuterOne();
+        replaceTheFirstSegmentByAnOuterOne(COPY_SEGMENT_FINISHED);
         limit = 8 * BYTES;
 
         assertThat(run(5)).isEqualTo(3);
@@ -144,7 +144,7 @@ final class RetentionPassesTest {
 
     @Test
     void aSegmentBelowTheLogStartThatAnOuterSegmentHidesDeletesNoExtraRecords() {
-        replaceTheFirstSegmentByAnOuterOne();
+        replaceTheFirstSegmentByAnOuterOne(COPY_SEGMENT_FINISHED);
         logStart = 2;
         limit = 9 * BYTES;
 
@@ -153,7 +153,7 @@ final class RetentionPassesTest {
 
     @Test
     void anInnerSegmentOfALostLineageDoesNotMakeKafkaCountLostLineages() {
-        replaceTheFirstSegmentByAnOuterOne();
+        replaceTheFirstSegmentByAnOuterOne(COPY_SEGMENT_FINISHED);
         RemoteLogSegmentMetadata lost = new RemoteLogSegmentMetadata(
                 RemoteLogSegmentId.generateNew(ORDERS),
                 1,
@@ -173,19 +173,18 @@ final class RetentionPassesTest {
         assertThat(allAreValid).isFalse();
     }
 
+    @Test
+    void theOnlyFinishedCopyCountsAlthoughAnUnfinishedUploadSurroundsIt() {
+        replaceTheFirstSegmentByAnOuterOne(COPY_SEGMENT_STARTED);
+        limit = 8 * BYTES;
+
+        assertThat(run(2)).isEqualTo(3);
+    }
+
     /** The outer segment holds the offsets 0 to 2, and has the size of any other. */
-    private void replaceTheFirstSegmentByAnOuterOne() {
+    private void replaceTheFirstSegmentByAnOuterOne(RemoteLogSegmentState state) {
         RemoteLogSegmentMetadata outer = new RemoteLogSegmentMetadata(
-                RemoteLogSegmentId.generateNew(ORDERS),
-                0,
-                2,
-                0,
-                1,
-                0,
-                BYTES,
-                Optional.empty(),
-                COPY_SEGMENT_FINISHED,
-                Map.of(0, 0L));
+                RemoteLogSegmentId.generateNew(ORDERS), 0, 2, 0, 1, 0, BYTES, Optional.empty(), state, Map.of(0, 0L));
         rows.set(0, outer);
         // The model reverses the rows again, so it lists them in order, as the catalogue does.
         Collections.reverse(rows);
