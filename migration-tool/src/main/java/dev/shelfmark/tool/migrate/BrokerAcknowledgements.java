@@ -161,7 +161,15 @@ final class BrokerAcknowledgements {
                     + (beat.waitingFor().isEmpty() ? "" : " and waits for " + beat.waitingFor())
                     + (silent ? ";" + describeSilence(beat) : "");
         }
-        return "";
+        return objectionAfterAcknowledging(beat, record);
+    }
+
+    /** A broker may begin to wait during a rollback's export. A drain would stop the commits that end that wait. */
+    private String objectionAfterAcknowledging(BrokerHeartbeat beat, ClusterRecord record) {
+        boolean precedesDrain = record.preparingRollback() && route.to() == ClusterState.BRIDGED;
+        return precedesDrain && !beat.waitingFor().isEmpty()
+                ? "broker " + beat.brokerId() + " waits for " + beat.waitingFor()
+                : "";
     }
 
     /** Whether a broker's report about Kafka's own manager is not good enough for the step that leaves a state. */

@@ -5,9 +5,11 @@ import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
 import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.support.cluster.DeletionMarks;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
@@ -126,8 +128,7 @@ final class Rollback implements Switchover.Work {
         Map<Integer, List<TopicIdPartition>> partitions = new HashMap<>();
         for (PartitionSummary summary : run.store.listing().partitions(run.clusterId)) {
             if (DeletionMarks.isOn(summary)) {
-                // The topic has no such mark, and no broker writes to the catalogue while a rollback drains.
-                DeletionMarks.lift(run.store, summary.key(), run::checkCancelled);
+                liftDeletionMark(summary);
             }
             // Kafka's cache tells partitions apart by the topic's name too, which the catalogue may not know.
             Uuid id = KafkaMapping.uuid(summary.key().topicId());
@@ -153,6 +154,19 @@ final class Rollback implements Switchover.Work {
             writer.flush();
         }));
         return complete;
+    }
+
+    /** The topic has no such mark, and no broker writes to the catalogue while a rollback drains. */
+    private void liftDeletionMark(PartitionSummary partition) {
+        try {
+            DeletionMarks.lift(run.store, partition.key(), run::checkCancelled);
+        } catch (StoreException.Unavailable e) {
+            if (run.record().state() == ClusterState.DRAINING_TO_BRIDGED) {
+                throw e;
+            }
+            // Until the drain, a broker may be writing the same rows. No pass is complete while the mark is there.
+            run.progress.line("partition " + partition.key() + " is being deleted, and is left to a later pass");
+        }
     }
 
     /**

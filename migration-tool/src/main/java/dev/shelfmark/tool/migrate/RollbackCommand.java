@@ -82,7 +82,10 @@ public final class RollbackCommand extends ToolCommand {
         Switchover switchover = new Switchover(run, Switchover.Route.TO_THE_TOPIC);
         switchover.awaitBrokers();
         Rollback work = Rollback.prepare(run);
-        switchover.awaitBrokers();
+        // What brokers have written during a wait is exported before uploads pause.
+        while (switchover.awaitBrokers()) {
+            work.catchUp();
+        }
         if (switchover.moveWhenAllowed(work)) {
             switchover.confirm();
             progress().line(NEXT);

@@ -182,6 +182,27 @@ class RollbackCommandTest extends MigratingCluster {
         rollback("--absent", "3").exits(0);
     }
 
+    /** As a broker does that writes the rows of a topic that was deleted during the export. */
+    @Test
+    void aBrokerThatBeginsToWaitDuringTheExportIsWaitedForBeforeTheDrain() {
+        deadline = "10";
+        atChange(ClusterState.READY, 5, () -> {
+            brokers.deaf.add(2);
+            brokers.beat();
+        });
+        AtomicInteger polls = new AtomicInteger();
+        shell.brokers.onRegistered = () -> {
+            if (now().state() == ClusterState.READY && brokers.deaf.contains(2) && polls.incrementAndGet() == 5) {
+                brokers.deaf.clear();
+            }
+        };
+
+        rollback().exits(0);
+
+        assertThat(polls).hasValue(5);
+        assertRolledBack();
+    }
+
     @Test
     void aRehearsalEndsWithTheLongLease() {
         rollback("--prepare-only").exits(0);

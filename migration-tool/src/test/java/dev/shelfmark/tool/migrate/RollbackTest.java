@@ -2,13 +2,16 @@ package dev.shelfmark.tool.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.support.cluster.DeletionMarks;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.UUID;
@@ -65,6 +68,28 @@ class RollbackTest {
         assertThat(catalogue.store.listing().segments(key, CatalogueListing.Kept.LIVE))
                 .extracting(SegmentRecord::state)
                 .containsExactly(SegmentState.DELETE_SEGMENT_STARTED, SegmentState.DELETE_SEGMENT_STARTED);
+    }
+
+    @Test
+    void anExportGoesOnIfABrokerWritesTheRowsOfAMarkedPartitionFirst(@TempDir Path directory) {
+        MemoryBrokers topic = new MemoryBrokers(ImportFixture.CLUSTER, 3);
+        topic.createMetadataTopic(3, (short) 1);
+        CatalogueStore store = ImportFixture.storeInMemory();
+        PartitionKey key = new PartitionKey(ImportFixture.CLUSTER, UUID.randomUUID(), 0);
+        new AuditFixture(store, key, "orders")
+                .put(AuditFixture.finished(1, 0, 99))
+                .markForDeletion(Shell.NOW);
+        CatalogueStore overtaken = (CatalogueStore) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {CatalogueStore.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("commit")) {
+                        DeletionMarks.lift(store, key, () -> {});
+                    }
+                    return method.invoke(store, arguments);
+                });
+        ImportFixture catalogue = new ImportFixture(topic, directory, overtaken);
+
+        assertThat(pass(catalogue, topic, catalogue.verification(topic))).isFalse();
+        assertThat(pass(catalogue, topic, catalogue.verification(topic))).isTrue();
     }
 
     private static boolean pass(ImportFixture catalogue, MemoryBrokers topic, Verification verification) {
