@@ -43,6 +43,9 @@ final class Journal {
     /** How long the file may keep expired entries, which a restart would bring back. */
     private static final Duration EXPIRED_IN_FILE = Duration.ofHours(1);
 
+    /** How long Kafka's thread may write nothing, and still count as writing deletions. It gives up much sooner. */
+    private static final Duration KAFKAS_SILENCE = Duration.ofSeconds(30);
+
     private final String clusterId;
     private final StateDirectory directory;
     private final Clock clock;
@@ -71,6 +74,9 @@ final class Journal {
 
         /** The line of deferred deletions that the catalogue may not have yet. No lack of room drops it. */
         private @Nullable JournalLine unwritten;
+
+        /** Whether the last deletions that were to be deferred found no room. */
+        private boolean hadNoRoom;
 
         private @Nullable Future<?> lastWrite;
         private long changedAtMs;
@@ -130,15 +136,26 @@ final class Journal {
     /** Adds deferred deletions, unless too many wait to be written already. Returns whether it has. Never blocks. */
     synchronized boolean defer(PartitionKey key, JournalEntry.Deletions entry) {
         JournalLine line = JournalLine.of(key, clock.millis(), entry);
-        if (!hasRoomToDefer(line)) {
+        Partition partition = partitions.computeIfAbsent(key, unused -> new Partition());
+        partition.hadNoRoom = line.size() + unwrittenBytes() > MAX_UNWRITTEN_BYTES;
+        if (partition.hadNoRoom) {
+            partition.changedAtMs = line.timeMs();
             return false;
         }
         append(key, line);
         return true;
     }
 
-    private boolean hasRoomToDefer(JournalLine line) {
-        return line.size() + unwrittenLines().mapToLong(JournalLine::size).sum() <= MAX_UNWRITTEN_BYTES;
+    /** Whether Kafka's thread is writing deletions that could not be deferred. Each of its commits adds an entry. */
+    synchronized boolean isKafkaWritingDeletions(PartitionKey key) {
+        Partition partition = partitions.get(key);
+        return partition != null
+                && partition.hadNoRoom
+                && Math.abs(clock.millis() - partition.changedAtMs) < KAFKAS_SILENCE.toMillis();
+    }
+
+    private long unwrittenBytes() {
+        return unwrittenLines().mapToLong(JournalLine::size).sum();
     }
 
     private Stream<JournalLine> unwrittenLines() {
@@ -206,11 +223,25 @@ final class Journal {
             partition.lines.add(line);
             bytes += line.size();
         }
-        if (line.isDeferred() && hasRoomToDefer(line)) {
+        if (line.isDeferred()) {
             partition.unwritten = line;
+            limitUnwrittenLines();
         }
         if (bytes > MAX_BYTES) {
             dropOldestLines();
+        }
+    }
+
+    /**
+     * Only a restore exceeds the limit, because the file does not say which deferred deletions are written. Those are the
+     * oldest, as a rule. Their lines stay like any other, and are still compared with the catalogue.
+     */
+    private void limitUnwrittenLines() {
+        while (unwrittenBytes() > MAX_UNWRITTEN_BYTES) {
+            JournalLine oldest = unwrittenLines()
+                    .min(Comparator.comparingLong(JournalLine::timeMs))
+                    .orElseThrow();
+            onWritten(oldest.key(clusterId), oldest);
         }
     }
 

@@ -24,8 +24,8 @@ import dev.shelfmark.store.StateChangeReason;
 import dev.shelfmark.store.StoreException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -166,6 +166,20 @@ final class JournalReplay {
                 || (head.liveSegments() > 0 && deletionsSince(key, head).anyMatch(JournalEntry.Deletions::isDeferred));
     }
 
+    /** Whether a segment that deferred deletions name is still live. It may read all rows. */
+    boolean lacksDeferredDeletions(PartitionKey key, PartitionHead head) {
+        return hasMarkedDeletion(key, head)
+                && !Collections.disjoint(
+                        deferredIds(key, head), readAll(key, head).keySet());
+    }
+
+    private Set<UUID> deferredIds(PartitionKey key, PartitionHead head) {
+        return deletionsSince(key, head)
+                .filter(JournalEntry.Deletions::isDeferred)
+                .flatMap(entry -> entry.states().keySet().stream())
+                .collect(Collectors.toSet());
+    }
+
     /**
      * Writes some of the rows that follow a deletion mark: first the deletions that Kafka has finished, and then what the mark
      * says of the others. Returns the head afterwards, which is the same if nothing was left.
@@ -176,16 +190,18 @@ final class JournalReplay {
         if (head.version() != start.version() || !DeletionMark.isOn(head)) {
             return head;
         }
-        return DeletionMark.lift(
-                head, stored, brokerId, store.maxSegmentsPerCommit(), COMMITS_PER_TURN, update -> commit(key, update));
+        return DeletionMark.lift(head, stored, brokerId, store.maxSegmentsPerCommit(), COMMITS_PER_TURN, update -> {
+            // Kafka's thread would lose each race with these commits, and it does not repeat a failed deletion.
+            if (journal.isKafkaWritingDeletions(key)) {
+                throw conflict(key);
+            }
+            return commit(key, update);
+        });
     }
 
     private PartitionHead writeDeferredDeletions(
             PartitionKey key, PartitionHead start, Map<UUID, SegmentRecord> stored) {
-        Set<UUID> ids = new HashSet<>();
-        deletionsSince(key, start)
-                .filter(JournalEntry.Deletions::isDeferred)
-                .forEach(entry -> ids.addAll(entry.states().keySet()));
+        Set<UUID> ids = deferredIds(key, start);
         long now = environment.clock().millis();
         List<List<MetadataEvent>> reports = stored.values().stream()
                 .filter(row -> row.state().live() && ids.contains(row.segmentId()))

@@ -228,7 +228,7 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
                 return true;
             }
             if (allowed == Permission.READ) {
-                if (!replay.hasMarkedDeletion(key, found)) {
+                if (deferred != null && !replay.lacksDeferredDeletions(key, found)) {
                     journal.onWritten(key, deferred);
                 }
                 recordOutcome(key, watermark, found, found);

@@ -311,6 +311,24 @@ class JournalTest {
         assertThat(journal.defer(next, large)).isTrue();
     }
 
+    /** The file does not say which deletions are written, but the rows follow in the order of the deletions. */
+    @Test
+    void afterARestartTheNewestDeferredDeletionsCountAsUnwritten() throws IOException {
+        Journal journal = start();
+        PartitionKey next = new PartitionKey("c", ORDERS.topicId(), 1);
+        JournalEntry.Deletions large = deferred(170_000);
+        journal.defer(ORDERS, large);
+        journal.onWritten(ORDERS, journal.unwrittenLine(ORDERS));
+        now = now.plusSeconds(1);
+        journal.defer(next, large);
+
+        Journal restarted = start();
+        fill(restarted);
+
+        assertThat(restarted.partitionsWith(JournalLine.Kind.DELETIONS)).containsExactly(next);
+        assertThat(restarted.hasUnwrittenDeletions()).isTrue();
+    }
+
     private void fill(Journal journal) {
         for (int i = 1; i <= 45; i++) {
             now = now.plusSeconds(1);

@@ -25,6 +25,8 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -33,6 +35,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,10 +55,14 @@ class ReplaySchedulerTest {
     private final Journal journal;
     private final JournalWriter writer;
     private final ReplayScheduler scheduler;
+    private ReplayScheduler.Permission permission = ReplayScheduler.Permission.COMMIT;
+    private Instant now = Instant.now();
 
     ReplaySchedulerTest(@TempDir Path directory) throws IOException {
         PluginEnvironment environment = PluginEnvironment.SYSTEM;
-        journal = new Journal(environment.stateDirectory(directory), "c", 1, Runnable::run, Clock.systemUTC());
+        InstantSource clock = () -> now;
+        journal = new Journal(
+                environment.stateDirectory(directory), "c", 1, Runnable::run, clock.withZone(ZoneOffset.UTC));
         journal.open("catalogue-1");
         ReadPolicy policy = new ReadPolicy(Duration.ofSeconds(5), Duration.ZERO, true);
         BoundedReads reads = new BoundedReads(brokersStore(), StoreTrust.unconditional(), Runnable::run, () -> policy);
@@ -68,7 +76,7 @@ class ReplaySchedulerTest {
                 new RepairLocks(),
                 assignments,
                 key -> {},
-                () -> ReplayScheduler.Permission.COMMIT,
+                () -> permission,
                 tasks::add,
                 Ticker.SYSTEM);
     }
@@ -101,10 +109,7 @@ class ReplaySchedulerTest {
         SegmentRecord lost = segment(0, SegmentState.COPY_SEGMENT_FINISHED);
         journal.append(BEHIND, new JournalEntry.Uploads(Watermark.of(0, 4, 0, Instant.now()), Map.of(), List.of(lost)));
 
-        scheduler.examineSoon(List.of(DELETED));
-        while (!tasks.isEmpty()) {
-            tasks.remove().run();
-        }
+        examine();
 
         assertThat(commits.indexOf(BEHIND)).isBetween(1, SEGMENTS / 2);
         assertThat(commits).hasSize(SEGMENTS + 1);
@@ -112,6 +117,48 @@ class ReplaySchedulerTest {
         assertThat(store.listing().head(DELETED).liveSegments()).isEqualTo(isFinished ? 0 : SEGMENTS);
         assertThat(journal.unwrittenLine(DELETED)).isNull();
         assertThat(scheduler.isIdle()).isTrue();
+    }
+
+    @Test
+    void aDrainWaitsOnlyForDeferredDeletionsWhoseRowsAreLive() {
+        List<UUID> marked = markSegments();
+        writer.deferDeletions(DELETED, marked);
+        permission = ReplayScheduler.Permission.READ;
+        examine();
+        assertThat(journal.hasUnwrittenDeletions()).isTrue();
+
+        permission = ReplayScheduler.Permission.COMMIT;
+        examine();
+        // Tiering is turned on again. After a restart, the journal takes the deletions for unwritten.
+        commit(new MetadataEvent.AddSegment(segment(SEGMENTS, SegmentState.COPY_SEGMENT_STARTED)), new HashMap<>());
+        writer.deferDeletions(DELETED, marked);
+        permission = ReplayScheduler.Permission.READ;
+        examine();
+
+        assertThat(journal.hasUnwrittenDeletions()).isFalse();
+    }
+
+    /** Kafka's thread then writes the rows itself, and gives up if other commits keep it out for some seconds. */
+    @Test
+    void theMarkIsNotLiftedRightAfterTheJournalHadNoRoomForTheDeletions() {
+        markSegments();
+        List<UUID> tooMany =
+                LongStream.range(0, 340_000).mapToObj(id -> new UUID(3, id)).toList();
+        assertThat(writer.deferDeletions(DELETED, tooMany)).isFalse();
+
+        examine();
+        assertThat(commits).isEmpty();
+
+        now = now.plus(Duration.ofMinutes(1));
+        examine();
+        assertThat(store.listing().head(DELETED).deletion()).isEqualTo(PartitionDeletion.NONE);
+    }
+
+    private void examine() {
+        scheduler.examineSoon(List.of(DELETED));
+        while (!tasks.isEmpty()) {
+            tasks.remove().run();
+        }
     }
 
     private List<UUID> markSegments() {
