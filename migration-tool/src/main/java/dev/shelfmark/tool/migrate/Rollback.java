@@ -165,7 +165,8 @@ final class Rollback implements Switchover.Work {
                 throw e;
             }
             // Until the drain, a broker may be writing the same rows. No pass is complete while the mark is there.
-            run.progress.line("partition " + partition.key() + " is being deleted, and is left to a later pass");
+            run.progress.line("partition " + partition.key() + " is being deleted, and is left to a later pass: "
+                    + e.getMessage());
         }
     }
 

@@ -83,7 +83,7 @@ public final class RollbackCommand extends ToolCommand {
         switchover.awaitBrokers();
         Rollback work = Rollback.prepare(run);
         // What brokers have written during a wait is exported before uploads pause.
-        while (switchover.awaitBrokers()) {
+        if (switchover.awaitBrokers()) {
             work.catchUp();
         }
         if (switchover.moveWhenAllowed(work)) {
