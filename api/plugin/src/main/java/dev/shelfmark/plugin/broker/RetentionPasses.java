@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  * keep, moves the log start offset, and then deletes one segment after the other. Segments below the log start offset
  * count towards the size, but their deletion does not lower it. So a pass that finds such segments deletes as many
  * bytes again from the live log. Such segments exist after a deletion has failed, after another leader was interrupted,
- * when deleted rows come back, and after the deletion of a segment within which another one lies. Such an inner segment may also lie below the log start offset while
- * the outer one ends the walk before it, so inner segments never count.
+ * when deleted rows come back, and after the deletion of a segment within which another one lies.
+ * Such an inner segment may also lie below the log start offset while the outer one ends the walk before it. So a segment
+ * that ends inside an earlier finished one of the same lineage does not count.
  *
  * <p>Kafka does not tell the log start offset. So <b>a pass may count tiered segments only if it finds exactly the
  * segments that this leader's last pass has left</b>, plus newer uploads. Any other pass sees the segments {@link
@@ -149,6 +150,9 @@ public final class RetentionPasses {
 
         private @Nullable RemoteLogSegmentMetadata withHighestEnd;
 
+        /** An unfinished upload does not count, so it cannot stand for the segments within it. */
+        private @Nullable RemoteLogSegmentMetadata finishedWithHighestEnd;
+
         Pass(TopicIdPartition partition, Term term) {
             this.partition = partition;
             this.term = term;
@@ -183,24 +187,31 @@ public final class RetentionPasses {
 
         /** Finds all nesting in a list that is ordered by start offset, as the catalogue's is. */
         private void noteNesting(RemoteLogSegmentMetadata segment) {
-            RemoteLogSegmentMetadata outer = withHighestEnd;
-            if (outer == null || segment.endOffset() > outer.endOffset()) {
-                withHighestEnd = segment;
-            } else if (segment.startOffset() >= outer.startOffset()
-                    && segment.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED) {
-                hasNestedSegments = true;
-                if (isCountedWithin(segment, outer)) {
+            if (segment.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED) {
+                hasNestedSegments |= withHighestEnd != null && liesWithin(segment, withHighestEnd);
+                if (finishedWithHighestEnd != null && isCountedWithin(segment, finishedWithHighestEnd)) {
                     inner.add(segment.remoteLogSegmentId());
                 }
+                finishedWithHighestEnd = withHigherEnd(finishedWithHighestEnd, segment);
             }
+            withHighestEnd = withHigherEnd(withHighestEnd, segment);
+        }
+
+        private static RemoteLogSegmentMetadata withHigherEnd(
+                @Nullable RemoteLogSegmentMetadata earlier, RemoteLogSegmentMetadata later) {
+            return earlier == null || later.endOffset() > earlier.endOffset() ? later : earlier;
+        }
+
+        private static boolean liesWithin(RemoteLogSegmentMetadata segment, RemoteLogSegmentMetadata outer) {
+            return segment.startOffset() >= outer.startOffset() && segment.endOffset() <= outer.endOffset();
         }
 
         /**
-         * Whether counting the outer segment counts this one's records too. Otherwise it must stay visible: it may be the
-         * only finished copy, or of a lost lineage, without which Kafka would conclude that all segments belong to its log.
+         * Whether counting the outer segment counts this one's records too. A segment of another lineage must stay
+         * visible: without it, Kafka would conclude that all segments belong to its log.
          */
         private static boolean isCountedWithin(RemoteLogSegmentMetadata segment, RemoteLogSegmentMetadata outer) {
-            return outer.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED
+            return liesWithin(segment, outer)
                     && segment.endOffset() < outer.endOffset()
                     && epochAt(segment.endOffset(), segment) == epochAt(segment.endOffset(), outer);
         }

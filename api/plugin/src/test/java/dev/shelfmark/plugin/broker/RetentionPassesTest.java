@@ -152,6 +152,18 @@ final class RetentionPassesTest {
     }
 
     @Test
+    void anUnfinishedUploadDoesNotHideThatASegmentLiesWithinAFinishedOne() {
+        replaceTheFirstSegmentByAnOuterOne(COPY_SEGMENT_FINISHED);
+        RemoteLogSegmentMetadata unfinished = new RemoteLogSegmentMetadata(
+                RemoteLogSegmentId.generateNew(ORDERS), 1, 3, 0, 1, 0, BYTES, Map.of(0, 1L));
+        rows.add(rows.size() - 1, unfinished);
+        logStart = 2;
+        limit = 9 * BYTES;
+
+        assertThat(run(5)).isEqualTo(2);
+    }
+
+    @Test
     void anInnerSegmentOfALostLineageDoesNotMakeKafkaCountLostLineages() {
         replaceTheFirstSegmentByAnOuterOne(COPY_SEGMENT_FINISHED);
         RemoteLogSegmentMetadata lost = new RemoteLogSegmentMetadata(
