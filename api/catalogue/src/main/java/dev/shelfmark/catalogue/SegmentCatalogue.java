@@ -380,7 +380,7 @@ public final class SegmentCatalogue {
             health.recordSuccess();
             return head;
         } catch (StoreException e) {
-            health.recordFailure(e, caller.idleTimeout());
+            health.recordFailure(e);
             throw e;
         }
     }
@@ -436,9 +436,12 @@ public final class SegmentCatalogue {
         } catch (StoreException.Corrupt e) {
             onDamaged(key);
             throw e;
+        } catch (CatalogueException.Busy e) {
+            health.recordBusy();
+            throw e;
         } catch (StoreException | CatalogueException.TimedOut e) {
             if (e instanceof StoreException failure) {
-                health.recordFailure(failure, wait);
+                health.recordFailure(failure);
             }
             if (e instanceof StoreException.Unavailable || e instanceof CatalogueException.TimedOut) {
                 health.recordRefreshFailure(key, loadedPartitions().map(Map.Entry::getKey));

@@ -44,6 +44,9 @@ final class SetReader {
     /** A store that is too slow for a set may still answer for each partition alone. */
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(30);
 
+    /** Only background tasks may wait so long. Others, such as lookups, must not wait for a set. */
+    private static final Duration SHORTEST_WAIT = Duration.ofSeconds(10);
+
     private final BoundedReads reads;
     private final Purpose purpose;
     private final AtomicReference<@Nullable CompletableFuture<Boolean>> stepUnderWay = new AtomicReference<>();
@@ -137,8 +140,8 @@ final class SetReader {
     }
 
     /**
-     * Reads sets, or waits for another thread's, until a partition has had its chance. A caller that is not
-     * {@linkplain StoreHealth#isPatient patient} does neither.
+     * Reads sets, or waits for another thread's, until a partition has had its chance. A caller that may wait
+     * less than {@link #SHORTEST_WAIT} does neither.
      *
      * @param wait how long the store may be silent, and after which time the partition is left out
      * @throws StoreException if the store cannot be read
@@ -146,7 +149,7 @@ final class SetReader {
     void await(PartitionKey key, Duration wait) {
         Deadline deadline = Deadline.in(wait, reads.ticker);
         try {
-            while (StoreHealth.isPatient(wait) && !deadline.passed() && putFirst(key)) {
+            while (wait.compareTo(SHORTEST_WAIT) >= 0 && !deadline.passed() && putFirst(key)) {
                 stepOrWait(wait, deadline);
             }
         } finally {

@@ -18,20 +18,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers that the store failed, so that not every thread has to find it out by a timeout. It only decides which callers read the store, never what may be answered from the cache. Thread-safe.
+ * Remembers that the store failed, so that not every thread has to find it out by a timeout. It only decides which
+ * callers read the store, never what may be answered from the cache. Thread-safe.
  *
  * <ul>
- *   <li>A caller that needs the store fails at once, except for one try at intervals: a circuit breaker. A
- *       {@linkplain #isPatient patient} caller does so only after another patient one has failed. Otherwise one slow lookup
- *       would fail the tasks of thousands of partitions.
+ *   <li>A caller that needs the store fails at once, except for one try at intervals: a circuit breaker. Its
+ *       {@link ReadPolicy} gives the interval.
  *   <li>A caller that the cache can answer does not ask the store for a second after a failure.
  * </ul>
  */
 public final class StoreHealth {
 
     private static final Duration PAUSE = Duration.ofSeconds(1);
-
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private final CatalogueStore store;
     private final Executor background;
@@ -41,7 +39,6 @@ public final class StoreHealth {
     private final Map<PartitionKey, Deadline> partitionPauses = new ConcurrentHashMap<>();
     private volatile @Nullable Deadline pause;
     private volatile @Nullable String failure;
-    private volatile boolean hasPatientCallerFailed;
 
     /**
      * How long a thread waits for the store.
@@ -60,11 +57,6 @@ public final class StoreHealth {
         this.ticker = ticker;
     }
 
-    /** Whether a caller that may wait so long is one of the background tasks, for which nobody else waits. */
-    static boolean isPatient(Duration wait) {
-        return wait.compareTo(PATIENCE) >= 0;
-    }
-
     /**
      * Checks whether a caller that needs the store may ask it now.
      *
@@ -72,9 +64,7 @@ public final class StoreHealth {
      */
     void checkAllowed(ReadPolicy caller) {
         String known = failure;
-        if (known == null
-                || caller.retryAfter().isZero()
-                || (isPatient(caller.idleTimeout()) && !hasPatientCallerFailed)) {
+        if (known == null || caller.retryAfter().isZero()) {
             return;
         }
         long tried = triedAtNanos.get();
@@ -88,26 +78,27 @@ public final class StoreHealth {
     /**
      * Records a failed read. Failures that say nothing about the store as a whole are ignored: inconsistent data, a
      * record beyond the limits, an interrupted caller.
-     *
-     * @param wait how long the caller was ready to wait
      */
-    void recordFailure(StoreException e, Duration wait) {
+    void recordFailure(StoreException e) {
         if (e instanceof StoreException.Corrupt
                 || e instanceof StoreException.Unsupported
                 || Thread.currentThread().isInterrupted()) {
             return;
         }
         triedAtNanos.set(ticker.nanoTime());
-        if (isPatient(wait)) {
-            hasPatientCallerFailed = true;
-        }
         failure = String.valueOf(e.getMessage());
+    }
+
+    /** Records that no thread was free for a read. After a failure, that means that all of them wait for the store. */
+    void recordBusy() {
+        if (failure != null) {
+            pause = Deadline.in(PAUSE, ticker);
+        }
     }
 
     /** Records that the store answered. */
     void recordSuccess() {
         failure = null;
-        hasPatientCallerFailed = false;
         pause = null;
     }
 
@@ -127,8 +118,9 @@ public final class StoreHealth {
     }
 
     /**
-     * Records that a cached partition could not be brought up to date in time. That counts as an outage at first, so that no caller waits for an unreachable store. Then another partition is read in the background. If that succeeds,
-     * only the failed partition stays paused.
+     * Records that a cached partition could not be brought up to date in time. That counts as an outage at first, so that
+     * no caller waits for an unreachable store. Then another partition is read in the background. If that succeeds, only
+     * the failed partition stays paused.
      *
      * @param cached the partitions that could be read before
      */

@@ -10,15 +10,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.StoreException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,15 +39,16 @@ class BoundedWaitTest {
     private final ExecutorService readers = Executors.newCachedThreadPool();
     private final CountDownLatch hang = new CountDownLatch(1);
     private volatile Duration retryAfter = HOUR;
-    private final SegmentCatalogue broker = broker(readers);
+    private final SegmentCatalogue broker = broker(readers, Ticker.SYSTEM);
 
-    private SegmentCatalogue broker(ExecutorService threads) {
+    private SegmentCatalogue broker(Executor threads, Ticker ticker) {
         return new SegmentCatalogue(
                 new BoundedReads(
                         store,
                         StoreTrust.unconditional(),
                         threads,
-                        () -> new ReadPolicy(Duration.ofMillis(100), retryAfter, true)),
+                        () -> new ReadPolicy(Duration.ofMillis(100), retryAfter, true),
+                        ticker),
                 new CatalogueSettings(1_000_000, Duration.ZERO, Duration.ZERO, HOUR, HOUR),
                 CatalogueListener.NONE,
                 Runnable::run);
@@ -101,7 +107,7 @@ class BoundedWaitTest {
     void aBusyExecutorDoesNotCountAsAStoreOutage() throws Exception {
         ExecutorService one = Executors.newSingleThreadExecutor();
         try {
-            SegmentCatalogue busy = broker(one);
+            SegmentCatalogue busy = broker(one, Ticker.SYSTEM);
             busy.onBecomeLeader(Set.of(PARTITION));
             CountDownLatch free = new CountDownLatch(1);
             one.execute(() -> await(free));
@@ -121,6 +127,35 @@ class BoundedWaitTest {
         } finally {
             one.shutdownNow();
         }
+    }
+
+    /** In an outage, Kafka's tasks may occupy all threads. */
+    @Test
+    void aBusyExecutorDelaysOnlyOneLookupAfterTheStoreHasFailed() {
+        AtomicLong now = new AtomicLong();
+        AtomicBoolean isBusy = new AtomicBoolean();
+        List<Runnable> queued = new ArrayList<>();
+        Executor threads = read -> {
+            if (isBusy.get()) {
+                queued.add(read);
+            } else {
+                read.run();
+            }
+        };
+        SegmentCatalogue leader = broker(threads, now::get);
+        leader.onBecomeLeader(Set.of(PARTITION));
+        leader.list(PARTITION, SegmentRecord::segmentId);
+        store.down = true;
+        now.addAndGet(TimeUnit.MINUTES.toNanos(1));
+        leader.highestOffset(PARTITION, 0);
+        isBusy.set(true);
+        now.addAndGet(TimeUnit.MINUTES.toNanos(1));
+
+        for (int i = 0; i < 3; i++) {
+            assertThat(leader.lookup(PARTITION, 0, 5, SegmentRecord::segmentId)).contains(id(1));
+        }
+
+        assertThat(queued).hasSize(1);
     }
 
     @Test

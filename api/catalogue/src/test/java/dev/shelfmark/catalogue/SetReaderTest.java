@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SetReaderTest {
 
     private static final Duration LONG = Duration.ofHours(1);
-    private static final ReadPolicy TASK = new ReadPolicy(LONG, LONG, false);
+    private static final ReadPolicy TASK = new ReadPolicy(LONG, Duration.ZERO, false);
     private static final ReadPolicy CONSUMER = new ReadPolicy(Duration.ofMillis(500), LONG, true);
 
     private final InMemoryCatalogueStore.Database database = WatchedStore.database();
@@ -297,7 +297,6 @@ class SetReaderTest {
         store.down = true;
         assertThatThrownBy(() -> list(key(0))).isInstanceOf(StoreException.Unavailable.class);
         store.down = false;
-        broker.onStoreAvailable();
 
         assertThat(list(key(1))).hasSize(1);
 

@@ -108,11 +108,14 @@ public enum BrokerThread {
         };
     }
 
-    /** Returns how long such a thread may wait for the store. */
+    /**
+     * Returns how long such a thread may wait for the store. Kafka's tasks always ask it: a thread whose reads fail at
+     * once would fail the tasks of thousands of partitions after one slow read.
+     */
     public ReadPolicy readPolicy() {
         return switch (this) {
             case TIERING, FOLLOWER -> new ReadPolicy(LONG, Duration.ZERO, true);
-            case RETENTION -> new ReadPolicy(LONG, RETRY_SELDOM, false);
+            case RETENTION -> new ReadPolicy(LONG, Duration.ZERO, false);
             case REMOTE_READER -> new ReadPolicy(SHORT, RETRY_SOON, true);
             case METADATA -> new ReadPolicy(METADATA_WAIT, RETRY_SELDOM, true);
             case OTHER -> new ReadPolicy(SHORT, RETRY_SELDOM, false);

@@ -44,7 +44,7 @@ class BrokerThreadTest {
         "REMOTE_READER, 500, 250",
         "METADATA, 5000, 5000",
         "TIERING, 15000, 0",
-        "RETENTION, 15000, 5000",
+        "RETENTION, 15000, 0",
         "OTHER, 500, 5000"
     })
     void eachThreadHasItsReadPolicy(BrokerThread thread, long silence, long retryAfter) {
