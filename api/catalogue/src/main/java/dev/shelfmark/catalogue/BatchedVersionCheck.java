@@ -24,7 +24,7 @@ final class BatchedVersionCheck {
     private static final Duration MIN_STALENESS = Duration.ofSeconds(1);
 
     /** A store that is too slow for many partitions at once may still answer for each by itself. */
-    private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(30);
+    private static final Duration PAUSE = Duration.ofSeconds(30);
 
     /** How long to wait for another thread's check. A healthy store needs a few milliseconds. */
     private static final long LOCK_WAIT_MS = 50;
@@ -34,6 +34,11 @@ final class BatchedVersionCheck {
     private final Ticker ticker;
     private final ReentrantLock lock = new ReentrantLock();
     private volatile Deadline pause;
+
+    /** The period in which the time of the checks is added up. Guarded by {@link #lock}, as is the sum. */
+    private Deadline period;
+
+    private long spentNanos;
 
     /** What a broker holds of a partition at one version. */
     interface Versioned {
@@ -46,6 +51,7 @@ final class BatchedVersionCheck {
         this.staleness = staleness;
         this.ticker = reads.ticker;
         this.pause = Deadline.in(Duration.ZERO, ticker);
+        this.period = Deadline.in(Duration.ZERO, ticker);
     }
 
     /**
@@ -74,14 +80,31 @@ final class BatchedVersionCheck {
 
                 partitions.forEach(
                         (key, partition) -> partition.confirmVersion(versions.getOrDefault(key, CommitId.NONE), began));
+                pauseIfTooSlow(ticker.nanoTime() - began);
             }
         } catch (StoreException e) {
             if (!Thread.currentThread().isInterrupted()) {
-                pause = Deadline.in(PAUSE_AFTER_FAILURE, ticker);
+                pause = Deadline.in(PAUSE, ticker);
             }
             throw e;
         } finally {
             lock.unlock();
+        }
+    }
+
+    /**
+     * Checks that take half of the time cannot keep up: the first partitions are due again before the last have had their
+     * turn. Each of the last would then cause a whole batch.
+     */
+    private void pauseIfTooSlow(long tookNanos) {
+        if (period.passed()) {
+            period = Deadline.in(staleness, ticker);
+            spentNanos = 0;
+        }
+        spentNanos += tookNanos;
+        if (spentNanos > staleness.toNanos() / 2) {
+            pause = Deadline.in(PAUSE, ticker);
+            period = pause;
         }
     }
 

@@ -17,9 +17,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Lists and lookups of many led partitions, on a store that reads versions in batches. */
 class BatchedVersionCheckTest {
@@ -32,7 +36,7 @@ class BatchedVersionCheckTest {
             .toList();
 
     private final InMemoryCatalogueStore.Database database = WatchedStore.database();
-    private final WatchedStore store = new WatchedStore.OfVersions(database, LONG);
+    private final WatchedStore.OfVersions store = new WatchedStore.OfVersions(database, LONG);
     private final SegmentCatalogue broker = catalogue(store);
     private final SegmentCatalogue otherBroker = catalogue(new WatchedStore(database, LONG));
 
@@ -121,6 +125,46 @@ class BatchedVersionCheckTest {
                                 .isPresent()))
                 .containsExactly(PARTITIONS.get(3));
         assertThat(store.asked).containsExactly("versions of 5", "ChangedSince", "All");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5_000, 10_000})
+    void batchesThatCannotKeepUpAreNotRepeatedForEachPartition(int partitions) {
+        Duration batchTime = LONG.dividedBy(4);
+        AtomicLong now = new AtomicLong();
+        SegmentCatalogue leader = new SegmentCatalogue(
+                new BoundedReads(
+                        store,
+                        StoreTrust.unconditional(),
+                        Runnable::run,
+                        () -> new ReadPolicy(LONG, Duration.ZERO, false),
+                        now::get),
+                PATIENT,
+                CatalogueListener.NONE,
+                Runnable::run);
+        List<PartitionKey> led = IntStream.range(0, partitions)
+                .mapToObj(i -> new PartitionKey(PARTITION.clusterId(), PARTITION.topicId(), i))
+                .toList();
+        leader.onBecomeLeader(Set.copyOf(led));
+        led.forEach(key -> leader.sizeInBytes(key, 0));
+        now.addAndGet(2 * LONG.toNanos());
+        AtomicInteger batches = new AtomicInteger();
+        store.beforeVersions = () -> {
+            batches.incrementAndGet();
+            now.addAndGet(batchTime.toNanos());
+        };
+
+        led.forEach(key -> leader.sizeInBytes(key, 0));
+
+        assertThat(batches).hasValue(3);
+
+        store.beforeVersions = batches::incrementAndGet;
+        now.addAndGet(Duration.ofMinutes(1).toNanos());
+        leader.onBecomeLeader(Set.copyOf(led));
+        batches.set(0);
+        led.forEach(key -> leader.sizeInBytes(key, 0));
+
+        assertThat(batches).as("after the pause, on a fast store").hasValue(partitions / 1_000);
     }
 
     @Test

@@ -97,6 +97,8 @@ class WatchedStore implements CatalogueStore {
 
     /** A store that also reads versions in batches. */
     static final class OfVersions extends WatchedStore implements BatchVersionReader {
+        volatile Runnable beforeVersions = () -> {};
+
         OfVersions(InMemoryCatalogueStore.Database database, Duration retention) {
             super(database, retention);
         }
@@ -104,6 +106,7 @@ class WatchedStore implements CatalogueStore {
         @Override
         public Map<PartitionKey, CommitId> versions(String clusterId, List<PartitionKey> keys) {
             asked.add("versions of " + keys.size());
+            beforeVersions.run();
             ensureUp();
             Map<PartitionKey, CommitId> versions = new HashMap<>();
             for (PartitionKey key : keys) {
