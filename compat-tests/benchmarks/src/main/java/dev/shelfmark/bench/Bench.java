@@ -247,9 +247,11 @@ public final class Bench implements Callable<Integer> {
                 .asInProduction("-Xlog:gc:file=" + collections + ":none:filecount=0");
         long begin = System.nanoTime();
         ShelfmarkCommand.Run run = command.start("migrate", "--import-only").awaitOutput("comparing the catalogue");
-        into.shelfmark(ManagerMeasurement.IMPORT_ROW, (System.nanoTime() - begin) / 1e9);
+        long imported = System.nanoTime();
+        into.shelfmark(ManagerMeasurement.IMPORT_ROW, (imported - begin) / 1e9);
         Matcher collection = COLLECTION.matcher(Files.readString(collections));
         run.await(LIMIT).exits(0);
+        into.shelfmark("comparison after the import, s", (System.nanoTime() - imported) / 1e9);
         IntStream heaps = collection.results().mapToInt(found -> Integer.parseInt(found.group(1)));
         into.shelfmark("heap of the import, MiB", heaps.max().orElse(0));
         try (StoreAdministration administration = database.administration()) {

@@ -27,7 +27,7 @@ final class BenchTest {
 
     @Test
     void everyRowIsMeasured() {
-        assertThat(rowsOf("--quick")).hasSize(24).noneMatch(row -> row.endsWith(","));
+        assertThat(rowsOf("--quick")).hasSize(25).noneMatch(row -> row.endsWith(","));
     }
 
     @Test
