@@ -121,7 +121,8 @@ public final class BridgedBrokers implements AutoCloseable {
                             deaf.contains(id) ? "2 writes that are under way" : "",
                             seen.migrating() && mode == Mode.BRIDGE
                                     ? topicManager(id, seen.state())
-                                    : TopicManagerStatus.NOT_REPORTED));
+                                    : TopicManagerStatus.NOT_REPORTED,
+                            Map.of()));
                 });
             }
         }

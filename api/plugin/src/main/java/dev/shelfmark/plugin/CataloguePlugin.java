@@ -10,11 +10,13 @@ import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.kafka.KafkaExceptions;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.plugin.broker.BrokerThread;
+import dev.shelfmark.plugin.broker.KafkaVersion;
 import dev.shelfmark.plugin.cluster.Acknowledgement;
 import dev.shelfmark.plugin.cluster.ClusterGate;
 import dev.shelfmark.plugin.cluster.ClusterSnapshot;
 import dev.shelfmark.plugin.cluster.ClusterWatch;
 import dev.shelfmark.plugin.cluster.ClusterWatch.ClusterObserver;
+import dev.shelfmark.plugin.cluster.Safeguards;
 import dev.shelfmark.plugin.config.PluginEnvironment;
 import dev.shelfmark.plugin.failover.Failover;
 import dev.shelfmark.plugin.guard.BrokerIdentity;
@@ -31,6 +33,7 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.cluster.Safeguard;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -136,6 +139,12 @@ public final class CataloguePlugin {
         this.writes = new WriteQueues(
                 catalogue.writer(), this::mayWrite, store.maxSegmentsPerCommit(), config, metrics, environment);
         this.gate = new ClusterGate(config.clusterId(), catalogue::invalidateCache);
+        watchSafeguards(watch.safeguards());
+    }
+
+    private void watchSafeguards(Safeguards safeguards) {
+        safeguards.watch(Safeguard.TESTED_KAFKA, KafkaVersion.ofThisBroker()::untestedNote);
+        safeguards.watch(Safeguard.CHECKPOINT, guard::checkpointFailure);
     }
 
     /**

@@ -11,11 +11,13 @@ import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.cluster.Safeguard;
 import dev.shelfmark.store.cluster.TopicManagerStatus;
 import dev.shelfmark.store.cluster.UpgradedRows;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -43,6 +45,7 @@ import java.util.Optional;
  * at                    "2026-01-01T00:00:00Z"
  * waitingFor            ""
  * topicManager          "RUNNING", may be missing
+ * safeguardsOff         "JOURNAL: the disk is full", a line for each; may be missing
  * </pre>
  */
 public final class ClusterTable {
@@ -125,7 +128,8 @@ public final class ClusterTable {
                 .with("leaseMs", beat.lease().toMillis())
                 .with("at", beat.at().toString())
                 .with("waitingFor", beat.waitingFor())
-                .with("topicManager", beat.topicManager());
+                .with("topicManager", beat.topicManager())
+                .with("safeguardsOff", String.join("\n", Safeguard.toLines(beat.safeguardsOff())));
         String about = "heartbeat of broker " + beat.brokerId() + " of cluster " + beat.clusterId();
         table.changing("heartbeat", about).transaction(Write.put(item));
     }
@@ -152,6 +156,9 @@ public final class ClusterTable {
                 item.text("waitingFor"),
                 item.has("topicManager")
                         ? item.constant("topicManager", TopicManagerStatus.class)
-                        : TopicManagerStatus.NOT_REPORTED));
+                        : TopicManagerStatus.NOT_REPORTED,
+                item.has("safeguardsOff")
+                        ? Safeguard.fromLines(item.text("safeguardsOff").lines().toList())
+                        : Map.of()));
     }
 }

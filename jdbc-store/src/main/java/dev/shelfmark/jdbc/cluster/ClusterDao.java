@@ -10,6 +10,7 @@ import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.cluster.Safeguard;
 import dev.shelfmark.store.cluster.UpgradedRows;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.function.LongConsumer;
 import org.jdbi.v3.core.statement.Update;
 
@@ -182,8 +184,18 @@ public final class ClusterDao {
                 .bind("acknowledgedRevision", beat.acknowledgedRevision())
                 .bind("leaseMs", beat.lease().toMillis())
                 .bind("at", beat.at().atOffset(ZoneOffset.UTC))
-                .bind("waitingFor", beat.waitingFor())
+                .bind("waitingFor", waitingForColumn(beat))
                 .bind("topicManager", StateCodes.word(beat.topicManager()));
+    }
+
+    /**
+     * The column's first line is what the broker waits for, and each further line is a safeguard that is off. With a column
+     * of their own, safeguards would be invisible between the upgrade of the brokers and that of the schema.
+     */
+    private static String waitingForColumn(BrokerHeartbeat beat) {
+        StringJoiner lines = new StringJoiner("\n").add(beat.waitingFor().replace('\n', ' '));
+        Safeguard.toLines(beat.safeguardsOff()).forEach(lines::add);
+        return lines.toString();
     }
 
     /** Reads the last heartbeat of each broker of a cluster. */
@@ -257,6 +269,7 @@ public final class ClusterDao {
 
     private static BrokerHeartbeat parseHeartbeat(ResultSet row) throws SQLException {
         String acknowledged = row.getString("acknowledged");
+        List<String> waitingFor = List.of(row.getString("waiting_for").split("\n", -1));
         return new BrokerHeartbeat(
                 row.getString("cluster_id"),
                 row.getInt("broker_id"),
@@ -268,7 +281,8 @@ public final class ClusterDao {
                 row.getLong("acknowledged_revision"),
                 Duration.ofMillis(row.getLong("lease_ms")),
                 Rows.instant(row, "at"),
-                row.getString("waiting_for"),
-                StateCodes.topicManager(row.getString("topic_manager")));
+                waitingFor.get(0),
+                StateCodes.topicManager(row.getString("topic_manager")),
+                Safeguard.fromLines(waitingFor.subList(1, waitingFor.size())));
     }
 }

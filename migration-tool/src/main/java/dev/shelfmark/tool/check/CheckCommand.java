@@ -5,6 +5,7 @@ import dev.shelfmark.tool.check.data.DataCheck;
 import dev.shelfmark.tool.check.data.ReadDataOptions;
 import dev.shelfmark.tool.storage.reader.PluginOptions;
 import dev.shelfmark.tool.support.cli.ToolCommand;
+import dev.shelfmark.tool.support.cluster.BrokerSafeguards;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.ExitCode;
 import java.nio.file.Path;
@@ -82,6 +83,7 @@ public final class CheckCommand extends ToolCommand {
             if (data != null) {
                 err().println(data.summary());
             }
+            checkers.forEach(checker -> printNotesOfBrokers(checker.sources()));
             printVerdict(table, summaries);
         }
     }
@@ -115,6 +117,14 @@ public final class CheckCommand extends ToolCommand {
                 .toList();
         table.add(shown, finding -> Outcome.FOUND);
         metrics.ifPresent(file -> shown.forEach(file::add));
+    }
+
+    private void printNotesOfBrokers(ConsistencyChecker.Sources sources) {
+        BrokerSafeguards.read(
+                        sources.administration(), sources.clusterId(), context().now())
+                .stream()
+                .filter(report -> report.level() == BrokerSafeguards.Level.NOTE)
+                .forEach(report -> err().println("note: cluster " + sources.clusterId() + ", " + report.text()));
     }
 
     private void printVerdict(FindingsTable table, List<CheckSummary> summaries) {

@@ -7,6 +7,7 @@ import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.support.cluster.BrokerProblems;
+import dev.shelfmark.tool.support.cluster.BrokerSafeguards;
 import dev.shelfmark.tool.support.cluster.Heartbeats;
 import dev.shelfmark.tool.support.cluster.QuarantineStatus;
 import dev.shelfmark.tool.support.cluster.Refusals;
@@ -16,6 +17,7 @@ import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
@@ -54,6 +56,8 @@ final class ClusterRules {
                             Finding.of(FindingCause.CLOSED_BROKER, place, why).withSince(cluster.changedAt())));
             BrokerProblems.read(store, cluster, refusals, running(brokers), now)
                     .forEach(problem -> found.accept(findingOf(problem), problem.text()));
+            BrokerSafeguards.read(store, id, now)
+                    .forEach(report -> findingOf(report).ifPresent(cause -> found.accept(cause, report.text())));
         }
         topics.quarantineStatus()
                 .describeUnlisted()
@@ -81,6 +85,14 @@ final class ClusterRules {
         return switch (problem.kind()) {
             case CLOSED -> FindingCause.CLOSED_BROKER;
             case SILENT -> FindingCause.SILENT_BROKER;
+        };
+    }
+
+    private static Optional<FindingCause> findingOf(BrokerSafeguards.Report report) {
+        return switch (report.level()) {
+            case ERROR -> Optional.of(FindingCause.UNPROTECTED_BROKER);
+            case WARNING -> Optional.of(FindingCause.DEGRADED_BROKER);
+            case NOTE -> Optional.empty();
         };
     }
 

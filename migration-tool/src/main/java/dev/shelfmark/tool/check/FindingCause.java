@@ -24,6 +24,18 @@ public enum FindingCause {
             Severity.ERROR,
             Remedy.BY_HAND,
             "The broker has not shut down, but writes no heartbeats."),
+    UNPROTECTED_BROKER(
+            FindingType.SAFEGUARD_OFF,
+            Severity.ERROR,
+            Remedy.BY_HAND,
+            "A broker cannot write its journal or its checkpoint. If it stops and the database then loses commits,"
+                    + " the broker cannot replay them."),
+    DEGRADED_BROKER(
+            FindingType.SAFEGUARD_OFF,
+            Severity.WARNING,
+            Remedy.BY_HAND,
+            "A broker reports that another safeguard is off, for example because it cannot read Kafka's log"
+                    + " directories."),
     UNFINISHED_ROLLBACK(FindingType.UNFINISHED_ROLLBACK, Severity.WARNING, Remedy.BY_HAND),
     QUARANTINED(FindingType.QUARANTINED, Severity.ERROR, Remedy.RECOVER),
     UNREADABLE_ROW(

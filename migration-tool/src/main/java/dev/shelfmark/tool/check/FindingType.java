@@ -22,6 +22,9 @@ public enum FindingType {
             "Remove the cause that the broker reports. If it reports none, search its log for 'catalogue'"
                     + " and 'store': it may not reach the database. If it runs Kafka's own manager, restart it with"
                     + " the plugin. If it is down, start it."),
+    SAFEGUARD_OFF(
+            "A safeguard is off. Tiering works, but a further fault or mistake could lose records.",
+            "Do what the detail says. The finding ends by itself once the safeguard works again."),
     UNFINISHED_ROLLBACK(
             "A rollback is being prepared, so brokers outlast only seconds without the database.",
             "Unless 'shelfmark rollback' is running, run it again, or run 'shelfmark migrate' to stay with the catalogue."),

@@ -1,7 +1,7 @@
 /**
  * What the plugin assumes about the insides of Kafka's broker, beyond its interface. For each new version of Kafka, read its
- * {@code RemoteLogManager} beside this package, and add the version to the tests below. They run on a real broker of every
- * supported version.
+ * {@code RemoteLogManager} beside this package, and add the version to the tests below and to {@code KafkaVersion}.
+ * The tests run on a real broker of every supported version.
  *
  * <table>
  *   <caption>Assumptions and their tests</caption>

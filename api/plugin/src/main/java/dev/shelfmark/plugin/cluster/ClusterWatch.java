@@ -47,6 +47,7 @@ public final class ClusterWatch implements AutoCloseable {
     private final Duration poll;
     private final Duration fastPoll;
     private final CatalogueGuard guard;
+    private final Safeguards safeguards = new Safeguards();
     private final HeartbeatWriter heartbeats;
     private final Ticker ticker;
     private final ScheduledExecutorService thread;
@@ -74,7 +75,7 @@ public final class ClusterWatch implements AutoCloseable {
         this.poll = config.clusterStatePoll();
         this.fastPoll = Collections.min(List.of(poll, FAST_POLL));
         this.guard = guard;
-        this.heartbeats = new HeartbeatWriter(store, config, broker.process(), fastPoll, environment);
+        this.heartbeats = new HeartbeatWriter(store, config, broker.process(), safeguards, fastPoll, environment);
         this.ticker = environment.ticker();
         this.snapshot = ClusterSnapshot.beforeFirstPoll(ticker.nanoTime());
         this.thread = environment.scheduler(config.brokerId(), "watch");
@@ -98,6 +99,11 @@ public final class ClusterWatch implements AutoCloseable {
 
         /** Returns what this broker's heartbeat may acknowledge. */
         Acknowledgement acknowledgement();
+    }
+
+    /** Returns the safeguards that this broker's heartbeat reports on. */
+    public Safeguards safeguards() {
+        return safeguards;
     }
 
     /** Returns the last result. */

@@ -7,11 +7,13 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.cluster.Safeguard;
 import java.time.Duration;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes this broker's heartbeat when its acknowledgement changes, and at intervals. Not thread-safe. */
+/** Writes this broker's heartbeat when its acknowledgement or its safeguards change, and at intervals. Not thread-safe. */
 final class HeartbeatWriter {
 
     private static final Logger LOG = LoggerFactory.getLogger(HeartbeatWriter.class);
@@ -21,21 +23,25 @@ final class HeartbeatWriter {
     private final RlmmConfig config;
     private final String incarnation;
     private final PluginEnvironment environment;
+    private final Safeguards safeguards;
     private final Duration migrationInterval;
     private long beats;
     private Deadline nextBeat;
     private Acknowledgement lastAcknowledged = Acknowledgement.NOTHING;
+    private Map<Safeguard, String> lastSafeguardsOff = Map.of();
     private boolean hasWarned;
 
     HeartbeatWriter(
             CatalogueStore store,
             RlmmConfig config,
             String incarnation,
+            Safeguards safeguards,
             Duration fastPoll,
             PluginEnvironment environment) {
         this.store = store;
         this.config = config;
         this.incarnation = incarnation;
+        this.safeguards = safeguards;
         this.environment = environment;
         // Polls are jittered. With half an interval, a poll that comes early still sends its heartbeat.
         this.migrationInterval = fastPoll.dividedBy(2);
@@ -53,13 +59,16 @@ final class HeartbeatWriter {
         if (!polled.migrating() && !isReportable(acknowledgement, previousRevision)) {
             return;
         }
-        if (beats > 0 && !nextBeat.passed() && acknowledgement.equals(lastAcknowledged)) {
+        Map<Safeguard, String> safeguardsOff = safeguards.off();
+        boolean hasNews = !acknowledgement.equals(lastAcknowledged) || !safeguardsOff.equals(lastSafeguardsOff);
+        if (beats > 0 && !nextBeat.passed() && !hasNews) {
             return;
         }
         try {
-            store.heartbeat(heartbeat(acknowledgement, polled));
+            store.heartbeat(heartbeat(acknowledgement, safeguardsOff, polled));
             beats++;
             lastAcknowledged = acknowledgement;
+            lastSafeguardsOff = safeguardsOff;
             hasWarned = false;
         } catch (RuntimeException | Error e) {
             warn(e);
@@ -77,7 +86,8 @@ final class HeartbeatWriter {
                 || (acknowledgement.state() != null && acknowledgement.revision() == previousRevision);
     }
 
-    private BrokerHeartbeat heartbeat(Acknowledgement acknowledgement, ClusterSnapshot polled) {
+    private BrokerHeartbeat heartbeat(
+            Acknowledgement acknowledgement, Map<Safeguard, String> safeguardsOff, ClusterSnapshot polled) {
         return new BrokerHeartbeat(
                 config.clusterId(),
                 config.brokerId(),
@@ -90,7 +100,8 @@ final class HeartbeatWriter {
                 polled.lease(),
                 environment.clock().instant().plus(store.clockOffset()),
                 acknowledgement.waitingFor(),
-                acknowledgement.topicManager());
+                acknowledgement.topicManager(),
+                safeguardsOff);
     }
 
     private void warn(Throwable failure) {

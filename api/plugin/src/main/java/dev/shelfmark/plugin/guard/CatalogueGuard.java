@@ -304,6 +304,11 @@ public final class CatalogueGuard {
         return verdict instanceof Verdict.Open && !trust.isGranted();
     }
 
+    /** Returns why this broker's checkpoint cannot be written, if so. Only for the polling thread. */
+    public Optional<String> checkpointFailure() {
+        return checkpoints.writeFailure();
+    }
+
     /** Whether another process may be working as this broker, so that this process must not write a heartbeat. */
     public boolean isContested() {
         return duplicates.isContested();

@@ -34,7 +34,7 @@ final class Checkpoints {
     private @Nullable CatalogueCheckpoint seen;
     private @Nullable CatalogueCheckpoint written;
 
-    private boolean hasWarned;
+    private @Nullable String writeFailure;
 
     /** A file that cannot be read, is damaged, or belongs to another broker. The message says what to do. */
     static final class UnusableFileException extends Exception {
@@ -145,22 +145,25 @@ final class Checkpoints {
     }
 
     private void write(CatalogueCheckpoint next) {
-        if (next.equals(written)) {
+        if (next.equals(written) && writeFailure == null) {
             return;
         }
         try {
             file.write(next.lines(brokerId));
             written = next;
-            hasWarned = false;
+            writeFailure = null;
         } catch (IOException | RuntimeException e) {
-            if (!hasWarned) {
-                hasWarned = true;
-                LOG.warn(
-                        "Cluster {}: {} cannot be written, so after a restart this broker may not notice an earlier state of the cluster: {}",
-                        clusterId,
-                        file.path(),
-                        e.toString());
+            if (writeFailure == null) {
+                writeFailure = "the checkpoint " + file.path() + " cannot be written (" + e
+                        + "), so after a restart the broker may not notice an earlier state of the cluster. Free or"
+                        + " replace the disk, or correct the directory's permissions";
+                LOG.warn("Cluster {}: {}", clusterId, writeFailure);
             }
         }
+    }
+
+    /** Returns why the file is out of date; empty if the last write has succeeded. */
+    Optional<String> writeFailure() {
+        return Optional.ofNullable(writeFailure);
     }
 }

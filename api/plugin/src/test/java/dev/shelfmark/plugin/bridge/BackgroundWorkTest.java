@@ -10,11 +10,15 @@ import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.ProcessRefusal;
+import dev.shelfmark.store.cluster.Safeguard;
 import dev.shelfmark.store.memory.InMemoryAdministration;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -26,6 +30,7 @@ import java.util.UUID;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import org.apache.kafka.common.TopicIdPartition;
@@ -38,6 +43,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -339,6 +345,29 @@ class BackgroundWorkTest {
                             assertThat(beat.acknowledgedRevision()).isZero();
                             assertThat(beat.waitingFor()).contains("the database was rolled back");
                         }));
+    }
+
+    /** Heartbeats are otherwise a minute apart. */
+    @Test
+    void aSafeguardIsInTheHeartbeatForAsLongAsItIsOff(@TempDir Path directory) throws IOException {
+        Path obstacle = Files.createDirectories(directory.resolve("shelfmark-catalogue-checkpoint.tmp/in the way"));
+        start("state.directory", directory.toString());
+
+        Awaitility.await()
+                .atMost(SOON)
+                .until(() -> reasonsFor(Safeguard.CHECKPOINT).contains(directory.toString()));
+
+        Files.delete(obstacle);
+
+        Awaitility.await()
+                .atMost(SOON)
+                .until(() -> reasonsFor(Safeguard.CHECKPOINT).isEmpty());
+    }
+
+    private String reasonsFor(Safeguard safeguard) {
+        return server.database.heartbeats(cluster).stream()
+                .map(beat -> beat.safeguardsOff().getOrDefault(safeguard, ""))
+                .collect(Collectors.joining());
     }
 
     @Test

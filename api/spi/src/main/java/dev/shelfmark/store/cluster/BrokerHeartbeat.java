@@ -2,6 +2,7 @@ package dev.shelfmark.store.cluster;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param at when the heartbeat was written, by the store's clock
  * @param waitingFor what keeps the broker from acknowledging a later revision, for display; may be empty
  * @param topicManager whether Kafka's own metadata manager runs on the broker, or could start
+ * @param safeguardsOff the safeguards that are off on the broker, each with a single line that gives the cause and the cure
  */
 public record BrokerHeartbeat(
         String clusterId,
@@ -36,19 +38,21 @@ public record BrokerHeartbeat(
         Duration lease,
         Instant at,
         String waitingFor,
-        TopicManagerStatus topicManager) {
+        TopicManagerStatus topicManager,
+        Map<Safeguard, String> safeguardsOff) {
 
     public BrokerHeartbeat {
         Objects.requireNonNull(mode, "mode");
         Objects.requireNonNull(lease, "lease");
         Objects.requireNonNull(at, "at");
         Objects.requireNonNull(topicManager, "topicManager");
+        safeguardsOff = Map.copyOf(safeguardsOff);
         if ((acknowledged == null) != (acknowledgedRevision == 0)) {
             throw new IllegalArgumentException("state " + acknowledged + " of revision " + acknowledgedRevision);
         }
     }
 
-    /** Creates a heartbeat that says nothing about Kafka's own metadata manager. */
+    /** Creates a heartbeat that says nothing about Kafka's own metadata manager, and has all safeguards on. */
     public BrokerHeartbeat(
             String clusterId,
             int brokerId,
@@ -73,7 +77,8 @@ public record BrokerHeartbeat(
                 lease,
                 at,
                 waitingFor,
-                TopicManagerStatus.NOT_REPORTED);
+                TopicManagerStatus.NOT_REPORTED,
+                Map.of());
     }
 
     /** Which lease a broker holds. It follows {@link ClusterRecord#migrating}; in release 0.2 it was a setting. */

@@ -20,11 +20,13 @@ import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
 import dev.shelfmark.store.cluster.Refusal;
 import dev.shelfmark.store.cluster.RepairLock;
+import dev.shelfmark.store.cluster.Safeguard;
 import dev.shelfmark.store.cluster.TopicManagerStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -134,7 +136,10 @@ public abstract class ClustersContract extends StoreContract {
                 Duration.ofMillis(12_345),
                 WHEN,
                 acknowledged == null ? "" : "waiting for \"it\"",
-                broker % 2 == 0 ? TopicManagerStatus.WRONG_PARTITION_COUNT : TopicManagerStatus.NOT_REPORTED);
+                broker % 2 == 0 ? TopicManagerStatus.WRONG_PARTITION_COUNT : TopicManagerStatus.NOT_REPORTED,
+                beats % 2 == 0
+                        ? Map.of()
+                        : Map.of(Safeguard.JOURNAL, "/data: it is full ✓", Safeguard.TESTED_KAFKA, "9.9"));
     }
 
     @Test

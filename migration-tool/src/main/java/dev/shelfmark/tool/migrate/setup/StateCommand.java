@@ -7,6 +7,7 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.cluster.BrokerProblems;
+import dev.shelfmark.tool.support.cluster.BrokerSafeguards;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
 import dev.shelfmark.tool.support.cluster.QuarantineStatus;
 import dev.shelfmark.tool.support.cluster.Refusals;
@@ -27,7 +28,7 @@ import picocli.CommandLine.Option;
         subcommands = {StateSetCommand.class, ForgetBrokerCommand.class, DeleteClusterCommand.class},
         description = {
             "Shows the registered clusters, their states, and the next step.",
-            "It warns of silent or closed brokers and of quarantines, but the exit code stays 0: for monitoring, use 'shelfmark check'.",
+            "It warns of silent or closed brokers, of quarantines and of safeguards that are off, but the exit code stays 0: for monitoring, use 'shelfmark check'.",
             "'shelfmark state set' changes a cluster's state."
         },
         footer = {"", "Example: the clusters, then their brokers", "  shelfmark state", "  shelfmark state --brokers"})
@@ -86,6 +87,7 @@ public final class StateCommand extends ToolCommand {
                     .filter(beat -> problems.stream().noneMatch(problem -> problem.brokerId() == beat.brokerId()))
                     .forEach(beat -> err().println("warning  " + id + ": broker " + beat.brokerId() + " waits for "
                             + beat.waitingFor()));
+            printSafeguards(administration, id);
             if (cluster.state() == ClusterState.READY && !refusals.isCatalogueRefused()) {
                 printQuarantines(id, QuarantineStatus.read(administration, id));
             }
@@ -106,6 +108,14 @@ public final class StateCommand extends ToolCommand {
                             + ". If 'shelfmark migrate' or 'shelfmark init' was interrupted or has not run yet, run it;"
                             + " otherwise check the store's settings. If a catalogue was there before, see docs/restore.md",
                     e);
+        }
+    }
+
+    private void printSafeguards(StoreAdministration administration, String clusterId) {
+        for (BrokerSafeguards.Report report :
+                BrokerSafeguards.read(administration, clusterId, context().now())) {
+            String label = report.level() == BrokerSafeguards.Level.NOTE ? "note     " : "warning  ";
+            err().println(label + clusterId + ": " + report.text());
         }
     }
 

@@ -44,16 +44,28 @@ public final class Heartbeats {
      */
     public static List<Integer> foreignBrokers(StoreAdministration administration, Brokers brokers, Instant now) {
         Set<Integer> registered = brokers.registeredBrokers().keySet();
-        Set<Integer> stopped = Refusals.readableCoordination(administration, brokers.clusterId()).stream()
+        return activeWithin(RECENT, administration, brokers.clusterId(), now).stream()
+                .map(BrokerHeartbeat::brokerId)
+                .filter(id -> !registered.contains(id))
+                .toList();
+    }
+
+    /** Returns the last heartbeats of the brokers that are neither silent nor shut down. */
+    public static List<BrokerHeartbeat> ofRunningBrokers(
+            StoreAdministration administration, String clusterId, Instant now) {
+        return activeWithin(SILENT, administration, clusterId, now);
+    }
+
+    private static List<BrokerHeartbeat> activeWithin(
+            Duration age, StoreAdministration administration, String clusterId, Instant now) {
+        Set<Integer> stopped = Refusals.readableCoordination(administration, clusterId).stream()
                 .flatMap(coordination -> coordination.brokers().stream())
                 .filter(broker -> broker.registration().state() == BrokerRegistration.State.STOPPED)
                 .map(BrokerRecord::brokerId)
                 .collect(Collectors.toSet());
-        Instant since = storeTime(administration, now).minus(RECENT);
-        return administration.heartbeats(brokers.clusterId()).stream()
-                .filter(beat -> !stopped.contains(beat.brokerId()))
-                .filter(beat -> beat.at().isAfter(since) && !registered.contains(beat.brokerId()))
-                .map(BrokerHeartbeat::brokerId)
+        Instant since = storeTime(administration, now).minus(age);
+        return administration.heartbeats(clusterId).stream()
+                .filter(beat -> beat.at().isAfter(since) && !stopped.contains(beat.brokerId()))
                 .toList();
     }
 

@@ -1,0 +1,45 @@
+package dev.shelfmark.plugin.broker;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import org.apache.kafka.common.TopicIdPartition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The version of Kafka that a broker runs.
+ *
+ * @param text such as "4.3.1", a vendor's own number such as "7.9.0-ccs", or "unknown"
+ */
+public record KafkaVersion(String text) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(KafkaVersion.class);
+
+    /** The releases of Apache Kafka on which the assumptions of this package were tested. */
+    private static final List<String> TESTED = List.of("3.9", "4.0", "4.1", "4.2", "4.3", "4.4");
+
+    /** Reads the version from Kafka's properties file, because the class that exposes it has moved between releases. */
+    public static KafkaVersion ofThisBroker() {
+        Properties properties = new Properties();
+        try (InputStream file = TopicIdPartition.class.getResourceAsStream("/kafka/kafka-version.properties")) {
+            if (file != null) {
+                properties.load(file);
+            }
+        } catch (IOException e) {
+            LOG.warn("Kafka's version cannot be read", e);
+        }
+        return new KafkaVersion(properties.getProperty("version", "unknown"));
+    }
+
+    /** Returns a note for operators unless Shelfmark was tested with this release of Kafka, at any patch level. */
+    public Optional<String> untestedNote() {
+        if (TESTED.contains(text.replaceFirst("\\.[0-9]+$", ""))) {
+            return Optional.empty();
+        }
+        return Optional.of("Kafka's version is %s, but this release of Shelfmark was tested with Apache Kafka %s to %s"
+                .formatted(text, TESTED.get(0), TESTED.get(TESTED.size() - 1)));
+    }
+}

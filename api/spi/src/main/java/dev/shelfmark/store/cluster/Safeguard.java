@@ -1,0 +1,60 @@
+package dev.shelfmark.store.cluster;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * A protection without which a broker keeps tiering. Because nothing fails while such a protection is off, the broker lists
+ * it in its {@link BrokerHeartbeat}, and {@code shelfmark check} and {@code shelfmark state} show it. Stores keep these names.
+ */
+public enum Safeguard {
+    /** The journal, from which the broker replays the commits that the database has lost. */
+    JOURNAL,
+    /** The comparison of the catalogue with Kafka's own files at a start, which detects a missing or stale journal. */
+    LOG_COMPARISON,
+    /** The checkpoint file, by which a restarted broker detects an older or another catalogue. */
+    CHECKPOINT,
+    /** The broker recognises Kafka's threads by their names, and so knows which task a call belongs to. */
+    THREAD_NAMES,
+    /** The broker runs a version of Kafka that this release was tested with. */
+    TESTED_KAFKA,
+    /** The database has a commit on its disk before it acknowledges the commit. */
+    DURABLE_COMMITS,
+    /** The database ends statements that take longer than the broker's settings allow. */
+    STATEMENT_TIMEOUT,
+    /** The broker's login can change neither the cluster's state nor the schema. */
+    LEAST_PRIVILEGE,
+    /** A safeguard that only a newer release knows. Brokers never report this constant. */
+    UNKNOWN;
+
+    private static final String SEPARATOR = ": ";
+
+    /** Converts safeguards and the reasons why they are off to one line each, such as {@code JOURNAL: the disk is full}. */
+    public static List<String> toLines(Map<Safeguard, String> reasons) {
+        List<String> lines = new ArrayList<>();
+        for (Safeguard safeguard : values()) {
+            String reason = reasons.get(safeguard);
+            if (reason != null) {
+                lines.add(safeguard + SEPARATOR + reason.replaceAll("\\p{Cntrl}", " "));
+            }
+        }
+        return lines;
+    }
+
+    /** Reverses {@link #toLines}. Lines that name no known safeguard are kept under {@link #UNKNOWN}. */
+    public static Map<Safeguard, String> fromLines(List<String> lines) {
+        Map<Safeguard, String> reasons = new EnumMap<>(Safeguard.class);
+        for (String line : lines) {
+            Safeguard safeguard = Stream.of(values())
+                    .filter(known -> line.startsWith(known + SEPARATOR))
+                    .findFirst()
+                    .orElse(UNKNOWN);
+            String reason = line.replaceFirst("^" + safeguard + SEPARATOR, "");
+            reasons.merge(safeguard, reason, (first, second) -> first + "; " + second);
+        }
+        return reasons;
+    }
+}
