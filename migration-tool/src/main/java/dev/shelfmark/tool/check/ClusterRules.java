@@ -67,7 +67,8 @@ final class ClusterRules {
         if (brokers != null) {
             for (int broker : Heartbeats.foreignBrokers(store, brokers, now)) {
                 found.accept(
-                        FindingCause.FOREIGN_BROKER, "broker " + broker + " is not registered with this Kafka cluster");
+                        FindingCause.FOREIGN_BROKER,
+                        "broker " + broker + " is not registered with this Kafka cluster, and has no replica in it");
             }
         }
         topics.all().forEach((topicId, topic) -> checkCleanupPolicy(sources, topicId, topic.info(), findings));

@@ -337,6 +337,17 @@ final class PartitionRepairTest extends TieredCluster {
         assertThat(coordination().catalogueId()).isEqualTo(ID);
     }
 
+    /** Kafka 3.9 lists only the brokers that are running. */
+    @Test
+    void aKilledBrokerThatHasReplicasIsNotForeign() {
+        heartbeat(3, 1);
+        shell.store().putRegistration(Shell.CLUSTER, 3, BrokerRegistration.running("3@killed", ""));
+        shell.brokers.replicas = List.of(1, 3);
+
+        assertThat(causes()).isEmpty();
+        repair(" --yes").exits(0);
+    }
+
     @Test
     void aScaleDownLeavesNoForeignBroker() {
         heartbeat(3, 1);

@@ -38,16 +38,22 @@ public final class Heartbeats {
     }
 
     /**
-     * Returns the brokers that have used a cluster's catalogue within an hour, but are not registered with Kafka. They
+     * Returns the brokers that have used a cluster's catalogue within an hour, but are neither registered with Kafka nor have a replica. They
      * belong to another cluster with the same id, whose topics look as if they had been deleted. A broker that
      * has shut down does not count, because a scale-down leaves such brokers.
      */
     public static List<Integer> foreignBrokers(StoreAdministration administration, Brokers brokers, Instant now) {
         Set<Integer> registered = brokers.registeredBrokers().keySet();
-        return activeWithin(RECENT, administration, brokers.clusterId(), now).stream()
+        List<Integer> unlisted = activeWithin(RECENT, administration, brokers.clusterId(), now).stream()
                 .map(BrokerHeartbeat::brokerId)
                 .filter(id -> !registered.contains(id))
                 .toList();
+        if (unlisted.isEmpty()) {
+            return unlisted;
+        }
+        // Kafka 3.9 does not list a broker that is down. Only then is it worth describing every topic.
+        Set<Integer> known = brokers.layout().knownBrokers();
+        return unlisted.stream().filter(id -> !known.contains(id)).toList();
     }
 
     /** Returns the last heartbeats of the brokers that are neither silent nor shut down. */
