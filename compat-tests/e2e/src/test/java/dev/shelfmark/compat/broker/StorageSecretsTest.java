@@ -56,6 +56,19 @@ final class StorageSecretsTest {
                     "gs://tiered",
                     Map.of("GOOGLE_APPLICATION_CREDENTIALS", "{\n  \"private_key\": \"" + SECRET + "\"\n}"),
                     "to a valid file");
+            check(
+                    command,
+                    "s3://tiered --bucket-endpoint " + endpoint,
+                    Map.of(
+                            "AWS_ACCESS_KEY_ID",
+                            "AKIDTEST",
+                            "AWS_SECRET_ACCESS_KEY",
+                            "of-no-worth",
+                            "HTTPS_PROXY",
+                            "http://ann:" + SECRET + "#2@127.0.0.1:1",
+                            "HTTP_PROXY",
+                            "http://ann:" + SECRET + "#2@127.0.0.1:1"),
+                    "Malformed proxy");
         } finally {
             storage.stop(0);
         }

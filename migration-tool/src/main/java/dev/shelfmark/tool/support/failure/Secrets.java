@@ -2,16 +2,19 @@ package dev.shelfmark.tool.support.failure;
 
 import java.io.File;
 import java.io.PrintStream;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the credentials of object storages out of texts that others have written: the errors and logs of libraries, and
+ * Takes the credentials of object storages and proxies out of texts that others have written: the errors and logs of libraries, and
  * the answers of servers. It knows their values, and the forms that they have in URLs and connection strings.
  */
 public final class Secrets {
@@ -30,10 +33,29 @@ public final class Secrets {
     /** Shorter texts are in every message. */
     private static final int SHORTEST_PART = 8;
 
+    private static final Pattern PROXY_VARIABLE = Pattern.compile("(?i)\\w+_proxy");
+
+    /** Takes everything up to the last {@code @} for the password, because operators forget to escape it. */
+    private static final Pattern PROXY_PASSWORD = Pattern.compile("(?s)(?:\\w+://)?+[^:]*:(.+)@.*");
+
+    /** Where a parser of URLs cuts such a password, before it quotes a piece as a bad port or an unknown host. */
+    private static final Pattern URL_DELIMITERS = Pattern.compile("[#/?@:]");
+
     private final List<String> texts;
+
+    /** Secrets of any length, which are hidden only where they are not part of a longer word. */
+    private final List<Pattern> words;
 
     /** Hides these values, and their parts. */
     public Secrets(Collection<String> values) {
+        this(values, List.of());
+    }
+
+    private Secrets(Collection<String> values, Collection<String> words) {
+        this.words = words.stream()
+                .sorted(Comparator.comparing(String::length).reversed())
+                .map(word -> Pattern.compile("(?<!\\p{Alnum})" + Pattern.quote(word) + "(?!\\p{Alnum})"))
+                .toList();
         Stream<String> parts =
                 values.stream().flatMap(BETWEEN_PARTS::splitAsStream).filter(part -> part.length() >= SHORTEST_PART);
         texts = Stream.concat(values.stream().map(String::strip).filter(value -> !value.isEmpty()), parts)
@@ -42,15 +64,39 @@ public final class Secrets {
     }
 
     /**
-     * Hides the credential variables of the clouds' SDKs. A variable that should name a file, but names no existing
+     * Hides the credential variables of the clouds' SDKs, and the passwords in proxy variables. A variable that should name a file, but names no existing
      * file, is hidden too: it may hold the file's content.
      */
     public static Secrets inEnvironment(Map<String, String> environment) {
-        return new Secrets(environment.entrySet().stream()
+        List<String> credentials = environment.entrySet().stream()
                 .filter(variable -> VARIABLE.matcher(variable.getKey()).matches())
                 .map(Map.Entry::getValue)
                 .filter(value -> value.length() >= SHORTEST_PART && !new File(value).exists())
-                .toList());
+                .toList();
+        List<String> ofProxies = environment.entrySet().stream()
+                .filter(variable -> PROXY_VARIABLE.matcher(variable.getKey()).matches())
+                .flatMap(variable -> piecesOfPassword(variable.getValue()))
+                .toList();
+        return new Secrets(credentials, ofProxies);
+    }
+
+    private static Stream<String> piecesOfPassword(String proxyUrl) {
+        Matcher url = PROXY_PASSWORD.matcher(proxyUrl);
+        if (!url.matches()) {
+            return Stream.empty();
+        }
+        String password = url.group(1);
+        return Stream.concat(Stream.of(password, decoded(password)), URL_DELIMITERS.splitAsStream(password))
+                .filter(piece -> !piece.isBlank());
+    }
+
+    private static String decoded(String password) {
+        try {
+            return URLDecoder.decode(password, StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException malformed) {
+            // No library can decode it either.
+            return password;
+        }
     }
 
     /** Returns the text with {@code [hidden]} in the place of each secret. */
@@ -58,6 +104,9 @@ public final class Secrets {
         String safe = text;
         for (String secret : texts) {
             safe = safe.replace(secret, HIDDEN);
+        }
+        for (Pattern word : words) {
+            safe = word.matcher(safe).replaceAll(HIDDEN);
         }
         return PARAMETER.matcher(safe).replaceAll("$1=" + HIDDEN);
     }
