@@ -97,7 +97,9 @@ class FailuresTest {
     @Test
     void theConfigurationIsWrong() throws IOException {
         assertOneLine(shell.run("state", "--config", directory.resolve("none").toString()), 2, "no file");
-        assertOneLine(configured("rlmm.config.stor=memory"), 2, "does not say which store", "'stor'", "[memory]");
+        assertOneLine(configured("rlmm.config.stor=memory"), 2, "did you mean 'rlmm.config.store'?");
+        assertOneLine(
+                configured("node.id=1\nrlmm.config.stor=memory"), 2, "does not say which store", "'stor'", "[memory]");
         assertOneLine(configured("store=postgres"), 2, "'postgres'", "[memory]");
         assertOneLine(configured("store=memory"), 2, "memory.url");
         assertOneLine(
@@ -302,6 +304,7 @@ class FailuresTest {
         shell.provider.schemaVersion = 2;
         Files.writeString(directory.resolve("store.properties"), "url=there");
         Path config = file("""
+                node.id=0
                 config.providers=file,secrets
                 config.providers.file.class=org.apache.kafka.common.config.provider.FileConfigProvider
                 config.providers.secrets.class=io.strimzi.kafka.KubernetesSecretConfigProvider

@@ -13,6 +13,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -195,6 +197,27 @@ class OneFileTest extends TieredCluster {
         add(line);
 
         assertThat(shell.run("state --debug").exits(2).err()).contains(error).doesNotContain("hush");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            buckett=x                  |           | unknown key 'buckett'; did you mean 'bucket'?
+            buckett=x                  | node.id=1 | unknown key 'buckett'; did you mean 'bucket'?
+            rlmm.config.bucket=x       |           | unknown key 'rlmm.config.bucket'; did you mean 'bucket'?
+            rlmm.config.histori.retention.ms=1 |   | did you mean 'rlmm.config.history.retention.ms'?
+            history.retention.ms=1     |           | write 'rlmm.config.history.retention.ms'
+            """)
+    void keysAreCheckedBesideTheBrokersBlockOfSettings(String line, @Nullable String ofABroker, String error)
+            throws IOException {
+        shell.registered();
+        Files.write(
+                file, List.of("rlmm.config.store=memory", "rlmm.config.memory.url=here", "rsm.config.chunk.size=1"));
+        add(Objects.toString(ofABroker, ""));
+        shell.run("check").exits(0);
+
+        add(line);
+
+        assertThat(shell.run("check").exits(2).err()).contains(error);
     }
 
     @Test

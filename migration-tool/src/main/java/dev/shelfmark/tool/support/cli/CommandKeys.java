@@ -46,7 +46,7 @@ public final class CommandKeys {
             BROKER_CONFIG);
 
     /** Kafka's own settings that may stand beside the plugin's. */
-    private static final List<String> KAFKAS_PREFIXES = List.of("remote.log.", "config.providers");
+    private static final List<String> KAFKAS_PREFIXES = List.of("remote.log.", "rsm.config.", "config.providers");
 
     private static final Pattern LOOKS_LIKE_A_KEY = Pattern.compile("[a-z][a-z0-9._-]*");
 
@@ -67,35 +67,51 @@ public final class CommandKeys {
      * Refuses the first key that nothing reads. The keys of a store are checked when that store is opened.
      *
      * @param file names the file in the error
+     * @param prefix comes before each of the plugin's settings in this file; may be empty
      */
-    static void refuseUnknown(String file, Map<String, String> settings, List<StoreProvider> providers) {
-        Set<String> stores =
-                new TreeSet<>(Set.of(settings.getOrDefault(RlmmConfig.STORE, "").trim()));
+    static void refuseUnknown(String file, Map<String, String> settings, String prefix, List<StoreProvider> providers) {
+        Set<String> stores = new TreeSet<>(
+                Set.of(settings.getOrDefault(prefix + RlmmConfig.STORE, "").trim()));
         providers.forEach(provider -> stores.add(provider.name()));
-        Set<String> ofThePlugin = RlmmConfig.configDef().names();
         for (String key : new TreeSet<>(settings.keySet())) {
-            boolean known = OWN.contains(key)
-                    || stores.stream().anyMatch(store -> key.startsWith(store + "."))
-                    || ofThePlugin.contains(key)
-                    || RemovedSettings.contains(key)
-                    || KAFKAS_PREFIXES.stream().anyMatch(key::startsWith)
-                    || isClientSetting(key);
-            if (!known) {
-                throw unknown(file, key, settings.getOrDefault(key, ""), providers);
+            if (isOwnOrKafkas(key)
+                    || (key.startsWith(prefix) && isPluginSetting(key.substring(prefix.length()), stores))) {
+                continue;
             }
+            if (isPluginSetting(key, stores)) {
+                throw CommandException.usage(
+                        file + ": the key '" + key + "' would be ignored, because other settings of"
+                                + " the plugin have a prefix: write '" + prefix + key + "'");
+            }
+            throw unknown(file, key, settings.getOrDefault(key, ""), prefix, providers);
         }
     }
 
-    private static CommandException unknown(String file, String key, String value, List<StoreProvider> providers) {
+    private static boolean isOwnOrKafkas(String key) {
+        return OWN.contains(key) || KAFKAS_PREFIXES.stream().anyMatch(key::startsWith) || isClientSetting(key);
+    }
+
+    private static boolean isPluginSetting(String key, Set<String> stores) {
+        return stores.stream().anyMatch(store -> key.startsWith(store + "."))
+                || RlmmConfig.configDef().names().contains(key)
+                || RemovedSettings.contains(key)
+                || key.startsWith("remote.log.");
+    }
+
+    private static CommandException unknown(
+            String file, String key, String value, String prefix, List<StoreProvider> providers) {
         if (value.isEmpty() || !LOOKS_LIKE_A_KEY.matcher(key).matches()) {
             return CommandException.usage(file + " has a line that is no setting. It is not shown, because it may be"
                     + " part of a secret; a value continues on the next line only after a backslash");
         }
         Set<String> known = new TreeSet<>(OWN);
-        known.addAll(RlmmConfig.configDef().names());
+        RlmmConfig.configDef().names().forEach(name -> known.add(prefix + name));
         clientKeys().forEach(known::add);
-        providers.forEach(provider -> known.addAll(provider.configDef().names()));
-        String meant = known.contains(CLIENT_PREFIX + key) ? CLIENT_PREFIX + key : key;
+        providers.forEach(provider -> provider.configDef().names().forEach(name -> known.add(prefix + name)));
+        String meant = Stream.of(CLIENT_PREFIX + key, key.replace(prefix, ""))
+                .filter(known::contains)
+                .findFirst()
+                .orElse(key);
         return CommandException.usage(file + ": unknown key '" + key + "'"
                 + CommandException.didYouMean(meant, known, "; docs/command.md lists the keys"));
     }

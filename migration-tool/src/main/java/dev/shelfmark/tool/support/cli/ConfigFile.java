@@ -63,15 +63,20 @@ public final class ConfigFile {
     }
 
     private Map<String, String> prefixedPluginSettings() {
-        return Utils.entriesWithPrefix(
-                settings, resolve(PREFIX_KEY, settings.getOrDefault(PREFIX_KEY, DEFAULT_PREFIX)));
+        return Utils.entriesWithPrefix(settings, pluginPrefix());
     }
 
-    /** Refuses a key that nothing reads, unless the file is a broker's, whose other keys only Kafka knows. */
+    private String pluginPrefix() {
+        return resolve(PREFIX_KEY, settings.getOrDefault(PREFIX_KEY, DEFAULT_PREFIX));
+    }
+
+    /** Refuses a key that nothing reads, except in a broker's file, most of whose keys only Kafka knows. */
     void refuseUnknownKeys(List<StoreProvider> providers) {
-        if (prefixedPluginSettings().isEmpty() && Collections.disjoint(settings.keySet(), BROKER_KEYS)) {
-            CommandKeys.refuseUnknown(name, settings, providers);
+        Map<String, String> checked = new HashMap<>(settings);
+        if (!Collections.disjoint(settings.keySet(), BROKER_KEYS)) {
+            checked.keySet().removeIf(key -> !key.startsWith(CommandKeys.BUCKET));
         }
+        CommandKeys.refuseUnknown(name, checked, prefixedPluginSettings().isEmpty() ? "" : pluginPrefix(), providers);
         if (!settings.containsKey(CommandKeys.BUCKET)
                 && settings.keySet().stream().anyMatch(key -> key.startsWith(CommandKeys.BUCKET + "."))) {
             throw CommandException.usage(name + " describes a bucket, but does not name it: set 'bucket'");
