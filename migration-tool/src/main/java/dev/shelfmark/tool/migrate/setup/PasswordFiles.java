@@ -8,20 +8,29 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
+import java.util.Collections;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Set;
 
 /**
  * The passwords of new roles, each in a file that only its owner can read. A password is on disk before its role exists,
  * and no file is ever replaced. So a run that is killed leaves no role whose password is lost.
+ *
+ * @param user the name of the user who runs the command
  */
-record PasswordFiles(Path directory) {
+record PasswordFiles(Path directory, String user) {
 
     private static final int RANDOM_BYTES = 24;
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
+    private static final Set<PosixFilePermission> WRITE_BY_OTHERS = PosixFilePermissions.fromString("----w--w-");
+
+    /** Java's name for a user id without an account, as in containers. Unlike root, it can read only its own private files. */
+    private static final String NAMELESS_USER = "?";
 
     Path of(String role) {
         return directory.resolve(role + ".password");
@@ -32,11 +41,9 @@ record PasswordFiles(Path directory) {
         Path file = of(role);
         try {
             if (!Files.exists(file)) {
-                create(file);
+                return create(file);
             }
-            if (!OWNER_ONLY.containsAll(Files.getPosixFilePermissions(file))) {
-                throw failure("other users have access to " + file + "; run 'chmod 600' on it, or remove it");
-            }
+            requirePrivate(file);
             return Files.readString(file)
                     .lines()
                     .findFirst()
@@ -47,16 +54,36 @@ record PasswordFiles(Path directory) {
         }
     }
 
-    private void create(Path file) throws IOException {
+    /** Refuses a file that another user could have read, or put there in order to know a role's password. */
+    private void requirePrivate(Path file) throws IOException {
+        String owner = Files.getOwner(file).getName();
+        if (!owner.equals(user) && !user.equals(NAMELESS_USER)) {
+            throw failure(
+                    file + " belongs to " + owner + " instead of " + user + "; remove it, or name another directory");
+        }
+        if (!OWNER_ONLY.containsAll(Files.getPosixFilePermissions(file))) {
+            throw failure("other users have access to " + file + "; run 'chmod 600' on it, or remove it");
+        }
+        PosixFileAttributes parent = Files.readAttributes(directory, PosixFileAttributes.class);
+        if (!List.of(owner, "root").contains(parent.owner().getName())
+                || !Collections.disjoint(parent.permissions(), WRITE_BY_OTHERS)) {
+            throw failure("other users can replace " + file
+                    + "; remove it, or move it to a directory that only you can change");
+        }
+    }
+
+    private String create(Path file) throws IOException {
         Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
         byte[] random = new byte[RANDOM_BYTES];
         new SecureRandom().nextBytes(random);
-        String line = HexFormat.of().formatHex(random) + "\n";
+        String password = HexFormat.of().formatHex(random);
+        String line = password + "\n";
         new ResultFile(RoleOptions.NAME, file).writePrivately(out -> out.write(line.getBytes(StandardCharsets.UTF_8)));
         // The file's name must survive a power loss too.
         try (FileChannel entries = FileChannel.open(directory)) {
             entries.force(true);
         }
+        return password;
     }
 
     private static CommandException failure(String message) {

@@ -29,7 +29,7 @@ public final class RoleOptions {
         if (directory == null) {
             return;
         }
-        PasswordFiles files = new PasswordFiles(directory);
+        PasswordFiles files = new PasswordFiles(directory, System.getProperty("user.name"));
         administration.createRoles(files::readOrCreate).forEach(step -> report.accept("done: " + step));
         report.accept("the password of each role that this command has created is in " + files.of("ROLE"));
     }
