@@ -40,14 +40,20 @@ record JdbcAdministration(
 
     @Override
     public List<String> migrate() {
+        Grants grants = new Grants(database.withLongTimeouts());
         List<String> done = new ArrayList<>(new SchemaMigrator(database.withLongTimeouts()).migrate());
-        done.addAll(Grants.apply(database.withLongTimeouts()));
+        done.addAll(grants.apply());
         return done;
     }
 
     @Override
     public SchemaStatus schema() {
         return new SchemaMigrator(database).status();
+    }
+
+    @Override
+    public List<String> pendingGrants() {
+        return new Grants(database).pending();
     }
 
     @Override

@@ -27,6 +27,7 @@ import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.CoordinationState;
+import dev.shelfmark.store.cluster.Safeguard;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +70,11 @@ final class JdbcCatalogueStore implements CatalogueStore, BatchVersionReader {
     @Override
     public void verify() {
         new StartupChecks(database).requireWritable(role);
+    }
+
+    @Override
+    public Map<Safeguard, String> safeguardsOff() {
+        return new StartupChecks(database).safeguardsOff(role);
     }
 
     @Override

@@ -8,6 +8,7 @@ import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.cluster.DatabaseServer;
+import dev.shelfmark.store.cluster.Safeguard;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -39,6 +40,14 @@ public interface CatalogueStore extends AutoCloseable {
      * and written. Changes nothing. The cost does not depend on the number of segments.
      */
     void verify();
+
+    /**
+     * Returns the safeguards that the settings of the server or of this login switch off, each with the cause and the
+     * cure. A broker asks once a minute, so this may make a request.
+     */
+    default Map<Safeguard, String> safeguardsOff() {
+        return Map.of();
+    }
 
     /**
      * Returns a cluster's record, or empty if the store has none. Sees every change that was acknowledged before the

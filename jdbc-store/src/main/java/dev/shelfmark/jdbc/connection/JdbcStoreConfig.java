@@ -119,7 +119,8 @@ public record JdbcStoreConfig(Map<String, Object> values, String statementTimeou
                 .define(GRANT_BROKER, ConfigDef.Type.LIST, List.of(), ROLES, Importance.MEDIUM, """
                         For `shelfmark init`, `migrate` and `upgrade-schema` only: roles of your own that are given a broker's \
                         privileges (read and write the catalogue, no DDL). If neither this nor jdbc.grant.auditor is set, \
-                        shelfmark_broker and shelfmark_auditor get their privileges on a schema of shelfmark_owner.""")
+                        shelfmark_broker and shelfmark_auditor get their privileges when a catalogue is created in a \
+                        schema of shelfmark_owner. A privilege that was revoked is granted again only to a role that is named here.""")
                 .define(GRANT_AUDITOR, ConfigDef.Type.LIST, List.of(), ROLES, Importance.LOW, """
                         For `shelfmark init`, `migrate` and `upgrade-schema` only: roles of your own that are given an auditor's \
                         privileges (read only).""");

@@ -129,7 +129,7 @@ public final class SqlErrors {
                                 + (request.owners()
                                         ? "; only the owner of the schema may do this: log in as the owner (--user). If the "
                                                 + "schema is missing, an administrator creates it with --create-roles or roles.sql"
-                                        : "; the owner grants what is missing with 'shelfmark upgrade-schema'. Name a role of your own in "
+                                        : "; the owner grants what is missing with 'shelfmark upgrade-schema', if the role is named in "
                                                 + JdbcStoreConfig.GRANT_BROKER + " or, for read-only access, in "
                                                 + JdbcStoreConfig.GRANT_AUDITOR),
                         cause);

@@ -35,7 +35,12 @@ final class AuditViews {
                 .bind("auditName", schema.audit())
                 .mapTo(String.class)
                 .list();
-        return CREATE_VIEW.matcher(script).results().anyMatch(view -> !existing.contains(view.group(1)));
+        return !existing.containsAll(names());
+    }
+
+    /** Returns the names of the views that the script creates. */
+    List<String> names() {
+        return CREATE_VIEW.matcher(script).results().map(view -> view.group(1)).toList();
     }
 
     /** Runs the script in the session's transaction. Views that exist keep their privileges. */

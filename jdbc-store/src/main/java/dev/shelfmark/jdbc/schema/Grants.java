@@ -11,6 +11,10 @@ import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jdbi.v3.core.statement.StatementContext;
 import org.jdbi.v3.core.statement.StatementCustomizer;
@@ -18,6 +22,11 @@ import org.jdbi.v3.core.statement.StatementCustomizer;
 /**
  * Grants the privileges that brokers and auditors need, and no more. Brokers get no DDL, DELETE only for purges, and cannot
  * change a cluster's state.
+ *
+ * <p>A role that the settings name gets every privilege that it lacks. If the settings name no role, the usual roles get
+ * their privileges when the catalogue is created. Later runs respect what an administrator has decided since: a usual role
+ * gets privileges only on objects on which nothing was ever granted or revoked, such as a view that was created again, and
+ * only if it already has access to this catalogue.
  */
 public final class Grants {
 
@@ -36,95 +45,195 @@ public final class Grants {
             .flatMap(privileges -> privileges)
             .toList();
 
-    private static final List<String> AUDITOR = List.of(
-            "grant usage on schema <schema>, <audit> to <role>",
-            "grant select on all tables in schema <schema>, <audit> to <role>");
-
     /** SQLSTATE of a mere warning: the grantor has the privilege, but may not grant it. */
     private static final String NOT_GRANTED = "01007";
 
-    /** The privileges of all roles on both schemas and the relations in them. */
-    private static final String PRIVILEGES = """
-            select oid || ' ' || nspacl::text from pg_catalog.pg_namespace
-            where nspname in (:schemaName, :auditName) and nspacl is not null
-            union all
-            select c.oid || ' ' || c.relacl::text
-            from pg_catalog.pg_class c
-            join pg_catalog.pg_namespace n on n.oid = c.relnamespace
-            where n.nspname in (:schemaName, :auditName) and c.relacl is not null
-            order by 1
-            """;
+    /** Each privilege on both schemas and their contents. An object on which nothing was granted or revoked has no row. */
+    private static final String GRANTED = """
+            with schemas as (select * from pg_catalog.pg_namespace where nspname in (:schemaName, :auditName)),
+            tables as (select c.oid, nspname, relname, relacl from pg_catalog.pg_class c join schemas on schemas.oid = relnamespace),
+            lists (schema_name, table_name, column_list, acl) as (
+                select nspname, '', '', nspacl from schemas
+                union all
+                select nspname, relname::text, '', relacl from tables
+                union all
+                select nspname, relname::text, format(' (%s)', attname), attacl
+                from pg_catalog.pg_attribute join tables on tables.oid = attrelid)
+            select schema_name, table_name, lower(privilege_type) || column_list as privilege, pg_get_userbyid(grantee) as role
+            from lists, aclexplode(acl)""";
 
-    private static final String ACTS_AS_USUAL_OWNER = """
-            select exists (
-              select from pg_catalog.pg_namespace
-              where nspname = :schemaName and nspowner = to_regrole(:owner) and pg_has_role(nspowner, 'usage'))""";
+    private static final String HAS_NO_TABLES =
+            "select not exists (select from pg_catalog.pg_tables where schemaname = :schemaName and tablename = 'segment')";
 
-    private Grants() {}
+    /** Whether the schema belongs to the usual owner, or will once {@link Ownership#createSchemas} has created it. */
+    private static final String HAS_USUAL_OWNER = """
+            select coalesce((select nspowner = to_regrole(:owner) from pg_catalog.pg_namespace where nspname = :schemaName),
+                            pg_has_role(to_regrole(:owner), 'member'),
+                            false)""";
+
+    /** A table or a view, or the schema itself if the table's name is empty. */
+    private record Target(String schema, String table) {
+
+        boolean isSchema() {
+            return table.isEmpty();
+        }
+
+        /** Returns the target as {@code GRANT} names it. */
+        String name(UnaryOperator<String> quote) {
+            return isSchema() ? "schema " + quote.apply(schema) : quote.apply(schema) + "." + quote.apply(table);
+        }
+    }
+
+    private record Privilege(String name, Target target) {
+
+        String text(UnaryOperator<String> quote) {
+            return name + " on " + target.name(quote);
+        }
+    }
+
+    private record Held(String role, Privilege privilege) {}
+
+    /** What brokers or auditors need, and which roles they use. */
+    private record Job(String title, String setting, String usualRole, List<Privilege> needs) {}
+
+    /** The privileges that one role is about to get. */
+    private record Step(Job job, String role, List<Privilege> privileges) {
+
+        String line() {
+            String which = privileges.stream()
+                    .map(privilege -> privilege.text(UnaryOperator.identity()))
+                    .collect(Collectors.joining(", ", " (", ")"));
+            return "privileges of " + job.title() + ": " + role + (privileges.equals(job.needs()) ? "" : which);
+        }
+    }
+
+    private final Database database;
+    private final JdbcStoreConfig config;
+    private final SchemaName schema;
+    private final boolean isNewCatalogue;
+
+    /** Notes whether the catalogue has yet to be created, so call this before the schema is migrated. */
+    public Grants(Database database) {
+        this.database = database;
+        this.config = database.config();
+        this.schema = config.schema();
+        this.isNewCatalogue = database.run(
+                Request.read("schema", schema.name()),
+                session -> session.query(HAS_NO_TABLES)
+                        .bind("schemaName", schema.name())
+                        .mapTo(Boolean.class)
+                        .one());
+    }
 
     private static Stream<Grant> privileges(String privileges, String... tables) {
         return Stream.of(privileges.split(", "))
                 .flatMap(privilege -> Stream.of(tables).map(table -> new Grant(privilege, table)));
     }
 
-    /** Grants the privileges of brokers and auditors, and revokes none. Returns a line for each role whose privileges have changed. */
-    public static List<String> apply(Database database) {
-        SchemaName schema = database.config().schema();
-        List<String> broker = new ArrayList<>(List.of("grant usage on schema <schema> to <role>"));
-        OF_BROKERS.forEach(on -> broker.add("grant " + on.privilege() + " on <schema>." + on.table() + " to <role>"));
+    /** Returns the lines that {@link #apply} will return after a migration, and changes nothing. */
+    public List<String> pending() {
+        return database.run(
+                Request.read("schema", schema.name()),
+                session -> plan(session).stream().map(Step::line).toList());
+    }
+
+    /** Grants privileges on the migrated schema, and revokes none. Returns a line for each role that has gained some. */
+    public List<String> apply() {
         return database.transaction(Request.ownersChange("grant", schema.name()), session -> {
-            List<String> done = new ArrayList<>();
-            for (String role : grantees(session, database.config(), JdbcStoreConfig.GRANT_BROKER, Roles.BROKER)) {
-                if (grant(session, schema, broker, role)) {
-                    done.add("privileges of a broker: " + role);
-                }
-            }
-            for (String role : grantees(session, database.config(), JdbcStoreConfig.GRANT_AUDITOR, Roles.AUDITOR)) {
-                if (grant(session, schema, AUDITOR, role)) {
-                    done.add("privileges of an auditor: " + role);
-                }
-            }
-            return done;
+            List<Step> steps = plan(session);
+            steps.forEach(step -> grant(session, step));
+            return steps.stream().map(Step::line).toList();
         });
     }
 
-    /**
-     * Returns the roles that a setting names, or the usual role if neither setting names any. A schema of another owner
-     * is kept apart on purpose, so the usual roles get nothing there.
-     */
-    private static List<String> grantees(Session session, JdbcStoreConfig config, String setting, String usualRole) {
-        if (!config.list(JdbcStoreConfig.GRANT_BROKER).isEmpty()
-                || !config.list(JdbcStoreConfig.GRANT_AUDITOR).isEmpty()) {
-            return config.list(setting);
+    private List<Step> plan(Session session) {
+        Set<Held> held = readHeld(session);
+        List<Job> jobs = List.of(ofBrokers(), ofAuditors());
+        boolean namesRoles =
+                jobs.stream().anyMatch(job -> !config.list(job.setting()).isEmpty());
+        List<Step> steps = new ArrayList<>();
+        for (Job job : jobs) {
+            for (String role : config.list(job.setting())) {
+                steps.add(step(job, role, privilege -> !held.contains(new Held(role, privilege))));
+            }
+            if (!namesRoles && isMeantFor(job.usualRole(), session, held)) {
+                steps.add(step(
+                        job, job.usualRole(), privilege -> isNewCatalogue || isUndecided(privilege.target(), held)));
+            }
         }
-        boolean actsAsUsualOwner = session.query(ACTS_AS_USUAL_OWNER)
-                .bind("schemaName", config.schema().name())
-                .bind("owner", Roles.OWNER)
-                .mapTo(Boolean.class)
-                .one();
-        return actsAsUsualOwner && Roles.exists(session, usualRole) ? List.of(usualRole) : List.of();
+        steps.removeIf(step -> step.privileges().isEmpty());
+        return steps;
     }
 
-    private static boolean grant(Session session, SchemaName schema, List<String> grants, String role) {
-        List<String> before = accessControlLists(session, schema);
-        String quoted = session.query("select quote_ident(:role)")
-                .bind("role", role)
-                .mapTo(String.class)
-                .one();
-        for (String grant : grants) {
-            session.update(grant.replace("<audit>", schema.auditQuoted()).replace("<role>", quoted))
+    private static Step step(Job job, String role, Predicate<Privilege> wanted) {
+        return new Step(job, role, job.needs().stream().filter(wanted).toList());
+    }
+
+    private static boolean isUndecided(Target target, Set<Held> held) {
+        return held.stream().noneMatch(each -> each.privilege().target().equals(target));
+    }
+
+    /**
+     * Whether a usual role is meant to use this catalogue. It is not if the schema has another owner, or if only other roles
+     * have access. No table has any privilege yet if the run that created the catalogue was killed before its grants.
+     */
+    private boolean isMeantFor(String usualRole, Session session, Set<Held> held) {
+        List<String> rolesWithAccess = held.stream()
+                .filter(each -> !each.privilege().target().isSchema())
+                .map(Held::role)
+                .toList();
+        return (isNewCatalogue || rolesWithAccess.isEmpty() || rolesWithAccess.contains(usualRole))
+                && Roles.exists(session, usualRole)
+                && session.query(HAS_USUAL_OWNER)
+                        .bind("schemaName", schema.name())
+                        .bind("owner", Roles.OWNER)
+                        .mapTo(Boolean.class)
+                        .one();
+    }
+
+    private Job ofBrokers() {
+        List<Privilege> needs = new ArrayList<>(List.of(usage(schema.name())));
+        OF_BROKERS.forEach(on -> needs.add(new Privilege(on.privilege(), new Target(schema.name(), on.table()))));
+        return new Job("a broker", JdbcStoreConfig.GRANT_BROKER, Roles.BROKER, needs);
+    }
+
+    private Job ofAuditors() {
+        List<Privilege> needs = new ArrayList<>(List.of(usage(schema.name()), usage(schema.audit())));
+        needs.add(select(schema.name(), SchemaMigrator.HISTORY));
+        SchemaMigrator.TABLES.forEach(table -> needs.add(select(schema.name(), table)));
+        new AuditViews(schema).names().forEach(view -> needs.add(select(schema.audit(), view)));
+        return new Job("an auditor", JdbcStoreConfig.GRANT_AUDITOR, Roles.AUDITOR, needs);
+    }
+
+    private static Privilege usage(String schemaName) {
+        return new Privilege("usage", new Target(schemaName, ""));
+    }
+
+    private static Privilege select(String schemaName, String table) {
+        return new Privilege("select", new Target(schemaName, table));
+    }
+
+    private Set<Held> readHeld(Session session) {
+        return session.query(GRANTED)
+                .bind("schemaName", schema.name())
+                .bind("auditName", schema.audit())
+                .map((row, context) -> {
+                    Target target = new Target(row.getString("schema_name"), row.getString("table_name"));
+                    return new Held(row.getString("role"), new Privilege(row.getString("privilege"), target));
+                })
+                .set();
+    }
+
+    private static void grant(Session session, Step step) {
+        for (Privilege privilege : step.privileges()) {
+            session.update("grant " + privilege.text(Grants::quote) + " to " + quote(step.role()))
                     .addCustomizer(new RequireGranted())
                     .execute();
         }
-        return !accessControlLists(session, schema).equals(before);
     }
 
-    private static List<String> accessControlLists(Session session, SchemaName schema) {
-        return session.query(PRIVILEGES)
-                .bind("schemaName", schema.name())
-                .bind("auditName", schema.audit())
-                .mapTo(String.class)
-                .list();
+    private static String quote(String identifier) {
+        return '"' + identifier.replace("\"", "\"\"") + '"';
     }
 
     /** Fails a grant that had no effect, of which PostgreSQL only warns. */

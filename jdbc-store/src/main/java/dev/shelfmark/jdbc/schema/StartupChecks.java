@@ -7,8 +7,11 @@ import dev.shelfmark.jdbc.connection.SchemaName;
 import dev.shelfmark.jdbc.connection.Session;
 import dev.shelfmark.store.StoreContext.Role;
 import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.cluster.Safeguard;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +37,13 @@ public final class StartupChecks {
             where row_security_active(cast(format('%I.%I', cast(:schemaName as text), table_name) as regclass))
             """;
 
+    /** The columns from which {@link #risks} are found. */
+    private static final String RISKS = """
+            current_setting('synchronous_commit') as synchronous_commit,
+            (1000 * extract(epoch from current_setting('statement_timeout')::interval))::bigint as statement_timeout_ms,
+            has_table_privilege(format('%I.cluster', cast(:schemaName as text)), 'update') as owner,
+            current_user as role""";
+
     /**
      * {@code auditor} is true for a role that may neither insert nor update segments. {@code missing} is for messages:
      * the privileges that a broker needs and this role lacks, such as {@code delete on segment}.
@@ -41,11 +51,7 @@ public final class StartupChecks {
     private static final String SERVER = """
             select pg_is_in_recovery() as in_recovery,
                    current_setting('transaction_read_only')::boolean as read_only,
-                   current_setting('synchronous_commit') as synchronous_commit,
-                   (1000 * extract(epoch from current_setting('statement_timeout')::interval))::bigint as statement_timeout_ms,
-                   has_table_privilege(format('%I.cluster', cast(:schemaName as text)), 'update') as owner,
                    not has_table_privilege(format('%I.segment', cast(:schemaName as text)), 'insert, update') as auditor,
-                   current_user as role,
                    (select string_agg(privilege || ' on ' || table_name, ', ' order by table_name, privilege)
                     from unnest(string_to_array(:tables, ','), string_to_array(:privileges, ',')) as needed (table_name, privilege)
                     cross join lateral format('%I.%I', cast(:schemaName as text), table_name) as qualified
@@ -54,7 +60,7 @@ public final class StartupChecks {
                                 then has_column_privilege(cast(qualified as regclass), 'expires_at', 'update')
                                 else has_table_privilege(cast(qualified as regclass), privilege)
                               end) as missing,
-                   (""" + HIDDEN + ") as hidden";
+                   (""" + HIDDEN + ") as hidden, " + RISKS;
 
     private final Database database;
     private final SchemaName schema;
@@ -111,7 +117,7 @@ public final class StartupChecks {
                             requirePrimary(server);
                             requirePrivileges(server, client);
                             requireNoHiddenRows(server.getString("hidden"));
-                            warnAboutRisks(server, client);
+                            risks(server, client).values().forEach(risk -> LOG.warn("A safeguard is off: {}", risk));
                             return true;
                         }))
                         .one());
@@ -146,7 +152,7 @@ public final class StartupChecks {
         if (missing != null) {
             throw new StoreException.AccessDenied(
                     "the role " + role + " lacks " + missing + " in the schema " + schema.name()
-                            + ": run 'shelfmark upgrade-schema' as the owner. Name a role of your own in "
+                            + ": run 'shelfmark upgrade-schema' as the owner, with that role named in "
                             + JdbcStoreConfig.GRANT_BROKER,
                     null);
         }
@@ -158,20 +164,33 @@ public final class StartupChecks {
                 : "log in as the owner (--user)";
     }
 
-    private void warnAboutRisks(ResultSet server, Role client) throws SQLException {
+    /** Returns the safeguards that the settings of the server or of this role switch off. */
+    public Map<Safeguard, String> safeguardsOff(Role client) {
+        return database.run(
+                VERIFY,
+                session -> session.query("select " + RISKS)
+                        .bind("schemaName", schema.name())
+                        .map(session.counting(server -> risks(server, client)))
+                        .one());
+    }
+
+    private Map<Safeguard, String> risks(ResultSet server, Role client) throws SQLException {
+        Map<Safeguard, String> risks = new EnumMap<>(Safeguard.class);
         String role = server.getString("role");
         if (client == Role.BROKER && server.getBoolean("owner")) {
-            LOG.warn(
-                    "The role {} has the owner's privileges, so anyone who reads this broker's settings can open, close or drop the"
-                            + " catalogue: use the broker's role in {}",
-                    role,
-                    JdbcStoreConfig.USER);
+            risks.put(
+                    Safeguard.LEAST_PRIVILEGE,
+                    "the role " + role
+                            + " has the owner's privileges, so anyone who reads a broker's settings can open,"
+                            + " close or drop the catalogue. If the database can have a separate role for brokers, name"
+                            + " that role in " + JdbcStoreConfig.USER);
         }
         if (server.getString("synchronous_commit").equals("off")) {
-            LOG.warn(
-                    "synchronous_commit is off for the role {}: PostgreSQL then acknowledges changes of the catalogue that a"
-                            + " crash of the server can lose, although their segments were already uploaded or deleted. Set it to on.",
-                    role);
+            risks.put(
+                    Safeguard.DURABLE_COMMITS,
+                    "synchronous_commit is off for the role " + role
+                            + ", so a crash of PostgreSQL can lose changes of the"
+                            + " catalogue whose segments were already uploaded or deleted. Set it to on");
         }
         long statementTimeoutMillis =
                 database.config().duration(JdbcStoreConfig.STATEMENT_TIMEOUT).toMillis();
@@ -179,14 +198,15 @@ public final class StartupChecks {
         // The roles of commands have a longer limit on purpose.
         boolean fits = actualMillis == statementTimeoutMillis || (client == Role.COMMAND && actualMillis > 0);
         if (statementTimeoutMillis > 0 && !fits) {
-            LOG.warn(
-                    "{} is {}, but behind a pooler the role's limits apply, and the statement_timeout of {} is {} ms."
-                            + " Run this release's roles.sql, or set the limits on the role: see docs/postgresql.md#pgbouncer",
-                    JdbcStoreConfig.STATEMENT_TIMEOUT,
-                    statementTimeoutMillis,
-                    role,
-                    actualMillis);
+            risks.put(
+                    Safeguard.STATEMENT_TIMEOUT,
+                    JdbcStoreConfig.STATEMENT_TIMEOUT + " is " + statementTimeoutMillis
+                            + ", but behind a pooler the role's limits apply, and the statement_timeout of " + role
+                            + " is "
+                            + actualMillis + " ms. Run this release's roles.sql, or set the limits on the role: see"
+                            + " docs/postgresql.md#pgbouncer");
         }
+        return risks;
     }
 
     private void requireNoHiddenRows(@Nullable String tables) {

@@ -61,10 +61,10 @@ final class BrokerLoginTest {
         try (CapturedLog log = new CapturedLog()) {
             start(database.settings("broker"));
             start(database.settings("owner"));
-            assertThat(log.lines("use the broker's role"))
+            assertThat(log.lines("has the owner's privileges"))
                     .singleElement()
                     .asString()
-                    .contains("The role owner");
+                    .contains("the role owner");
         }
     }
 }

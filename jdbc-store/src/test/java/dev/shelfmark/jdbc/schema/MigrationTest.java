@@ -307,7 +307,10 @@ final class MigrationTest {
             try (StoreAdministration administration = database.administration()) {
                 assertThat(administration.schema().pending()).containsExactly("audit views");
             }
-            assertThat(database.migrate()).containsExactly("audit views", "privileges of an auditor: auditor");
+            assertThat(database.migrate())
+                    .satisfiesExactly(
+                            step -> assertThat(step).isEqualTo("audit views"),
+                            step -> assertThat(step).startsWith("privileges of an auditor: auditor (select on"));
             assertThat(database.query(readable)).isEqualTo(views);
         }
         assertThat(database.migrate()).isEmpty();

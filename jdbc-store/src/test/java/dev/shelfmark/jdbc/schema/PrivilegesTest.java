@@ -12,15 +12,18 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
+import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.cluster.Safeguard;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -232,6 +235,30 @@ final class PrivilegesTest {
     }
 
     @Test
+    void riskySettingsAreReportedWhileTheyLast() {
+        assertThat(safeguardsOff("broker")).isEmpty();
+        assertThat(safeguardsOff("owner")).containsOnlyKeys(Safeguard.LEAST_PRIVILEGE);
+
+        database.execute("alter database " + database.name() + " set synchronous_commit = off");
+        assertThat(safeguardsOff("broker")).containsOnlyKeys(Safeguard.DURABLE_COMMITS);
+
+        database.execute("alter database " + database.name() + " reset synchronous_commit");
+        assertThat(safeguardsOff("broker")).isEmpty();
+    }
+
+    private Map<Safeguard, String> safeguardsOff(String role) {
+        StoreContext context = new StoreContext(
+                new JdbcStoreProvider().configDef().parse(database.settings(role)),
+                new Retention(Duration.ZERO, Duration.ZERO),
+                StoreContext.Role.BROKER,
+                "shelfmark-test",
+                StoreListener.NONE);
+        try (CatalogueStore store = new JdbcStoreProvider().open(context)) {
+            return store.safeguardsOff();
+        }
+    }
+
+    @Test
     void aMissingPrivilegeIsNamed() {
         database.execute("revoke delete on shelfmark.segment from broker");
         try (CatalogueStore store = database.store()) {
@@ -409,12 +436,13 @@ final class PrivilegesTest {
     void existingPrivilegesAreNotGrantedAgain() {
         assertThat(database.migrate()).isEmpty();
         database.execute("revoke update on shelfmark.segment from broker");
-        assertThat(database.migrate()).containsExactly("privileges of a broker: broker");
+        assertThat(database.migrate()).containsExactly("privileges of a broker: broker (update on shelfmark.segment)");
         assertThat(privileges("broker")).contains("segment delete insert select update");
     }
 
     @Test
     void grantingWithAnotherRoleAsksForTheOwner() {
+        database.execute("revoke select on shelfmark.segment from auditor");
         for (String role : List.of("auditor", "broker")) {
             try (StoreAdministration administration = database.administration(
                     JdbcStoreConfig.USER,

@@ -12,6 +12,7 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.StoreAdministration;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -71,6 +72,82 @@ final class RolesTest {
                     .contains("privileges of a broker: broker")
                     .noneMatch(step -> step.contains("shelfmark_"));
             assertThat(otherOwner.migrate()).isNotEmpty().noneMatch(step -> step.contains("privileges"));
+        }
+    }
+
+    /** Runs the dry run, and then the real one, which must grant exactly what the dry run has listed. */
+    private List<String> grantsOfAnUpgrade(String... settings) {
+        try (StoreAdministration administrator = as("owner", settings)) {
+            List<String> listed = administrator.pendingGrants();
+            assertThat(administrator.migrate())
+                    .filteredOn(step -> step.startsWith("privileges"))
+                    .isEqualTo(listed);
+            return listed;
+        }
+    }
+
+    private void createRoles() {
+        try (StoreAdministration administrator = as("owner")) {
+            administrator.createRoles(UnaryOperator.identity());
+        }
+    }
+
+    /** Leaves a schema as pg_restore does, which brings back the privileges on tables, but not those on the schema. */
+    private void forgetPrivilegesOnSchema(String schema) {
+        database.execute(
+                "update pg_namespace set nspacl = null where nspname in ('%s', '%<s_audit')".formatted(schema));
+    }
+
+    @Test
+    void aSchemaWithRolesOfItsOwnIsNotOpenedToTheUsualRolesLater() {
+        createRoles();
+        assertThat(grantsOfAnUpgrade(JdbcStoreConfig.SCHEMA, "second", JdbcStoreConfig.GRANT_BROKER, "broker"))
+                .containsExactly("privileges of a broker: broker");
+
+        assertThat(grantsOfAnUpgrade(JdbcStoreConfig.SCHEMA, "second")).isEmpty();
+        forgetPrivilegesOnSchema("second");
+        assertThat(grantsOfAnUpgrade(JdbcStoreConfig.SCHEMA, "second")).isEmpty();
+
+        assertThat(database.query("select has_table_privilege('shelfmark_broker', 'second.segment', 'delete')"))
+                .containsExactly("f");
+    }
+
+    @Test
+    void aRevokedPrivilegeReturnsOnlyForARoleThatIsNamed() {
+        createRoles();
+        assertThat(grantsOfAnUpgrade())
+                .containsExactly(
+                        "privileges of a broker: shelfmark_broker", "privileges of an auditor: shelfmark_auditor");
+        database.execute("revoke select on shelfmark.segment from shelfmark_auditor");
+        database.execute("revoke update (expires_at) on shelfmark.state_change from shelfmark_broker");
+        database.execute("revoke usage on schema shelfmark from shelfmark_broker");
+
+        assertThat(grantsOfAnUpgrade()).isEmpty();
+        assertThat(grantsOfAnUpgrade(JdbcStoreConfig.GRANT_BROKER, Roles.BROKER))
+                .containsExactly("privileges of a broker: shelfmark_broker (usage on schema shelfmark,"
+                        + " update (expires_at) on shelfmark.state_change)");
+    }
+
+    @Test
+    void theUsualRolesGetWhatNobodyHasRevoked() {
+        createRoles();
+        grantsOfAnUpgrade();
+
+        database.execute("drop view shelfmark_audit.anomalies");
+        assertThat(grantsOfAnUpgrade())
+                .containsExactly("privileges of an auditor: shelfmark_auditor (select on shelfmark_audit.anomalies)");
+
+        forgetPrivilegesOnSchema("shelfmark");
+        assertThat(grantsOfAnUpgrade()).hasSize(2).allMatch(line -> line.contains("(usage on schema shelfmark"));
+
+        // As a first run leaves it if it is killed before its grants.
+        forgetPrivilegesOnSchema("shelfmark");
+        database.execute("update pg_class set relacl = null where relnamespace::regnamespace::text like 'shelfmark%'");
+        database.execute("update pg_attribute set attacl = null where attname = 'expires_at'");
+        assertThat(grantsOfAnUpgrade()).hasSize(2);
+        try (CatalogueStore store =
+                database.store(JdbcStoreConfig.USER, Roles.BROKER, JdbcStoreConfig.PASSWORD, Roles.BROKER)) {
+            store.verify();
         }
     }
 }

@@ -9,6 +9,7 @@ import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.Safeguard;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +30,8 @@ final class HeartbeatWriter {
     private Deadline nextBeat;
     private Acknowledgement lastAcknowledged = Acknowledgement.NOTHING;
     private Map<Safeguard, String> lastSafeguardsOff = Map.of();
+    private Map<Safeguard, String> offInStore = Map.of();
+    private Deadline nextLookAtStore;
     private boolean hasWarned;
 
     HeartbeatWriter(
@@ -46,6 +49,7 @@ final class HeartbeatWriter {
         // Polls are jittered. With half an interval, a poll that comes early still sends its heartbeat.
         this.migrationInterval = fastPoll.dividedBy(2);
         this.nextBeat = Deadline.in(Duration.ZERO, environment.ticker());
+        this.nextLookAtStore = nextBeat;
     }
 
     /**
@@ -59,7 +63,7 @@ final class HeartbeatWriter {
         if (!polled.migrating() && !isReportable(acknowledgement, previousRevision)) {
             return;
         }
-        Map<Safeguard, String> safeguardsOff = safeguards.off();
+        Map<Safeguard, String> safeguardsOff = safeguardsOff();
         boolean hasNews = !acknowledgement.equals(lastAcknowledged) || !safeguardsOff.equals(lastSafeguardsOff);
         if (beats > 0 && !nextBeat.passed() && !hasNews) {
             return;
@@ -74,6 +78,21 @@ final class HeartbeatWriter {
             warn(e);
         }
         nextBeat = Deadline.in(polled.migrating() ? migrationInterval : USUAL_INTERVAL, environment.ticker());
+    }
+
+    private Map<Safeguard, String> safeguardsOff() {
+        if (nextLookAtStore.passed()) {
+            nextLookAtStore = Deadline.in(USUAL_INTERVAL, environment.ticker());
+            try {
+                offInStore = store.safeguardsOff();
+            } catch (StoreException e) {
+                // The next poll reports an outage. Until the next look, the last answer counts.
+                LOG.debug("Cluster {}: the store's settings cannot be read", config.clusterId(), e);
+            }
+        }
+        Map<Safeguard, String> off = new HashMap<>(offInStore);
+        off.putAll(safeguards.off());
+        return off;
     }
 
     /**
@@ -108,8 +127,8 @@ final class HeartbeatWriter {
         if (!hasWarned) {
             hasWarned = true;
             LOG.warn(
-                    "Cluster {}: this broker's heartbeat cannot be written ('shelfmark upgrade-schema' grants the"
-                            + " privilege): {}",
+                    "Cluster {}: this broker's heartbeat cannot be written (if its role lacks a privilege,"
+                            + " see docs/postgresql.md#roles): {}",
                     config.clusterId(),
                     failure instanceof StoreException ? failure.getMessage() : failure.toString());
         }

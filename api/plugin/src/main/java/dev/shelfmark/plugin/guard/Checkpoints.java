@@ -155,7 +155,7 @@ final class Checkpoints {
         } catch (IOException | RuntimeException e) {
             if (writeFailure == null) {
                 writeFailure = "the checkpoint " + file.path() + " cannot be written (" + e
-                        + "), so after a restart the broker may not notice an earlier state of the cluster. Free or"
+                        + "), so after a restart this broker may not notice an earlier state of the cluster. Free or"
                         + " replace the disk, or correct the directory's permissions";
                 LOG.warn("Cluster {}: {}", clusterId, writeFailure);
             }

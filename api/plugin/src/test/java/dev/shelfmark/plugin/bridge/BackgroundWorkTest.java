@@ -364,6 +364,16 @@ class BackgroundWorkTest {
                 .until(() -> reasonsFor(Safeguard.CHECKPOINT).isEmpty());
     }
 
+    @Test
+    void theHeartbeatHasTheSafeguardsThatTheStoreFindsOff() {
+        server.safeguardsOff = Map.of(Safeguard.DURABLE_COMMITS, "it is off");
+        start();
+
+        Awaitility.await()
+                .atMost(SOON)
+                .until(() -> reasonsFor(Safeguard.DURABLE_COMMITS).equals("it is off"));
+    }
+
     private String reasonsFor(Safeguard safeguard) {
         return server.database.heartbeats(cluster).stream()
                 .map(beat -> beat.safeguardsOff().getOrDefault(safeguard, ""))

@@ -18,6 +18,7 @@ import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.CoordinationState;
+import dev.shelfmark.store.cluster.Safeguard;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore.Database;
 import java.time.Clock;
@@ -51,6 +52,7 @@ public final class SwitchableProvider implements StoreProvider {
         volatile boolean asleep;
         volatile Runnable beforePoll = () -> {};
         volatile Runnable beforePurge = () -> {};
+        volatile Map<Safeguard, String> safeguardsOff = Map.of();
         volatile Runnable beforeHeartbeat = () -> {};
         volatile Runnable beforeClose = () -> {};
     }
@@ -97,6 +99,11 @@ public final class SwitchableProvider implements StoreProvider {
         @Override
         public void verify() {
             ensureUp();
+        }
+
+        @Override
+        public Map<Safeguard, String> safeguardsOff() {
+            return server.safeguardsOff;
         }
 
         @Override

@@ -39,6 +39,14 @@ public interface StoreAdministration extends AutoCloseable {
     SchemaStatus schema();
 
     /**
+     * Returns the privileges that {@link #migrate} would grant, one line per role, and changes nothing. They are not among
+     * the steps of {@link #schema}, because the schema is up to date without them.
+     */
+    default List<String> pendingGrants() {
+        return List.of();
+    }
+
+    /**
      * Returns the least privileges that brokers, auditors and the owner need on what {@link #migrate} created, one per
      * line. The operator grants them outside the store, for example as IAM policies. Empty if {@link #migrate} grants
      * them itself.

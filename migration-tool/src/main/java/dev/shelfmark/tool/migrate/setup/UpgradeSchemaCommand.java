@@ -4,6 +4,8 @@ import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.admin.StoreAdministration.SchemaStatus;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.cluster.SchemaUpgrade;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -23,7 +25,9 @@ import picocli.CommandLine.Option;
         })
 public final class UpgradeSchemaCommand extends ToolCommand {
 
-    @Option(names = "--dry-run", description = "Print what is pending; change nothing.")
+    @Option(
+            names = "--dry-run",
+            description = "Print what is pending, including every privilege that would be granted; change nothing.")
     private boolean dryRun;
 
     @Override
@@ -34,9 +38,11 @@ public final class UpgradeSchemaCommand extends ToolCommand {
         if (dryRun) {
             upgrade.objection().ifPresent(why -> err().println("warning  " + why));
             SchemaStatus status = administration.schema();
-            status.pending().forEach(line -> out().println("pending: " + line));
+            List<String> pending = new ArrayList<>(status.pending());
+            pending.addAll(administration.pendingGrants());
+            pending.forEach(line -> out().println("pending: " + line));
             out().println("schema version " + status.current() + ", this build's is " + status.supported()
-                    + (status.pending().isEmpty() ? ": nothing is pending" : "; nothing was changed"));
+                    + (pending.isEmpty() ? ": nothing is pending" : "; nothing was changed"));
             if (status.current() == status.supported()) {
                 target().warnOfRefusals();
             }
