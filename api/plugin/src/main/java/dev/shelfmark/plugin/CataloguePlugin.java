@@ -5,7 +5,6 @@ import dev.shelfmark.catalogue.CatalogueException;
 import dev.shelfmark.catalogue.SegmentCatalogue;
 import dev.shelfmark.catalogue.StoreTrust;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
-import dev.shelfmark.catalogue.rules.WriteOutcome;
 import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.kafka.KafkaExceptions;
 import dev.shelfmark.kafka.KafkaMapping;
@@ -115,8 +114,7 @@ public final class CataloguePlugin {
         this.trust = new StoreTrust(store::serverChanges);
         this.loads = environment.pool(config.brokerId(), "loader", 1, MAX_QUEUED_LOADS);
         this.readers = environment.pool(config.brokerId(), "reader", READERS, Integer.MAX_VALUE);
-        BoundedReads reads = new BoundedReads(
-                store, trust, readers, () -> BrokerThread.current().readPolicy(), ticker);
+        BoundedReads reads = new BoundedReads(store, trust, readers, BrokerThread::currentReadPolicy, ticker);
         this.failover = new Failover(
                 config.clusterId(),
                 config.brokerId(),
@@ -134,7 +132,7 @@ public final class CataloguePlugin {
                 store, broker, trust, failover, config.stateDirectory(), config.logDirectory(), environment);
         this.watch = new ClusterWatch(store, config, broker, guard, environment);
         this.background = environment.scheduler(config.brokerId(), "background");
-        this.markedDeletions = new MarkedDeletions(this::deferDeletions, background, environment.clock());
+        this.markedDeletions = new MarkedDeletions(background, environment.clock());
         this.deletions = new DeletionWrites(watch, store.maxSegmentsPerCommit(), markedDeletions, ticker);
         this.writes = new WriteQueues(
                 catalogue.writer(), this::mayWrite, store.maxSegmentsPerCommit(), config, metrics, environment);
@@ -267,7 +265,7 @@ public final class CataloguePlugin {
         CompletableFuture<Void> future;
         if (closedBecause.isPresent()) {
             future = deletions.reject(request, "the catalogue takes no writes now: " + closedBecause.get());
-        } else if (BrokerThread.current() == BrokerThread.METADATA) {
+        } else if (request.deletesPartition()) {
             future = deletions.submit(request, timeout, this::writeIfStillOpen);
         } else {
             future = writes.submit(key(partition), request, timeout);
@@ -291,37 +289,14 @@ public final class CataloguePlugin {
             TopicIdPartition partition, Iterator<RemoteLogSegmentMetadata> segments) {
         List<RemoteLogSegmentMetadata> listed = new ArrayList<>();
         segments.forEachRemaining(listed::add);
-        // For a small partition the reports themselves are one commit.
-        if (listed.size() > store.maxSegmentsPerCommit()) {
-            markedDeletions.onListed(
-                    partition,
-                    listed.stream()
-                            .map(segment -> KafkaMapping.uuid(
-                                    segment.remoteLogSegmentId().id()))
-                            .toList());
-        }
+        failover.onDeletionBegun(key(partition));
+        markedDeletions.onListed(
+                partition,
+                listed.stream()
+                        .map(segment ->
+                                KafkaMapping.uuid(segment.remoteLogSegmentId().id()))
+                        .toList());
         return Collections.unmodifiableList(listed).iterator();
-    }
-
-    private CompletableFuture<Void> deferDeletions(TopicIdPartition partition, List<UUID> segmentIds) {
-        Optional<String> closedBecause = rejectsWritesBecause(ticker.nanoTime());
-        if (closedBecause.isPresent()) {
-            // After a rollback, the reports belong in Kafka's topic.
-            return refusal(closedBecause.get());
-        }
-        try {
-            return failover.deferDeletions(key(partition), segmentIds)
-                    ? CompletableFuture.completedFuture(null)
-                    : refusal("the journal cannot take these deletions now");
-        } catch (StoreException e) {
-            deletions.logAbandoned(partition, e);
-            return CompletableFuture.failedFuture(
-                    new RemoteStorageException("DELETE_SEGMENT_FINISHED of " + partition + ": " + e.getMessage(), e));
-        }
-    }
-
-    private static CompletableFuture<Void> refusal(String reason) {
-        return CompletableFuture.failedFuture(KafkaExceptions.refused(new WriteOutcome.Refused(false, reason)));
     }
 
     /** Writes a report that may have waited for its turn since it passed the gate. */

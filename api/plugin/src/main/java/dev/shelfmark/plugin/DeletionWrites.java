@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes the reports of a topic's deletion, and limits how long they block the broker's metadata thread. On that thread
  * Kafka reports all segments of a partition at once, waits for them without a limit, and creates no topic meanwhile.
- * {@link MarkedDeletions} makes one write of them if the partition is large.
+ * {@link MarkedDeletions} turns the reports that begin the deletion into one write.
  *
  * <p>Only as many reports as fit into one commit are under way at a time, and the time limit of each begins when it is
  * sent. So a deletion of any size continues while the store makes progress, and ends soon after it stops. No report is
@@ -80,7 +80,7 @@ public final class DeletionWrites {
     /** Fails a report that was not sent, and so says nothing about the store. */
     CompletableFuture<Void> reject(WriteRequest request, String why) {
         Exception failure = new RemoteStorageException(request + ": " + why);
-        if (BrokerThread.current() == BrokerThread.METADATA) {
+        if (request.deletesPartition()) {
             logAbandoned(request.partition(), failure);
         }
         return CompletableFuture.failedFuture(failure);

@@ -7,7 +7,6 @@ import dev.shelfmark.kafka.KafkaExceptions;
 import dev.shelfmark.plugin.broker.BrokerThread;
 import dev.shelfmark.plugin.writes.WriteRequest;
 import dev.shelfmark.store.SegmentState;
-import dev.shelfmark.store.StateChangeReason;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -18,26 +17,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the deletion of a large partition cost Kafka's metadata thread one commit. That thread lists all segments, reports each
- * as DELETE_SEGMENT_STARTED, deletes the objects, and reports each as DELETE_SEGMENT_FINISHED. It waits only after the last
- * report of a kind, so this class gathers them:
+ * Begins the deletion of a whole partition with a single commit, so that no failure can leave it half begun.
  *
- * <ul>
- *   <li>The first kind becomes the partition's {@link DeletionMark}.
- *   <li>The second kind becomes one entry of the journal, from which the rows follow in the background.
- * </ul>
- *
- * <p>If a round is refused or remains incomplete, its reports are written one by one. Thread-safe.
+ * <p>Kafka's metadata thread lists all segments, reports each as DELETE_SEGMENT_STARTED, and waits only after the last report.
+ * This class gathers those reports, and writes the partition's {@link DeletionMark} in their place. If the mark is refused, for
+ * example because an upload has added a segment since the list, or if some reports never come, the reports are written one by
+ * one. Thread-safe.
  */
 final class MarkedDeletions {
-    private final BiFunction<TopicIdPartition, List<UUID>, CompletableFuture<Void>> defer;
     private final Clock clock;
     private final ScheduledExecutorService timer;
 
@@ -52,39 +45,32 @@ final class MarkedDeletions {
             Function<WriteRequest, CompletableFuture<Void>> write,
             CompletableFuture<Void> outcome) {}
 
-    /** The reports of one state that are expected for the listed segments of a partition. */
-    private record Round(
-            TopicIdPartition partition, SegmentState state, List<UUID> listed, Set<UUID> missing, List<Held> held) {
-        Round(TopicIdPartition partition, SegmentState state, List<UUID> listed) {
-            this(partition, state, listed, new HashSet<>(listed), new ArrayList<>());
+    /** The reports that are expected for the listed segments of a partition. */
+    private record Round(TopicIdPartition partition, List<UUID> listed, Set<UUID> missing, List<Held> held) {
+        Round(TopicIdPartition partition, List<UUID> listed) {
+            this(partition, listed, new HashSet<>(listed), new ArrayList<>());
         }
 
         /** Whether a report is one of those that are missing. If so, it no longer is. */
         boolean takes(WriteRequest request) {
             return request.event() instanceof MetadataEvent.UpdateSegment update
-                    && update.reason() == StateChangeReason.TOPIC_DELETION
-                    && update.state() == state
+                    && update.state() == SegmentState.DELETE_SEGMENT_STARTED
                     && request.partition().equals(partition)
                     && missing.remove(update.segmentId());
         }
     }
 
-    /** @param defer records that the objects of marked segments are deleted, or fails with a refusal */
-    MarkedDeletions(
-            BiFunction<TopicIdPartition, List<UUID>, CompletableFuture<Void>> defer,
-            ScheduledExecutorService timer,
-            Clock clock) {
-        this.defer = defer;
+    MarkedDeletions(ScheduledExecutorService timer, Clock clock) {
         this.clock = clock;
         this.timer = timer;
     }
 
     /** Expects the reports of the segments that the metadata thread has just listed. */
     void onListed(TopicIdPartition partition, List<UUID> segmentIds) {
-        begin(new Round(partition, SegmentState.DELETE_SEGMENT_STARTED, segmentIds));
+        begin(new Round(partition, segmentIds));
     }
 
-    /** Expects no more reports. Kafka sends no second round if it fails to delete an object. */
+    /** Expects no more reports, and writes those that still wait. */
     void onDeletionEnded() {
         begin(null);
     }
@@ -146,19 +132,10 @@ final class MarkedDeletions {
     }
 
     private void writeTogether(Round complete) {
-        boolean marks = complete.state() == SegmentState.DELETE_SEGMENT_STARTED;
-        CompletableFuture<Void> written =
-                started(() -> marks ? mark(complete) : defer.apply(complete.partition(), complete.listed()));
-        CompletableFuture<Void> unused = written.whenComplete((done, failure) -> {
+        CompletableFuture<Void> unused = started(() -> mark(complete)).whenComplete((done, failure) -> {
             if (failure != null && KafkaExceptions.isRefusal(failure)) {
                 writeOneByOne(complete);
-                return;
-            }
-            try {
-                if (failure == null && marks) {
-                    begin(new Round(complete.partition(), SegmentState.DELETE_SEGMENT_FINISHED, complete.listed()));
-                }
-            } finally {
+            } else {
                 complete.held().forEach(report -> end(report, failure));
             }
         });

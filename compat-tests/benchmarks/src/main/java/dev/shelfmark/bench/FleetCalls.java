@@ -34,7 +34,7 @@ final class FleetCalls {
 
     /** Counts a call that Kafka or a client would repeat, by the kind of the calling thread. */
     synchronized void recordRetriableFailure() {
-        if (BrokerThread.current() == BrokerThread.REMOTE_READER) {
+        if (BrokerThread.named(Thread.currentThread().getName()) == BrokerThread.REMOTE_READER) {
             failedLookups++;
         } else {
             failedTasks++;

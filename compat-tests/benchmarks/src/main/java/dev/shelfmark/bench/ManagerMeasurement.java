@@ -27,7 +27,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntToLongFunction;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.apache.kafka.common.utils.internals.ChildFirstClassLoader;
 import org.apache.kafka.server.log.remote.metadata.storage.ClassLoaderAwareRemoteLogMetadataManager;
 import org.apache.kafka.server.log.remote.metadata.storage.TopicBasedRemoteLogMetadataManager;
@@ -298,27 +297,8 @@ final class ManagerMeasurement {
         long begin = System.nanoTime();
         runAs(METADATA_THREAD, () -> deletePartition(manager, topic, partition));
         add("deletion of a partition of " + segments + " segments, ms", millisSince(begin));
-        awaitEmpty(manager, partition);
-    }
-
-    /** The rows of a large partition follow in the background, and until then it is not listed. */
-    private static void awaitEmpty(RemoteLogMetadataManager manager, TopicIdPartition partition)
-            throws RemoteStorageException {
-        long deadline = System.nanoTime() + LIMIT.toNanos();
-        while (true) {
-            try {
-                if (!manager.listRemoteLogSegments(partition).hasNext()) {
-                    return;
-                }
-                if (System.nanoTime() - deadline > 0) {
-                    throw new AssertionError(partition + " still has segments after its deletion");
-                }
-            } catch (ReplicaNotAvailableException e) {
-                if (System.nanoTime() - deadline > 0) {
-                    throw e;
-                }
-            }
-            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+        if (manager.listRemoteLogSegments(partition).hasNext()) {
+            throw new AssertionError(partition + " still has segments after its deletion");
         }
     }
 

@@ -42,8 +42,8 @@ final class DynamoDbPluginTest extends PluginSuite {
     final class Deletions extends DeletionContract {
         @Test
         @Tag("long")
-        void rowsFollowWithinTheThroughputOfOneKey() throws Exception {
-            assertDeletedWithOneCommit(
+        void markedDeletionWithinTheThroughputOfOneKey() throws Exception {
+            assertDeletedWithOneMark(
                     ((CorruptibleHarness) harness()).openDegradable().store(),
                     Integer.getInteger("deletion.segments", 1_000));
         }

@@ -36,7 +36,7 @@ final class PostgresPluginTest extends PluginSuite {
         @Test
         @Tag("long")
         void topicDeletionOfAHundredThousandSegments() throws Exception {
-            assertDeletedWithOneCommit(harness().open(StoreHarness.A_DAY, StoreListener.NONE), 100_000);
+            assertDeletedWithOneMark(harness().open(StoreHarness.A_DAY, StoreListener.NONE), 100_000);
         }
     }
 

@@ -123,6 +123,7 @@ public final class PartitionUpdate {
             if (segment != null && !segment.state().inDeletion()) {
                 put(
                         DeletionMark.covered(segment, version).toBuilder()
+                                .brokerId(event.brokerId())
                                 .version(version + 1)
                                 .build(),
                         event.reason());
@@ -198,10 +199,12 @@ public final class PartitionUpdate {
 
     /**
      * Withdraws the highest offsets if the last change has deleted the partition's last segment with its topic's tiering.
-     * If tiering is turned on again, the leader then uploads what it still has on disk. Call it after the last event.
+     * If tiering is turned on again, the leader then uploads what it still has on disk. The deletion mark has done this
+     * already, if there was one. Call it after the last event.
      */
     public void withdrawOffsetsIfTieringEnded() {
         if (liveSegments == 0
+                && !DeletionMark.isOn(base)
                 && !changes.isEmpty()
                 && changes.get(changes.size() - 1) instanceof StateChange.OfSegment last
                 && last.reason() == StateChangeReason.TOPIC_DELETION) {

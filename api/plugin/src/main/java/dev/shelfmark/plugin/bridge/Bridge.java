@@ -151,10 +151,6 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
         if (snapshot.state() == ClusterState.DRAINING_TO_BRIDGED) {
             return catalogue.failover().obstacleToRollback();
         }
-        if (snapshot.state() == ClusterState.READY && snapshot.migrating()) {
-            // Before the drain, because that stops all commits.
-            return catalogue.failover().unwrittenDeletions();
-        }
         boolean lacksTopic =
                 snapshot.writable() == SourceOfTruth.TOPIC && topic.current().isEmpty();
         return lacksTopic ? Optional.of("Kafka's own metadata manager to be started") : Optional.empty();
@@ -205,7 +201,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
     }
 
     private CompletableFuture<Void> writeAndConfirm(WriteRequest report) {
-        return BrokerThread.current() == BrokerThread.METADATA
+        return report.deletesPartition()
                 ? catalogue.deletions().submit(report, confirmedWriteTimeout, confirmedWrites::submit)
                 : confirmedWrites.submit(report, confirmedWriteTimeout);
     }

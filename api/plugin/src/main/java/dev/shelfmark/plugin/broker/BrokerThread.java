@@ -10,7 +10,9 @@ import org.jspecify.annotations.Nullable;
  * The kind of broker thread that calls the plugin. Kafka's interface does not say, and different threads call the same
  * method: a lookup comes from remote-log-reader threads, which may wait, and from replica fetchers, which must not.
  * Only the thread's name tells them apart. A thread with an unknown name gets the most careful treatment: it must
- * not wait, and it may be running retention.
+ * not wait long, and it is protected as if it were copying, running retention and deleting a partition.
+ *
+ * <p>Other packages do not learn the kind. They ask what follows from it, for example {@link #mayStartAReplica}.
  */
 public enum BrokerThread {
 
@@ -20,18 +22,13 @@ public enum BrokerThread {
      */
     REMOTE_READER,
 
-    /**
-     * {@code kafka-rlm-copy-…}, or a thread of the plugin: copies segments in the background. Nobody waits for
-     * it.
-     */
-    TIERING,
-
-    /** {@code kafka-rlm-follower-…}: polls how far the leader has copied. Waits like {@link #TIERING}. */
+    /** {@code kafka-rlm-copy-…}: uploads segments in the background. Nobody waits for it. */
+    COPY,
+    /** {@code kafka-rlm-follower-…}: polls how far the leader has copied. Nobody waits for it. */
     FOLLOWER,
-
     /**
      * {@code kafka-rlm-expiration-…}: deletes what retention does not keep. It gets no answers from the cache during an
-     * outage, because Kafka would move the log start offset without being able to delete. See {@link RetentionPasses}.
+     * outage, because Kafka would move the log start offset without being able to delete. See {@link RetentionCycles}.
      */
     RETENTION,
 
@@ -41,7 +38,9 @@ public enum BrokerThread {
      */
     METADATA,
 
-    /** Any other thread, such as a replica fetcher, which also replicates other partitions. */
+    /** {@code shelfmark-…}: the plugin's own background work. */
+    PLUGIN,
+    /** A replica fetcher, which also replicates other partitions, or any of the threads above under a new name. */
     OTHER;
 
     private static final Duration SHORT = Duration.ofMillis(500);
@@ -72,8 +71,7 @@ public enum BrokerThread {
         return failure;
     }
 
-    /** Returns the kind of the calling thread. */
-    public static BrokerThread current() {
+    static BrokerThread current() {
         return named(Thread.currentThread().getName());
     }
 
@@ -91,30 +89,49 @@ public enum BrokerThread {
         if (name.contains("rlm-follower")) {
             return FOLLOWER;
         }
-        return name.contains("rlm-copy") || name.startsWith("shelfmark-") ? TIERING : OTHER;
+        if (name.contains("rlm-copy")) {
+            return COPY;
+        }
+        return name.startsWith("shelfmark-") ? PLUGIN : OTHER;
     }
 
-    /** Whether the guards of retention apply to such a thread. */
-    public boolean mayRunRetention() {
-        return this == RETENTION || this == OTHER;
+    /** Whether the calling thread is of this kind, or could be because its name is unknown. */
+    boolean mayBeCalling() {
+        BrokerThread caller = current();
+        return caller == this || caller == OTHER;
     }
 
-    /** Returns why such a thread deletes segments, or null if that is not known. */
-    public @Nullable StateChangeReason deletionReason() {
-        return switch (this) {
+    /** Whether the calling thread may be a replica fetcher, which starts a new log after the segment that it looks up. */
+    public static boolean mayStartAReplica() {
+        return current() == OTHER;
+    }
+
+    /** Whether the calling thread is the metadata thread, whose only business with segments is to delete whole partitions. */
+    public static boolean isDeletingAPartition() {
+        return current() == METADATA;
+    }
+
+    /** Returns why the calling thread deletes segments, or null if that is not known. */
+    public static @Nullable StateChangeReason deletionReason() {
+        return switch (current()) {
             case RETENTION -> StateChangeReason.EXPIRATION;
             case METADATA -> StateChangeReason.TOPIC_DELETION;
             default -> null;
         };
     }
 
+    /** Returns how long the calling thread may wait for the store. */
+    public static ReadPolicy currentReadPolicy() {
+        return current().readPolicy();
+    }
+
     /**
      * Returns how long such a thread may wait for the store. Kafka's tasks always ask it: a thread whose reads fail at
      * once would fail the tasks of thousands of partitions after one slow read.
      */
-    public ReadPolicy readPolicy() {
+    ReadPolicy readPolicy() {
         return switch (this) {
-            case TIERING, FOLLOWER -> new ReadPolicy(LONG, Duration.ZERO, true);
+            case COPY, FOLLOWER, PLUGIN -> new ReadPolicy(LONG, Duration.ZERO, true);
             case RETENTION -> new ReadPolicy(LONG, Duration.ZERO, false);
             case REMOTE_READER -> new ReadPolicy(SHORT, RETRY_SOON, true);
             case METADATA -> new ReadPolicy(METADATA_WAIT, RETRY_SELDOM, true);

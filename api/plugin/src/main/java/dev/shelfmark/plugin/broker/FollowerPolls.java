@@ -29,8 +29,11 @@ public final class FollowerPolls {
         this.ticker = ticker;
     }
 
-    /** Returns the highest offset of an epoch. Asks the catalogue unless the call continues a poll. */
+    /** Returns the highest offset of an epoch. Asks the catalogue unless the call continues a follower's poll. */
     public Optional<Long> highestOffset(SegmentCatalogue catalogue, PartitionKey key, int epoch) {
+        if (BrokerThread.current() != BrokerThread.FOLLOWER) {
+            return catalogue.highestOffset(key, epoch);
+        }
         Poll poll = unfinished.remove(key);
         if (poll == null || epoch >= poll.lastEpoch() || poll.end().passed()) {
             poll = new Poll(catalogue.pollHighestOffsets(key), epoch, Deadline.in(LONGEST_POLL, ticker));

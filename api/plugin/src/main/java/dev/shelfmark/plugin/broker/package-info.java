@@ -1,7 +1,11 @@
 /**
  * What the plugin assumes about the insides of Kafka's broker, beyond its interface. For each new version of Kafka, read its
- * {@code RemoteLogManager} beside this package, and add the version to the tests below and to {@code KafkaVersion}.
- * The tests run on a real broker of every supported version.
+ * {@code RemoteLogManager} beside this package, and add the version to {@code KafkaVersionsBrokerTest} and to
+ * {@code KafkaVersion}. The tests below run on real brokers.
+ *
+ * <p>Only this package looks at the names of threads, and outside this package and the bridge the plugin uses only classes that
+ * Kafka marks as public. {@code ArchitectureTest} checks both. A thread with a new name loses no record, as
+ * {@code RenamedThreadsBrokerTest} shows for each kind of thread.
  *
  * <table>
  *   <caption>Assumptions and their tests</caption>
@@ -11,9 +15,19 @@
  *   <tr><td>keeps the log start offset, the leader epochs and the topic id of a log in text files
  *       <td>{@code LocalLogs}<td>{@code KafkaVersionsBrokerTest}
  *   <tr><td>counts local and tiered segments twice until a new leader knows the highest tiered offset
- *       <td>{@code RetentionGuard}<td>{@code KafkaVersionsBrokerTest}
- *   <tr><td>lists a partition and then its epochs on one thread, and counts no unfinished upload towards the size
- *       <td>{@code RetentionPasses}, {@code Uncounted}<td>{@code RetentionBySizeBrokerTest}
+ *       <td>{@code RetentionCycles}<td>{@code KafkaVersionsBrokerTest}
+ *   <tr><td>runs retention by listing a partition and then its epochs on one thread, counts no unfinished upload towards the
+ *       size, and since 4.0 no segment that is being deleted
+ *       <td>{@code RetentionCycles}, {@code Uncounted}<td>{@code RetentionBySizeBrokerTest}
+ *   <tr><td>takes the first listed segment for the start of the log when it begins to copy, and reports a partition's
+ *       deletion in the order of its list
+ *       <td>{@code LogStartProtection}<td>{@code RenamedThreadsBrokerTest}
+ *   <tr><td>reports all segments of a deleted partition before it waits for any, and then stops the partition
+ *       <td>{@code MarkedDeletions}, {@code DeletionWrites}<td>{@code PostgresBrokerTest}
+ *   <tr><td>stops reading its metadata topic at a record that it cannot decode, and then never becomes ready
+ *       <td>the command's {@code CutoverMarker}<td>{@code MigrationBrokerTest}
+ *   <tr><td>has a manager of its own that the plugin can create by name and configure as the broker would
+ *       <td>the bridge's {@code TopicManager}<td>{@code MigrationBrokerTest}
  *   <tr><td>polls as a follower on threads with a name of their own
  *       <td>{@code FollowerPolls}<td>{@code RetentionBySizeBrokerTest}
  * </table>

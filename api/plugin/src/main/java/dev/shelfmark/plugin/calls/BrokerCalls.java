@@ -9,11 +9,12 @@ import dev.shelfmark.plugin.CataloguePlugin;
 import dev.shelfmark.plugin.bridge.Bridge;
 import dev.shelfmark.plugin.bridge.TopicProbe;
 import dev.shelfmark.plugin.broker.BrokerThread;
-import dev.shelfmark.plugin.broker.RetentionGuard;
-import dev.shelfmark.plugin.broker.RetentionPasses;
+import dev.shelfmark.plugin.broker.LogStartProtection;
+import dev.shelfmark.plugin.broker.RetentionCycles;
 import dev.shelfmark.plugin.config.PluginEnvironment;
 import dev.shelfmark.plugin.metrics.RlmmMetrics;
 import dev.shelfmark.plugin.writes.WriteRequest;
+import dev.shelfmark.store.cluster.Safeguard;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.Set;
@@ -28,13 +29,12 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 
 /**
  * A running plugin. Each method states one of Kafka's calls for both sources of truth, and the {@link Bridge} chooses
- * between them. Two workarounds for Kafka's retention watch the calls on their way: {@link RetentionGuard} and
- * {@link RetentionPasses}. Thread-safe.
+ * between them. On their way, the calls pass the workarounds for Kafka's own arithmetic, {@link RetentionCycles} and
+ * {@link LogStartProtection}. Thread-safe.
  */
 public final class BrokerCalls {
 
-    private final RetentionGuard retentionGuard = RetentionGuard.forThisBroker();
-    private final RetentionPasses retentionPasses = new RetentionPasses();
+    private final RetentionCycles retention = new RetentionCycles();
     private final CataloguePlugin plugin;
     private final CatalogueReads reads;
     private final Bridge bridge;
@@ -48,27 +48,26 @@ public final class BrokerCalls {
     public BrokerCalls(RlmmConfig config, ClassLoader loader, TopicProbe probe, PluginEnvironment environment) {
 
         this.plugin = new CataloguePlugin(config, environment);
-        this.reads = new CatalogueReads(plugin, retentionGuard, environment.ticker());
+        this.reads = new CatalogueReads(plugin, environment.ticker());
         this.bridge = new Bridge(plugin, config, loader, probe, environment);
+        plugin.watch().safeguards().watch(Safeguard.THREAD_NAMES, retention::unknownThreadNote);
         plugin.start(bridge);
     }
 
     /** Records that the upload of a segment begins. */
     public CompletableFuture<Void> add(RemoteLogSegmentMetadata segment) {
         TopicIdPartition partition = segment.topicIdPartition();
-        // A leader asks for the highest offset only once, before its first upload, even if nothing was tiered then.
-        retentionGuard.onHighestOffsetKnown(partition);
+        retention.onUpload(partition);
         return bridge.write(new WriteRequest(
                 "add", partition, KafkaMapping.event(segment), topic -> topic.addRemoteLogSegmentMetadata(segment)));
     }
 
     /** Records a segment's next state. */
     public CompletableFuture<Void> update(RemoteLogSegmentMetadataUpdate update) {
-        MetadataEvent event =
-                KafkaMapping.event(update).because(BrokerThread.current().deletionReason());
+        MetadataEvent event = KafkaMapping.event(update).because(BrokerThread.deletionReason());
         CompletableFuture<Void> written = bridge.write(new WriteRequest(
                 "update", update.topicIdPartition(), event, topic -> topic.updateRemoteLogSegmentMetadata(update)));
-        return retentionPasses.trackUpdate(update, written);
+        return retention.trackUpdate(update, written);
     }
 
     /** Records the next state of a partition's deletion. */
@@ -105,25 +104,21 @@ public final class BrokerCalls {
                 catalogue -> reads.highestOffset(catalogue, partition, epoch),
                 topic -> topic.highestOffsetForEpoch(partition, epoch));
         // An answer from the topic counts too: Kafka does not ask again after a cutover.
-        if (highest.isPresent() && BrokerThread.current() == BrokerThread.FOLLOWER) {
-            retentionGuard.onFollowerPoll(partition, highest.get());
-        } else if (highest.isPresent()) {
-            retentionGuard.onHighestOffsetKnown(partition);
-        }
+        highest.ifPresent(offset -> retention.onHighestOffsetAnswered(partition, offset));
         return highest;
     }
 
     /** Lists a partition's segments. Retention and a topic's deletion begin with this call. */
     public Iterator<RemoteLogSegmentMetadata> list(TopicIdPartition partition) throws RemoteStorageException {
-        retentionPasses.end();
+        retention.end();
         try {
             Iterator<RemoteLogSegmentMetadata> segments = read(
                     "list",
                     catalogue -> reads.list(catalogue, partition),
                     topic -> topic.listRemoteLogSegments(partition));
-            return retentionPasses.begin(partition, segments);
+            return LogStartProtection.highestFirst(retention.begin(partition, segments));
         } catch (ReplicaNotAvailableException e) {
-            if (BrokerThread.current() == BrokerThread.METADATA) {
+            if (BrokerThread.isDeletingAPartition()) {
                 plugin.deletions().logAbandoned(partition, e);
             }
             throw e;
@@ -137,7 +132,9 @@ public final class BrokerCalls {
                 "list-epoch",
                 catalogue -> reads.list(catalogue, partition, epoch),
                 topic -> topic.listRemoteLogSegments(partition, epoch));
-        return retentionPasses.ofEpoch(partition, segments);
+        return retention.isRunningOn(partition)
+                ? retention.ofEpoch(segments)
+                : LogStartProtection.forCopyTask(segments);
     }
 
     /** Returns the bytes of the segments of a leader epoch. */
@@ -153,27 +150,24 @@ public final class BrokerCalls {
         try {
             return bridge.read(call, ofCatalogue, ofTopic);
         } catch (ReplicaNotAvailableException e) {
-            retentionPasses.onReadFailure();
+            retention.onReadFailure();
             throw BrokerThread.delayed(e);
         } catch (RemoteStorageException | RuntimeException e) {
-            retentionPasses.onReadFailure();
+            retention.onReadFailure();
             throw e;
         }
     }
 
     /** Records what this broker leads and follows. Never blocks or throws. */
     public void onLeadershipChanges(Set<TopicIdPartition> leaders, Set<TopicIdPartition> followers) {
-        retentionGuard.onBecomeLeader(leaders);
-        retentionGuard.onResignation(followers);
-        retentionPasses.onBecomeLeader(leaders);
-        retentionPasses.onResignation(followers);
+        retention.onBecomeLeader(leaders);
+        retention.onResignation(followers);
         bridge.onLeadershipChanges(leaders, followers);
     }
 
     /** Forgets partitions that this broker no longer has. Never blocks or throws. */
     public void onStopPartitions(Set<TopicIdPartition> partitions) {
-        retentionGuard.onStopPartitions(partitions);
-        retentionPasses.onResignation(partitions);
+        retention.onStopPartitions(partitions);
         reads.onStopPartitions(partitions);
         bridge.onStopPartitions(partitions);
     }
@@ -181,7 +175,7 @@ public final class BrokerCalls {
     /** Returns whether the source of truth can answer for a partition. Never blocks or throws. */
     public boolean isReady(TopicIdPartition partition) {
         // Each of Kafka's tasks begins with this call.
-        retentionPasses.end();
+        retention.end();
         return bridge.isReady(partition);
     }
 

@@ -5,7 +5,6 @@ import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.plugin.CataloguePlugin;
 import dev.shelfmark.plugin.broker.BrokerThread;
 import dev.shelfmark.plugin.broker.FollowerPolls;
-import dev.shelfmark.plugin.broker.RetentionGuard;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
@@ -20,12 +19,10 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 final class CatalogueReads {
 
     private final CataloguePlugin plugin;
-    private final RetentionGuard retentionGuard;
     private final FollowerPolls followerPolls;
 
-    CatalogueReads(CataloguePlugin plugin, RetentionGuard retentionGuard, Ticker ticker) {
+    CatalogueReads(CataloguePlugin plugin, Ticker ticker) {
         this.plugin = plugin;
-        this.retentionGuard = retentionGuard;
         this.followerPolls = new FollowerPolls(ticker);
     }
 
@@ -34,7 +31,7 @@ final class CatalogueReads {
             SegmentCatalogue catalogue, TopicIdPartition partition, int epoch, long offset) {
         PartitionKey key = plugin.key(partition);
         Optional<SegmentRecord> found = catalogue.lookup(key, epoch, offset, Function.identity());
-        if (BrokerThread.current() == BrokerThread.OTHER) {
+        if (BrokerThread.mayStartAReplica()) {
             found = plugin.failover().journalled(key, found);
         }
         return found.map(toKafka(partition));
@@ -47,20 +44,15 @@ final class CatalogueReads {
 
     Optional<Long> highestOffset(SegmentCatalogue catalogue, TopicIdPartition partition, int epoch) {
         PartitionKey key = plugin.key(partition);
-        Optional<Long> highest = BrokerThread.current() == BrokerThread.FOLLOWER
-                ? followerPolls.highestOffset(catalogue, key, epoch)
-                : catalogue.highestOffset(key, epoch);
+        Optional<Long> highest = followerPolls.highestOffset(catalogue, key, epoch);
         return plugin.failover().journalled(key, epoch, highest);
     }
 
     Iterator<RemoteLogSegmentMetadata> list(SegmentCatalogue catalogue, TopicIdPartition partition) {
         PartitionKey key = plugin.key(partition);
         Iterator<RemoteLogSegmentMetadata> segments = catalogue.list(key, toKafka(partition));
-        if (BrokerThread.current() == BrokerThread.METADATA) {
+        if (BrokerThread.isDeletingAPartition()) {
             return plugin.listedForDeletion(partition, segments);
-        }
-        if (BrokerThread.current().mayRunRetention() && segments.hasNext()) {
-            retentionGuard.check(partition, () -> catalogue.highestOffsets(key));
         }
         return plugin.metrics().led().trackSize(partition, segments);
     }

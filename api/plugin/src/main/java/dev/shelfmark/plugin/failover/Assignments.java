@@ -12,6 +12,9 @@ final class Assignments {
     private final Set<PartitionKey> led = ConcurrentHashMap.newKeySet();
     private volatile boolean hasBegun;
 
+    /** The partitions whose segments Kafka's metadata thread is deleting right now. It stops them afterwards. */
+    private final Set<PartitionKey> beingDeleted = ConcurrentHashMap.newKeySet();
+
     /** Records one of Kafka's announcements. Both maps have the topic's name for each partition. */
     void onLeadershipChanges(Map<PartitionKey, String> leaders, Map<PartitionKey, String> followers) {
         topicNames.putAll(leaders);
@@ -19,9 +22,20 @@ final class Assignments {
         led.addAll(leaders.keySet());
         followers.keySet().forEach(led::remove);
         hasBegun = true;
+        // The thread that announces is the one that deletes, so it has finished.
+        beingDeleted.clear();
+    }
+
+    void onDeletionBegun(PartitionKey key) {
+        beingDeleted.add(key);
+    }
+
+    boolean isBeingDeleted(PartitionKey key) {
+        return beingDeleted.contains(key);
     }
 
     void onStopped(PartitionKey key) {
+        beingDeleted.remove(key);
         led.remove(key);
         topicNames.remove(key);
     }

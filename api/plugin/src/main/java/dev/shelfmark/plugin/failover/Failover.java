@@ -26,7 +26,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.BooleanSupplier;
@@ -153,7 +152,7 @@ public final class Failover {
         }
         List<PartitionKey> behind = partitionsBehind();
         if (behind.isEmpty()) {
-            return unwrittenDeletions();
+            return Optional.empty();
         }
         PartitionKey first = behind.get(0);
         String name = assignments.isAssigned(first)
@@ -161,13 +160,6 @@ public final class Failover {
                 : first.toString();
         return Optional.of("lost commits of " + behind.size() + " partitions, such as " + name
                 + ", which it replays when it leads them in a ready cluster");
-    }
-
-    /** Returns a text if deletions that Kafka has finished are only in the journal. A rollback would drop them. */
-    public Optional<String> unwrittenDeletions() {
-        return journal.hasUnwrittenDeletions()
-                ? Optional.of("the rows of a deleted topic, which it writes while the cluster is ready")
-                : Optional.empty();
     }
 
     private List<PartitionKey> partitionsBehind() {
@@ -217,19 +209,9 @@ public final class Failover {
         return segment;
     }
 
-    /**
-     * Records in the journal that Kafka has deleted the objects of marked segments. Their rows follow in the background.
-     *
-     * @return false if too many rows wait for that already. Nothing is recorded then
-     * @throws StoreException if it cannot be journalled
-     */
-    public boolean deferDeletions(PartitionKey key, List<UUID> segmentIds) {
-        // During a rollback nothing would write the rows, and the journal is dropped afterwards.
-        if (clusterState != ClusterState.READY || !writer.deferDeletions(key, segmentIds)) {
-            return false;
-        }
-        scheduler.examineSoon(List.of(key));
-        return true;
+    /** Records that Kafka begins to delete all segments of a partition. That lasts until it stops the partition. */
+    public void onDeletionBegun(PartitionKey key) {
+        assignments.onDeletionBegun(key);
     }
 
     /** Records one of Kafka's announcements. Both maps have the topic's name for each partition. Never blocks. */

@@ -18,8 +18,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,17 +32,11 @@ final class Journal {
     /** How many bytes the entries may take. An upload takes about 180, and a third more for each byte of custom metadata. */
     static final long MAX_BYTES = 16 << 20;
 
-    /** How many of those bytes may be deferred deletions that the catalogue does not have yet. A segment takes 25. */
-    private static final long MAX_UNWRITTEN_BYTES = MAX_BYTES / 2;
-
     /** How long a partition is kept that Kafka does not announce. It was deleted or moved, or its log directory is offline. */
     private static final Duration UNASSIGNED_RETENTION = Duration.ofDays(30);
 
     /** How long the file may keep expired entries, which a restart would bring back. */
     private static final Duration EXPIRED_IN_FILE = Duration.ofHours(1);
-
-    /** How long Kafka's thread may write nothing, and still count as writing deletions. It gives up much sooner. */
-    private static final Duration KAFKAS_SILENCE = Duration.ofSeconds(30);
 
     private final String clusterId;
     private final StateDirectory directory;
@@ -71,12 +63,6 @@ final class Journal {
 
         /** Whether the catalogue was behind the watermark at the last comparison. */
         private volatile boolean isBehind;
-
-        /** The line of deferred deletions that the catalogue may not have yet. No lack of room drops it. */
-        private @Nullable JournalLine unwritten;
-
-        /** Whether the last deletions that were to be deferred found no room. */
-        private boolean hadNoRoom;
 
         private @Nullable Future<?> lastWrite;
         private long changedAtMs;
@@ -130,58 +116,7 @@ final class Journal {
 
     /** Adds an entry. Never blocks: it is on disk after {@link #awaitSync}. */
     synchronized void append(PartitionKey key, JournalEntry entry) {
-        append(key, JournalLine.of(key, clock.millis(), entry));
-    }
-
-    /** Adds deferred deletions, unless too many wait to be written already. Returns whether it has. Never blocks. */
-    synchronized boolean defer(PartitionKey key, JournalEntry.Deletions entry) {
         JournalLine line = JournalLine.of(key, clock.millis(), entry);
-        Partition partition = partitions.computeIfAbsent(key, unused -> new Partition());
-        partition.hadNoRoom = line.size() + unwrittenBytes() > MAX_UNWRITTEN_BYTES;
-        if (partition.hadNoRoom) {
-            partition.changedAtMs = line.timeMs();
-            return false;
-        }
-        append(key, line);
-        return true;
-    }
-
-    /** Whether Kafka's thread is writing deletions that could not be deferred. Each of its commits adds an entry. */
-    synchronized boolean isKafkaWritingDeletions(PartitionKey key) {
-        Partition partition = partitions.get(key);
-        return partition != null
-                && partition.hadNoRoom
-                && Math.abs(clock.millis() - partition.changedAtMs) < KAFKAS_SILENCE.toMillis();
-    }
-
-    private long unwrittenBytes() {
-        return unwrittenLines().mapToLong(JournalLine::size).sum();
-    }
-
-    private Stream<JournalLine> unwrittenLines() {
-        return partitions.values().stream().flatMap(partition -> Stream.ofNullable(partition.unwritten));
-    }
-
-    /** Whether any deferred deletions may not be in the catalogue yet. */
-    synchronized boolean hasUnwrittenDeletions() {
-        return unwrittenLines().findAny().isPresent();
-    }
-
-    /** Returns a partition's deferred deletions that the catalogue may not have yet, for {@link #onWritten}. */
-    synchronized @Nullable JournalLine unwrittenLine(PartitionKey key) {
-        Partition partition = partitions.get(key);
-        return partition == null ? null : partition.unwritten;
-    }
-
-    /** Records that the catalogue has the deletions of this line. From now on the line is kept like any other. */
-    synchronized void onWritten(PartitionKey key, @Nullable JournalLine line) {
-        Partition partition = partitions.get(key);
-        if (partition != null && Objects.equals(partition.unwritten, line)) {
-            partition.unwritten = null;
-        }
-    }
-
-    private void append(PartitionKey key, JournalLine line) {
         Partition partition = partitions.computeIfAbsent(key, unused -> new Partition());
         apply(key, line);
         partition.lastWrite = file.append(line);
@@ -223,25 +158,8 @@ final class Journal {
             partition.lines.add(line);
             bytes += line.size();
         }
-        if (line.isDeferred()) {
-            partition.unwritten = line;
-            limitUnwrittenLines();
-        }
         if (bytes > MAX_BYTES) {
             dropOldestLines();
-        }
-    }
-
-    /**
-     * Only a restore exceeds the limit, because the file does not say which deferred deletions are written. Those are the
-     * oldest, as a rule. Their lines stay like any other, and are still compared with the catalogue.
-     */
-    private void limitUnwrittenLines() {
-        while (unwrittenBytes() > MAX_UNWRITTEN_BYTES) {
-            JournalLine oldest = unwrittenLines()
-                    .min(Comparator.comparingLong(JournalLine::timeMs))
-                    .orElseThrow();
-            onWritten(oldest.key(clusterId), oldest);
         }
     }
 
@@ -259,7 +177,6 @@ final class Journal {
     private void dropOldestLines() {
         List<JournalLine> all = new ArrayList<>();
         partitions.values().forEach(partition -> all.addAll(partition.lines));
-        all.removeAll(unwrittenLines().collect(Collectors.toSet()));
         all.sort(Comparator.comparingLong(JournalLine::timeMs));
         Set<JournalLine> oldest = new HashSet<>();
         long left = bytes;
@@ -276,9 +193,6 @@ final class Journal {
                 .mapToLong(JournalLine::size)
                 .sum();
         partition.lines.removeIf(isDropped);
-        if (partition.unwritten != null && isDropped.test(partition.unwritten)) {
-            partition.unwritten = null;
-        }
     }
 
     /** Records that the catalogue has reached a partition's watermark. */
@@ -317,8 +231,7 @@ final class Journal {
             long expiredBefore = partition.confirmedAtMs - HORIZON.toMillis();
             boolean isLongGone =
                     now - partition.changedAtMs > UNASSIGNED_RETENTION.toMillis() && isUnassigned.test(key);
-            removeLines(
-                    partition, line -> isLongGone || (partition.unwritten == null && line.timeMs() < expiredBefore));
+            removeLines(partition, line -> isLongGone || line.timeMs() < expiredBefore);
             if (isLongGone || (partition.isStopped && partition.lines.isEmpty())) {
                 partitions.remove(key);
             }

@@ -29,14 +29,12 @@ sealed interface JournalEntry {
      * @param generation the generation in which the segments were deleted
      * @param firstOffset the lowest start offset of these segments
      * @param states the state that each segment has reached, by its id
-     * @param isDeferred whether this is no commit, but reports after a deletion mark that are still to be written
      */
-    record Deletions(
-            Watermark watermark, long generation, long firstOffset, Map<UUID, SegmentState> states, boolean isDeferred)
+    record Deletions(Watermark watermark, long generation, long firstOffset, Map<UUID, SegmentState> states)
             implements JournalEntry {
 
-        /** Whether every segment was in deletion after this commit. */
-        boolean isLast() {
+        /** Whether this commit has withdrawn the highest offsets. Every segment was then deleted, or being deleted. */
+        boolean endsTiering() {
             return !watermark.equals(Watermark.NONE);
         }
     }

@@ -28,10 +28,11 @@ import java.util.zip.CRC32C;
  * <pre>
  * checksum kind      topic-id partition time-ms  min-version offsets raised-at (words of its kind)
  * 5e1f03aa UPLOADS   2Yx1o4nJ 7         17983…   0           4:199   17983…  4:99 segment segment …
- * 0c77b2d1 DELETIONS 2Yx1o4nJ 7         17983…   0           -       0       generation first-offset deferred id:state …
+ * 0c77b2d1 DELETIONS 2Yx1o4nJ 7         17983…   0           -       0       generation first-offset false id:state …
  * </pre>
  *
- * <p>A segment is its values, with commas between them. Each line stands by itself, so a damaged one costs no other.
+ * <p>A segment is its values, with commas between them. Each line stands by itself, so a damaged one costs no other. The word
+ * {@code false} has no meaning any more, but keeps the format that 0.3.0 reads and writes.
  *
  * @param timeMs when the entry was made, in milliseconds since 1970
  */
@@ -61,7 +62,7 @@ record JournalLine(Kind kind, long timeMs, String text) {
             uploads.segments().forEach(segment -> words.add(encode(segment)));
         } else if (entry instanceof JournalEntry.Deletions deletions) {
             kind = Kind.DELETIONS;
-            words.addAll(List.of(deletions.generation(), deletions.firstOffset(), deletions.isDeferred()));
+            words.addAll(List.of(deletions.generation(), deletions.firstOffset(), false));
             deletions.states().forEach((id, state) -> words.add(TextualId.of(id) + ":" + state.code()));
         }
         Watermark mark = entry.watermark();
@@ -113,12 +114,6 @@ record JournalLine(Kind kind, long timeMs, String text) {
         return new Watermark(Long.parseLong(words[5]), decodeOffsets(words[6]), Long.parseLong(words[7]));
     }
 
-    /** Same as {@link JournalEntry.Deletions#isDeferred}, without decoding the segments. */
-    boolean isDeferred() {
-        return kind == Kind.DELETIONS
-                && Boolean.parseBoolean(commonWords(text)[COMMON_WORDS].split(" ", 4)[2]);
-    }
-
     private List<String> wordsOfKind() {
         return Stream.of(text.split(" ", -1)).skip(COMMON_WORDS).toList();
     }
@@ -140,11 +135,7 @@ record JournalLine(Kind kind, long timeMs, String text) {
             states.put(TextualId.parse(idAndState[0]), SegmentState.ofCode(Integer.parseInt(idAndState[1])));
         }
         return new JournalEntry.Deletions(
-                watermark(),
-                Long.parseLong(words.get(0)),
-                Long.parseLong(words.get(1)),
-                states,
-                Boolean.parseBoolean(words.get(2)));
+                watermark(), Long.parseLong(words.get(0)), Long.parseLong(words.get(1)), states);
     }
 
     private static String encode(SegmentRecord segment) {

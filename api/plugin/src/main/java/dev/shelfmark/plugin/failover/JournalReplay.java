@@ -24,7 +24,6 @@ import dev.shelfmark.store.StateChangeReason;
 import dev.shelfmark.store.StoreException;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,19 +34,18 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Writes those entries of the journal to the catalogue that it has lost, or has not got yet. Every commit is conditional on the state that it was
+ * Writes those entries of the journal to the catalogue that it has lost. Every commit is conditional on the state that it was
  * decided on, so a replay can be interrupted and repeated at any point. Each method throws a {@link StoreException} if the
  * store fails or another writer comes first. Not thread-safe, except for {@link #changesReplayed}.
  */
 final class JournalReplay {
 
-    /** How much of a marked deletion is written before other partitions are served. On DynamoDB that takes about 20 s. */
-    private static final int COMMITS_PER_TURN = 20;
+    /** How much of a deletion mark is lifted before other partitions are served. On DynamoDB that takes about 20 s. */
+    private static final int COMMITS_AT_ONCE = 20;
 
     private final CatalogueStore store;
     private final StoreTrust trust;
@@ -160,64 +158,15 @@ final class JournalReplay {
         return update;
     }
 
-    /** Whether rows may still have to follow a deletion mark. Reads no row. */
-    boolean hasMarkedDeletion(PartitionKey key, PartitionHead head) {
-        return DeletionMark.isOn(head)
-                || (head.liveSegments() > 0 && deletionsSince(key, head).anyMatch(JournalEntry.Deletions::isDeferred));
-    }
-
-    /** Whether a segment that deferred deletions name is still live. It may read all rows. */
-    boolean lacksDeferredDeletions(PartitionKey key, PartitionHead head) {
-        return hasMarkedDeletion(key, head)
-                && !Collections.disjoint(
-                        deferredIds(key, head), readAll(key, head).keySet());
-    }
-
-    private Set<UUID> deferredIds(PartitionKey key, PartitionHead head) {
-        return deletionsSince(key, head)
-                .filter(JournalEntry.Deletions::isDeferred)
-                .flatMap(entry -> entry.states().keySet().stream())
-                .collect(Collectors.toSet());
-    }
-
-    /**
-     * Writes some of the rows that follow a deletion mark: first the deletions that Kafka has finished, and then what the mark
-     * says of the others. Returns the head afterwards, which is the same if nothing was left.
-     */
-    PartitionHead continueMarkedDeletion(PartitionKey key, PartitionHead start) {
-        Map<UUID, SegmentRecord> stored = readAll(key, start);
-        PartitionHead head = writeDeferredDeletions(key, start, stored);
-        if (head.version() != start.version() || !DeletionMark.isOn(head)) {
-            return head;
-        }
-        return DeletionMark.lift(head, stored, brokerId, store.maxSegmentsPerCommit(), COMMITS_PER_TURN, update -> {
-            // Kafka's thread would lose each race with these commits, and it does not repeat a failed deletion.
-            if (journal.isKafkaWritingDeletions(key)) {
-                throw conflict(key);
-            }
-            return commit(key, update);
-        });
-    }
-
-    private PartitionHead writeDeferredDeletions(
-            PartitionKey key, PartitionHead start, Map<UUID, SegmentRecord> stored) {
-        Set<UUID> ids = deferredIds(key, start);
-        long now = environment.clock().millis();
-        List<List<MetadataEvent>> reports = stored.values().stream()
-                .filter(row -> row.state().live() && ids.contains(row.segmentId()))
-                .limit((long) COMMITS_PER_TURN * store.maxSegmentsPerCommit())
-                .map(row -> Stream.of(DELETE_SEGMENT_STARTED, DELETE_SEGMENT_FINISHED)
-                        .filter(step -> step.compareTo(row.state()) > 0)
-                        .<MetadataEvent>map(step -> new MetadataEvent.UpdateSegment(
-                                row.segmentId(),
-                                step,
-                                row.customMetadata(),
-                                brokerId,
-                                now,
-                                StateChangeReason.TOPIC_DELETION))
-                        .toList())
-                .toList();
-        return commitInBatches(key, start, stored, reports, update -> commit(key, update));
+    /** Writes a deletion mark into some more of its rows, and removes it with the last of them. */
+    void liftMark(PartitionKey key, PartitionHead marked) {
+        DeletionMark.lift(
+                marked,
+                readAll(key, marked),
+                brokerId,
+                store.maxSegmentsPerCommit(),
+                COMMITS_AT_ONCE,
+                update -> commit(key, update));
     }
 
     /**
@@ -231,27 +180,34 @@ final class JournalReplay {
             // There is nothing to delete, and the head of a deleted topic must not come back after its removal.
             return start;
         }
-        List<JournalEntry.Deletions> entries =
-                deletionsSince(key, start).filter(entry -> !entry.isDeferred()).toList();
-        if (entries.isEmpty()) {
+        // A later generation has made earlier deletions void.
+        List<JournalEntry.Deletions> entries = journal.deletions(key).stream()
+                .filter(entry -> entry.generation() >= Generations.of(start.version()))
+                .toList();
+        Optional<JournalEntry.Deletions> end =
+                entries.stream().filter(JournalEntry.Deletions::endsTiering).reduce((earlier, later) -> later);
+        if (entries.isEmpty() || (start.liveSegments() == 0 && end.isEmpty())) {
             return start;
         }
         Map<UUID, SegmentRecord> stored = readAll(key, start);
-        PartitionHead head = commitInBatches(
-                key, start, stored, lostDeletions(entries, stored.values()), update -> commitAgain(key, update));
-        JournalEntry.Deletions last = entries.get(entries.size() - 1);
-        if (last.isLast()
+        long firstOffset = end.map(last -> firstOffset(entries, last)).orElse(0L);
+        PartitionHead head = commitInBatches(key, start, stored, lostDeletions(entries, firstOffset, stored.values()));
+        if (end.isPresent()
                 && stored.values().stream().allMatch(row -> row.state().inDeletion())) {
             PartitionUpdate update = new PartitionUpdate(head, stored::get);
-            update.withdrawOffsets(last.watermark().minVersion());
+            update.withdrawOffsets(end.get().watermark().minVersion());
             head = commitAgain(key, update);
         }
         return head;
     }
 
-    /** Returns the deletions that no later generation has made void. */
-    private Stream<JournalEntry.Deletions> deletionsSince(PartitionKey key, PartitionHead head) {
-        return journal.deletions(key).stream().filter(entry -> entry.generation() >= Generations.of(head.version()));
+    /** Returns where the segments began when the tiering ended. Retention had deleted all segments before that offset. */
+    private static long firstOffset(List<JournalEntry.Deletions> entries, JournalEntry.Deletions end) {
+        return entries.stream()
+                .filter(entry -> entry.generation() <= end.generation())
+                .mapToLong(JournalEntry.Deletions::firstOffset)
+                .min()
+                .orElseThrow();
     }
 
     /** Reads the live segments of a partition that must still have this head. */
@@ -268,8 +224,7 @@ final class JournalReplay {
             PartitionKey key,
             PartitionHead start,
             Map<UUID, SegmentRecord> stored,
-            List<List<MetadataEvent>> reportsBySegment,
-            Function<PartitionUpdate, PartitionHead> commit) {
+            List<List<MetadataEvent>> reportsBySegment) {
         PartitionHead head = start;
         for (int from = 0; from < reportsBySegment.size(); from += store.maxSegmentsPerCommit()) {
             PartitionUpdate update = new PartitionUpdate(head, stored::get);
@@ -277,7 +232,7 @@ final class JournalReplay {
             reportsBySegment
                     .subList(from, Math.min(reportsBySegment.size(), from + store.maxSegmentsPerCommit()))
                     .forEach(events -> events.forEach(event -> update.apply(topic, event)));
-            head = commit.apply(update);
+            head = commitAgain(key, update);
             update.segments().forEach(row -> stored.put(row.segmentId(), row));
         }
         return head;
@@ -285,16 +240,9 @@ final class JournalReplay {
 
     /** Returns, for each row whose deletion is lost, the reports that repeat it. */
     private List<List<MetadataEvent>> lostDeletions(
-            List<JournalEntry.Deletions> entries, Collection<SegmentRecord> rows) {
+            List<JournalEntry.Deletions> entries, long firstOffset, Collection<SegmentRecord> rows) {
         Map<UUID, SegmentState> states = new HashMap<>();
         entries.forEach(entry -> states.putAll(entry.states()));
-        // A deletion that has left nothing also shows that retention had deleted all before its first segment.
-        long firstOffset = entries.get(entries.size() - 1).isLast()
-                ? entries.stream()
-                        .mapToLong(JournalEntry.Deletions::firstOffset)
-                        .min()
-                        .orElseThrow()
-                : 0;
         long now = environment.clock().millis();
         List<List<MetadataEvent>> lost = new ArrayList<>();
         for (SegmentRecord row : rows) {

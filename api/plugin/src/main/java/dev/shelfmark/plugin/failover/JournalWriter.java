@@ -78,20 +78,6 @@ final class JournalWriter {
         journal.awaitSync(key);
     }
 
-    /**
-     * Called before Kafka learns that the deletion of marked segments has finished. The catalogue does not have that yet.
-     * Returns false if the journal has no room for them.
-     */
-    boolean deferDeletions(PartitionKey key, List<UUID> segmentIds) {
-        Map<UUID, SegmentState> states = new LinkedHashMap<>();
-        segmentIds.forEach(id -> states.put(id, SegmentState.DELETE_SEGMENT_FINISHED));
-        long generation = journal.watermark(key).generation();
-        boolean isDeferred =
-                journal.defer(key, new JournalEntry.Deletions(Watermark.NONE, generation, 0, states, true));
-        journal.awaitSync(key);
-        return isDeferred;
-    }
-
     /** A leader's upload continues its watermark, as a rule, and then no other row lies between. */
     private void journalUpload(PartitionKey key, SegmentRecord upload, PartitionHead head) {
         int epoch = lastEpochOf(upload);
@@ -219,6 +205,6 @@ final class JournalWriter {
         Watermark begun = Generations.of(version) > generation
                 ? Watermark.atVersion(Generations.firstVersionOf(version))
                 : Watermark.NONE;
-        return new JournalEntry.Deletions(begun, generation, firstOffset, states, false);
+        return new JournalEntry.Deletions(begun, generation, firstOffset, states);
     }
 }

@@ -1,5 +1,6 @@
 package dev.shelfmark.plugin.failover;
 
+import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.Generations;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
  *   <li>Only the leader replays uploads. A follower would race with a leader that uploads the same offsets again, and
  *       retention would count both copies.
  *   <li>The broker that has deleted a whole partition replays the deletion, because no other journal has it.
- *   <li>A deletion mark is lifted by the broker that has set it, and by a leader that needs the partition again. The rows
- *       of a large topic may take hours, so they are written in turns, and all other work comes between two turns.
+ *   <li>If Kafka's deletion was interrupted, its deletion mark is lifted by the broker that has set it, and by a leader that
+ *       needs the partition again.
  *   <li>A leader that stays behind quarantines the partition, until a repair or a leader change. So does a
  *       follower that has seen a lost generation, because no upload brings a generation back.
  * </ul>
@@ -60,9 +60,6 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
 
     /** The partitions to examine as soon as possible. */
     private final Set<PartitionKey> due = new ConcurrentSkipListSet<>(Failover.KEY_ORDER);
-
-    /** The partitions whose rows must follow a deletion mark, in the order of their turns. Only the thread changes it. */
-    private final Deque<PartitionKey> markedDeletions = new ConcurrentLinkedDeque<>();
 
     private final Map<PartitionKey, Quarantine> quarantines = new ConcurrentHashMap<>();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
@@ -137,11 +134,7 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
     /** Whether every partition that was due has been examined. */
     boolean isIdle() {
         // Asked twice, because a partition leaves the set while it is examined, and may then return.
-        return isNothingQueued() && !isExamining && isNothingQueued();
-    }
-
-    private boolean isNothingQueued() {
-        return due.isEmpty() && markedDeletions.isEmpty();
+        return due.isEmpty() && !isExamining && due.isEmpty();
     }
 
     /** Repeats what has failed, and looks for repairs that have ended a quarantine or a lock. */
@@ -159,42 +152,30 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
     private void run() {
         isScheduled.set(false);
         try {
-            List.copyOf(due).forEach(key -> examineQueued(key, due, false));
+            List.copyOf(due).forEach(this::examineDue);
             if (isReviewDue.getAndSet(false)) {
                 review();
             }
-            giveATurn();
         } catch (RuntimeException | Error e) {
             LOG.error(
                     "Cluster {}: the replay of the journal has failed unexpectedly, and is tried again", clusterId, e);
         }
     }
 
-    /** Continues one marked deletion. A led partition comes first, because its uploads wait. */
-    private void giveATurn() {
-        PartitionKey next =
-                markedDeletions.stream().filter(assignments::isLed).findFirst().orElse(markedDeletions.peek());
-        // After a failure the next poll goes on, so that a store that rejects commits is not asked without a pause.
-        if (next != null && examineQueued(next, markedDeletions, true) && !markedDeletions.isEmpty()) {
-            schedule();
-        }
-    }
-
-    /** Takes a partition from its queue and examines it. Returns false if that has failed: the partition is then due again. */
-    private boolean examineQueued(PartitionKey key, Collection<PartitionKey> queue, boolean hasTurn) {
+    /** Examines a partition that is due. If that fails, the next poll tries again. */
+    private void examineDue(PartitionKey key) {
         isExamining = true;
         // Removed first: a read that finds the partition behind from now on may have seen a later loss.
-        queue.remove(key);
+        due.remove(key);
         boolean isDone = false;
         try {
-            isDone = examine(key, hasTurn);
+            isDone = examine(key);
         } finally {
             if (!isDone) {
                 due.add(key);
             }
             isExamining = false;
         }
-        return isDone;
     }
 
     private void review() {
@@ -206,34 +187,27 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
         }
         Deadline deadline = Deadline.in(REVIEW_TIME, ticker);
         while (!unreviewed.isEmpty() && !deadline.passed()) {
-            examine(unreviewed.removeFirst(), false);
+            examine(unreviewed.removeFirst());
         }
     }
 
-    /**
-     * Replays what a partition lacks, and begins or ends its quarantine. Returns false if that must be repeated.
-     *
-     * @param hasTurn whether rows of a marked deletion may be written now
-     */
-    private boolean examine(PartitionKey key, boolean hasTurn) {
+    /** Replays what a partition lacks, and begins or ends its quarantine. Returns false if that must be repeated. */
+    private boolean examine(PartitionKey key) {
         Permission allowed = permission.get();
         if (allowed == Permission.NONE) {
             return false;
         }
         Watermark watermark = journal.watermark(key);
-        JournalLine deferred = journal.unwrittenLine(key);
         try {
             PartitionHead found = replay.readHead(key);
             if (locks.isLockedAt(key, found)) {
                 return true;
             }
             if (allowed == Permission.READ) {
-                if (deferred != null && !replay.lacksDeferredDeletions(key, found)) {
-                    journal.onWritten(key, deferred);
-                }
                 recordOutcome(key, watermark, found, found);
-            } else if (!waitsForMarkedDeletion(key, found, hasTurn)) {
-                journal.onWritten(key, deferred);
+            } else if (DeletionMark.isOn(found)) {
+                liftMark(key, found);
+            } else {
                 recordOutcome(key, watermark, found, replay(key, watermark, found));
             }
         } catch (StoreException.Corrupt | StoreException.Unsupported | StoreException.PartialCommit damaged) {
@@ -245,24 +219,14 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
         return true;
     }
 
-    /** Returns whether a partition needs another turn, and queues it for that. Its last turn finds nothing to write. */
-    private boolean waitsForMarkedDeletion(PartitionKey key, PartitionHead found, boolean hasTurn) {
-        if (!hasTurn && markedDeletions.contains(key)) {
-            return true;
+    /** Lifts a part of a deletion mark. The rest comes after the other partitions that are due, because it may take hours. */
+    private void liftMark(PartitionKey key, PartitionHead marked) {
+        // Kafka's thread would lose each race with these commits, and it does not repeat a failed deletion.
+        if (!assignments.isBeingDeleted(key)) {
+            replay.liftMark(key, marked);
+            onReplayed.accept(key);
+            examineSoon(List.of(key));
         }
-        if (!replay.hasMarkedDeletion(key, found)) {
-            return false;
-        }
-        if (!hasTurn) {
-            markedDeletions.addLast(key);
-            return true;
-        }
-        if (replay.continueMarkedDeletion(key, found).version() == found.version()) {
-            return false;
-        }
-        onReplayed.accept(key);
-        markedDeletions.addFirst(key);
-        return true;
     }
 
     private PartitionHead replay(PartitionKey key, Watermark watermark, PartitionHead found) {

@@ -2,6 +2,7 @@ package dev.shelfmark.plugin.writes;
 
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.kafka.TopicCall;
+import dev.shelfmark.store.StateChangeReason;
 import dev.shelfmark.store.TextualId;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
@@ -15,6 +16,13 @@ import org.apache.kafka.common.TopicIdPartition;
  */
 public record WriteRequest(
         String call, TopicIdPartition partition, MetadataEvent event, TopicCall<CompletableFuture<Void>> toTopic) {
+
+    /** Whether this report belongs to the deletion of all segments of a partition, for which Kafka's metadata thread waits. */
+    public boolean deletesPartition() {
+        return event instanceof MetadataEvent.MarkSegments
+                || (event instanceof MetadataEvent.UpdateSegment update
+                        && update.reason() == StateChangeReason.TOPIC_DELETION);
+    }
 
     @Override
     public String toString() {

@@ -9,6 +9,7 @@ import dev.shelfmark.Plugins;
 import dev.shelfmark.catalogue.CatalogueListener;
 import dev.shelfmark.catalogue.CatalogueSettings;
 import dev.shelfmark.catalogue.SegmentCatalogue;
+import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.plugin.bridge.SwitchableProvider.Server;
 import dev.shelfmark.plugin.config.PluginEnvironment;
@@ -215,15 +216,15 @@ final class BridgeTest {
 
     /** Brings a segment into the catalogue, as an import or another broker does. */
     private void intoTheCatalogue(RemoteLogSegmentMetadata segment) {
+        intoTheCatalogue(List.of(KafkaMapping.event(segment)));
+    }
+
+    private void intoTheCatalogue(List<MetadataEvent> events) {
         try (InMemoryCatalogueStore store =
                 new InMemoryCatalogueStore(server.database, Retention.NONE, StoreListener.NONE)) {
             new SegmentCatalogue(store, CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run)
                     .writer()
-                    .write(
-                            KafkaMapping.key(cluster, partition),
-                            partition.topic(),
-                            List.of(KafkaMapping.event(segment)),
-                            Deadline.in(SOON));
+                    .write(KafkaMapping.key(cluster, partition), partition.topic(), events, Deadline.in(SOON));
         }
     }
 
@@ -238,7 +239,7 @@ final class BridgeTest {
     /** Kafka asks for the highest offset once, and from then on knows it from its own uploads. */
     @ParameterizedTest
     @CsvSource({"READY, true", "IMPORTING, true", "IMPORTING, false"})
-    void retentionRunsOnceKafkaKnowsTheHighestOffset(ClusterState state, boolean newPartition) throws Exception {
+    void retentionCountsOnceKafkaKnowsTheHighestOffset(ClusterState state, boolean newPartition) throws Exception {
         RemoteLogSegmentMetadata segment = started(0);
         start(state);
         soon(() -> assertThat(broker.highestOffsetForEpoch(partition, 0)).isEmpty());
@@ -250,13 +251,14 @@ final class BridgeTest {
         }
         if (state != ClusterState.READY) {
             moveAndAwait(ClusterState.DRAINING_TO_READY);
-            intoTheCatalogue(segment);
+            intoTheCatalogue(List.of(KafkaMapping.event(segment), KafkaMapping.event(finished(segment))));
             moveAndAwait(ClusterState.READY);
         }
-        assertThat(listedForRetention()).succeedsWithin(SOON).isEqualTo(true);
+        assertThat(stateInASecondCycle()).isEqualTo(RemoteLogSegmentState.COPY_SEGMENT_FINISHED);
 
+        broker.onStopPartitions(Set.of(partition));
         leadAnew();
-        assertThat(listedForRetention()).failsWithin(SOON).withThrowableThat().withMessageContaining("waits until");
+        assertThat(stateInASecondCycle()).isEqualTo(RemoteLogSegmentState.COPY_SEGMENT_STARTED);
     }
 
     private void leadAnew() {
@@ -264,11 +266,15 @@ final class BridgeTest {
         broker.onPartitionLeadershipChanges(Set.of(partition), Set.of());
     }
 
-    private FutureTask<Boolean> listedForRetention() {
-        FutureTask<Boolean> list =
-                new FutureTask<>(() -> broker.listRemoteLogSegments(partition).hasNext());
-        new Thread(list, "kafka-rlm-expiration-thread-pool-0").start();
-        return list;
+    /** Retention counts only a segment that it sees as finished, and never in a leader's first cycle. */
+    private RemoteLogSegmentState stateInASecondCycle() throws Exception {
+        FutureTask<RemoteLogSegmentState> cycles = new FutureTask<>(() -> {
+            listedSegments();
+            listedSegments();
+            return broker.listRemoteLogSegments(partition, 0).next().state();
+        });
+        new Thread(cycles, "kafka-rlm-expiration-thread-pool-0").start();
+        return cycles.get(45, TimeUnit.SECONDS);
     }
 
     @Test
@@ -526,27 +532,6 @@ final class BridgeTest {
 
         assertThat(store.listing().head(KafkaMapping.key(cluster, partition)).deletion())
                 .isEqualTo(PartitionDeletion.ALL_SEGMENTS_IN_DELETION);
-    }
-
-    @Test
-    void aRollbackWaitsBeforeItsDrainForTheRowsOfADeletedTopic() throws Exception {
-        start(ClusterState.READY);
-        CatalogueStore store = storeWithALargePartition();
-        onMetadataThread(() -> {
-            List<RemoteLogSegmentMetadata> segments = listedSegments();
-            reportAll(segments, RemoteLogSegmentState.DELETE_SEGMENT_STARTED);
-            server.sleep = new CountDownLatch(1);
-            reportAll(segments, RemoteLogSegmentState.DELETE_SEGMENT_FINISHED);
-        });
-
-        prepareRollback();
-
-        soon(() -> assertThat(beat().orElseThrow().waitingFor()).contains("the rows of a deleted topic"));
-        assertThat(beat().orElseThrow().acknowledgedRevision()).isLessThan(revision);
-        server.sleep.countDown();
-        awaitAcknowledged();
-        assertThat(store.listing().head(KafkaMapping.key(cluster, partition)).liveSegments())
-                .isZero();
     }
 
     /** Begins more uploads than one commit can delete. */

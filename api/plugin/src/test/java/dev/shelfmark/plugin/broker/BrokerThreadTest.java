@@ -24,11 +24,11 @@ class BrokerThreadTest {
     @CsvSource({
         "remote-log-reader-7, REMOTE_READER",
         "kafka-1-metadata-loader-event-handler, METADATA",
-        "kafka-rlm-copy-thread-pool-0, TIERING",
+        "kafka-rlm-copy-thread-pool-0, COPY",
         "kafka-rlm-expiration-thread-pool-3, RETENTION",
         "kafka-rlm-follower-thread-pool-1, FOLLOWER",
         "kafka-rlm-renamed-pool-1, OTHER",
-        "shelfmark-1-loader-1, TIERING",
+        "shelfmark-1-loader-1, PLUGIN",
         "ReplicaFetcherThread-0-2, OTHER",
         "ReplicaAlterLogDirsThread-0, OTHER",
         "data-plane-kafka-request-handler-4, OTHER",
@@ -43,14 +43,16 @@ class BrokerThreadTest {
     @CsvSource({
         "REMOTE_READER, 500, 250",
         "METADATA, 5000, 5000",
-        "TIERING, 15000, 0",
+        "COPY, 15000, 0",
         "RETENTION, 15000, 0",
         "OTHER, 500, 5000"
     })
     void eachThreadHasItsReadPolicy(BrokerThread thread, long silence, long retryAfter) {
         assertThat(thread.readPolicy())
                 .isEqualTo(new ReadPolicy(
-                        Duration.ofMillis(silence), Duration.ofMillis(retryAfter), !thread.mayRunRetention()));
+                        Duration.ofMillis(silence),
+                        Duration.ofMillis(retryAfter),
+                        thread != BrokerThread.RETENTION && thread != BrokerThread.OTHER));
     }
 
     @Test
@@ -69,9 +71,7 @@ class BrokerThreadTest {
                 .contains(BrokerThread.METADATA.readPolicy().idleTimeout().toSeconds() + " s for the list")
                 .contains(BrokerThread.METADATA_WAIT.toSeconds() + " s for the writes");
         assertThat(row("`kafka-rlm-…-thread-pool-N`"))
-                .contains(
-                        BrokerThread.TIERING.readPolicy().idleTimeout().toSeconds() + " s",
-                        RlmmConfig.WRITE_TIMEOUT_MS);
+                .contains(BrokerThread.COPY.readPolicy().idleTimeout().toSeconds() + " s", RlmmConfig.WRITE_TIMEOUT_MS);
     }
 
     private static String ms(BrokerThread thread) {

@@ -32,7 +32,6 @@ import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -266,80 +265,6 @@ class JournalTest {
         assertThat(largestFile).isLessThanOrEqualTo(2 * Journal.MAX_BYTES);
         assertThat(journal.size()).isBetween(35, 42);
         assertThat(start().uploads(ORDERS)).hasSize(journal.size()).endsWith(upload(1_500, large));
-    }
-
-    @Test
-    void deferredDeletionsStayInAFullJournalUntilTheyAreWritten() throws IOException {
-        Journal journal = start();
-        journal.append(ORDERS, deferred(10));
-
-        fill(journal);
-        assertThat(journal.deletions(ORDERS)).containsExactly(deferred(10));
-        assertThat(start().deletions(ORDERS)).containsExactly(deferred(10));
-
-        journal.onWritten(ORDERS, journal.unwrittenLine(ORDERS));
-        fill(journal);
-        assertThat(journal.deletions(ORDERS)).isEmpty();
-    }
-
-    @Test
-    void deferredDeletionsDoNotExpireUntilTheyAreWritten() throws IOException {
-        Journal journal = start();
-        journal.append(ORDERS, deferred(10));
-        now = now.plus(Journal.HORIZON).plusSeconds(1);
-        journal.onReached(ORDERS);
-
-        journal.expire(key -> false);
-        assertThat(journal.hasUnwrittenDeletions()).isTrue();
-
-        journal.onWritten(ORDERS, journal.unwrittenLine(ORDERS));
-        journal.expire(key -> false);
-        assertThat(journal.deletions(ORDERS)).isEmpty();
-    }
-
-    @Test
-    void noMoreDeletionsAreDeferredThanTheJournalCanKeep() throws IOException {
-        Journal journal = start();
-        PartitionKey next = new PartitionKey("c", ORDERS.topicId(), 1);
-        JournalEntry.Deletions large = deferred(170_000);
-        assertThat(journal.defer(ORDERS, large)).isTrue();
-
-        assertThat(journal.defer(next, large)).isFalse();
-        assertThat(journal.size()).isOne();
-
-        journal.onWritten(ORDERS, journal.unwrittenLine(ORDERS));
-        assertThat(journal.defer(next, large)).isTrue();
-    }
-
-    /** The file does not say which deletions are written, but the rows follow in the order of the deletions. */
-    @Test
-    void afterARestartTheNewestDeferredDeletionsCountAsUnwritten() throws IOException {
-        Journal journal = start();
-        PartitionKey next = new PartitionKey("c", ORDERS.topicId(), 1);
-        JournalEntry.Deletions large = deferred(170_000);
-        journal.defer(ORDERS, large);
-        journal.onWritten(ORDERS, journal.unwrittenLine(ORDERS));
-        now = now.plusSeconds(1);
-        journal.defer(next, large);
-
-        Journal restarted = start();
-        fill(restarted);
-
-        assertThat(restarted.partitionsWith(JournalLine.Kind.DELETIONS)).containsExactly(next);
-        assertThat(restarted.hasUnwrittenDeletions()).isTrue();
-    }
-
-    private void fill(Journal journal) {
-        for (int i = 1; i <= 45; i++) {
-            now = now.plusSeconds(1);
-            journal.append(ORDERS, upload(10L * i, CustomMetadata.of(new byte[300_000])));
-        }
-    }
-
-    private static JournalEntry.Deletions deferred(int segments) {
-        Map<UUID, SegmentState> states = new HashMap<>();
-        IntStream.range(0, segments).forEach(i -> states.put(new UUID(3, i), SegmentState.DELETE_SEGMENT_FINISHED));
-        return new JournalEntry.Deletions(Watermark.NONE, 0, 0, states, true);
     }
 
     @Test

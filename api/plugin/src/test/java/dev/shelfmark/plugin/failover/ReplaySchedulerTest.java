@@ -25,8 +25,6 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
-import java.time.ZoneOffset;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -35,7 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,18 +52,14 @@ class ReplaySchedulerTest {
     private final Journal journal;
     private final JournalWriter writer;
     private final ReplayScheduler scheduler;
-    private ReplayScheduler.Permission permission = ReplayScheduler.Permission.COMMIT;
-    private Instant now = Instant.now();
+    private final Assignments assignments = new Assignments();
 
     ReplaySchedulerTest(@TempDir Path directory) throws IOException {
         PluginEnvironment environment = PluginEnvironment.SYSTEM;
-        InstantSource clock = () -> now;
-        journal = new Journal(
-                environment.stateDirectory(directory), "c", 1, Runnable::run, clock.withZone(ZoneOffset.UTC));
+        journal = new Journal(environment.stateDirectory(directory), "c", 1, Runnable::run, Clock.systemUTC());
         journal.open("catalogue-1");
         ReadPolicy policy = new ReadPolicy(Duration.ofSeconds(5), Duration.ZERO, true);
         BoundedReads reads = new BoundedReads(brokersStore(), StoreTrust.unconditional(), Runnable::run, () -> policy);
-        Assignments assignments = new Assignments();
         assignments.onLeadershipChanges(Map.of(BEHIND, "orders"), Map.of());
         writer = new JournalWriter(journal, reads, key -> Optional.empty(), Clock.systemUTC());
         scheduler = new ReplayScheduler(
@@ -76,7 +69,7 @@ class ReplaySchedulerTest {
                 new RepairLocks(),
                 assignments,
                 key -> {},
-                () -> permission,
+                () -> ReplayScheduler.Permission.COMMIT,
                 tasks::add,
                 Ticker.SYSTEM);
     }
@@ -99,13 +92,9 @@ class ReplaySchedulerTest {
         commits.add(key);
     }
 
-    @ParameterizedTest(name = "Kafka has reported the deletions as finished: {0}")
-    @ValueSource(booleans = {false, true})
-    void aReplayDoesNotWaitForAllRowsOfAMarkedDeletion(boolean isFinished) {
-        List<UUID> marked = markSegments();
-        if (isFinished) {
-            assertThat(writer.deferDeletions(DELETED, marked)).isTrue();
-        }
+    @Test
+    void aReplayDoesNotWaitUntilADeletionMarkIsLifted() {
+        markSegments();
         SegmentRecord lost = segment(0, SegmentState.COPY_SEGMENT_FINISHED);
         journal.append(BEHIND, new JournalEntry.Uploads(Watermark.of(0, 4, 0, Instant.now()), Map.of(), List.of(lost)));
 
@@ -114,42 +103,45 @@ class ReplaySchedulerTest {
         assertThat(commits.indexOf(BEHIND)).isBetween(1, SEGMENTS / 2);
         assertThat(commits).hasSize(SEGMENTS + 1);
         assertThat(store.listing().head(DELETED).deletion()).isEqualTo(PartitionDeletion.NONE);
-        assertThat(store.listing().head(DELETED).liveSegments()).isEqualTo(isFinished ? 0 : SEGMENTS);
-        assertThat(journal.unwrittenLine(DELETED)).isNull();
+        assertThat(store.listing().head(DELETED).liveSegments()).isEqualTo(SEGMENTS);
         assertThat(scheduler.isIdle()).isTrue();
     }
 
-    @Test
-    void aDrainWaitsOnlyForDeferredDeletionsWhoseRowsAreLive() {
-        List<UUID> marked = markSegments();
-        writer.deferDeletions(DELETED, marked);
-        permission = ReplayScheduler.Permission.READ;
-        examine();
-        assertThat(journal.hasUnwrittenDeletions()).isTrue();
+    /** Release 0.3.0 acknowledged the end of a marked deletion once its journal had it, and wrote the rows later. */
+    @ParameterizedTest(name = "the database has lost the mark: {0}")
+    @ValueSource(booleans = {false, true})
+    void deletionsThatAnEarlierReleaseHadDeferredAreReplayed(boolean isMarkLost) {
+        Map<UUID, SegmentRecord> rows = addSegments();
+        PartitionUpdate mark = decide(new MetadataEvent.MarkSegments(List.copyOf(rows.keySet()), 1), rows);
+        if (!isMarkLost) {
+            store.commit(DELETED, mark.commit().orElseThrow());
+        }
+        writer.beforeAcknowledging(DELETED, mark);
+        Map<UUID, SegmentState> finished = new HashMap<>();
+        rows.keySet().forEach(id -> finished.put(id, SegmentState.DELETE_SEGMENT_FINISHED));
+        journal.append(
+                DELETED,
+                new JournalEntry.Deletions(
+                        Watermark.NONE, journal.watermark(DELETED).generation(), 0, finished));
 
-        permission = ReplayScheduler.Permission.COMMIT;
-        examine();
-        // Tiering is turned on again. After a restart, the journal takes the deletions for unwritten.
-        commit(new MetadataEvent.AddSegment(segment(SEGMENTS, SegmentState.COPY_SEGMENT_STARTED)), new HashMap<>());
-        writer.deferDeletions(DELETED, marked);
-        permission = ReplayScheduler.Permission.READ;
         examine();
 
-        assertThat(journal.hasUnwrittenDeletions()).isFalse();
+        PartitionHead head = store.listing().head(DELETED);
+        assertThat(head.liveSegments()).isZero();
+        assertThat(head.deletion()).isEqualTo(PartitionDeletion.NONE);
+        assertThat(journal.watermark(DELETED).isReachedBy(head)).isTrue();
     }
 
-    /** Kafka's thread then writes the rows itself, and gives up if other commits keep it out for some seconds. */
+    /** Kafka's thread gives up if other commits keep it out for some seconds. */
     @Test
-    void theMarkIsNotLiftedRightAfterTheJournalHadNoRoomForTheDeletions() {
+    void theMarkIsNotLiftedWhileKafkaIsStillDeleting() {
+        assignments.onDeletionBegun(DELETED);
         markSegments();
-        List<UUID> tooMany =
-                LongStream.range(0, 340_000).mapToObj(id -> new UUID(3, id)).toList();
-        assertThat(writer.deferDeletions(DELETED, tooMany)).isFalse();
 
         examine();
         assertThat(commits).isEmpty();
 
-        now = now.plus(Duration.ofMinutes(1));
+        assignments.onStopped(DELETED);
         examine();
         assertThat(store.listing().head(DELETED).deletion()).isEqualTo(PartitionDeletion.NONE);
     }
@@ -161,19 +153,28 @@ class ReplaySchedulerTest {
         }
     }
 
-    private List<UUID> markSegments() {
+    private Map<UUID, SegmentRecord> addSegments() {
         Map<UUID, SegmentRecord> rows = new HashMap<>();
         for (int offset = 0; offset < SEGMENTS; offset++) {
             commit(new MetadataEvent.AddSegment(segment(offset, SegmentState.COPY_SEGMENT_STARTED)), rows);
         }
-        List<UUID> ids = List.copyOf(rows.keySet());
-        writer.beforeAcknowledging(DELETED, commit(new MetadataEvent.MarkSegments(ids, 1), rows));
-        return ids;
+        return rows;
+    }
+
+    private void markSegments() {
+        Map<UUID, SegmentRecord> rows = addSegments();
+        writer.beforeAcknowledging(
+                DELETED, commit(new MetadataEvent.MarkSegments(List.copyOf(rows.keySet()), 1), rows));
+    }
+
+    private PartitionUpdate decide(MetadataEvent event, Map<UUID, SegmentRecord> rows) {
+        PartitionUpdate update = new PartitionUpdate(store.listing().head(DELETED), rows::get);
+        update.apply("deleted", event);
+        return update;
     }
 
     private PartitionUpdate commit(MetadataEvent event, Map<UUID, SegmentRecord> rows) {
-        PartitionUpdate update = new PartitionUpdate(store.listing().head(DELETED), rows::get);
-        update.apply("deleted", event);
+        PartitionUpdate update = decide(event, rows);
         store.commit(DELETED, update.commit().orElseThrow());
         update.segments().forEach(row -> rows.put(row.segmentId(), row));
         return update;

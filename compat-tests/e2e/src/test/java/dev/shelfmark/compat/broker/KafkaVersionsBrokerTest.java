@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -61,7 +62,8 @@ final class KafkaVersionsBrokerTest {
                 ledger.verify();
                 tierMore(topic, ledger);
 
-                TieredTopic both = inBothTiers(cluster, spec);
+                TieredTopic both = inBothTiers(cluster, spec, "both");
+                TieredTopic expiring = inBothTiers(cluster, spec, "expiring");
                 broker.stop();
                 assertFilesAreUnderstood(broker, topic);
                 catalogue.stop();
@@ -69,6 +71,7 @@ final class KafkaVersionsBrokerTest {
                 cluster.awaitUp(broker);
                 catalogue.resume();
                 ledger.verify();
+                assertExpiresWithoutCopying(expiring);
                 assertNothingCountsTwice(both);
                 tierMore(topic, ledger);
 
@@ -90,8 +93,8 @@ final class KafkaVersionsBrokerTest {
     }
 
     /** Returns a topic whose segments are in both tiers, and which exceeds its limit only if they count twice. */
-    private static TieredTopic inBothTiers(TestCluster cluster, TopicSpec spec) {
-        TieredTopic topic = cluster.create(new TopicSpec("both", spec.replicas(), spec.config())
+    private static TieredTopic inBothTiers(TestCluster cluster, TopicSpec spec, String name) {
+        TieredTopic topic = cluster.create(new TopicSpec(name, spec.replicas(), spec.config())
                 .with("local.retention.bytes", "-2")
                 .with("local.retention.ms", "-2"));
         try (Ledger ledger = new Ledger(topic, 0)) {
@@ -108,6 +111,25 @@ final class KafkaVersionsBrokerTest {
         topic.configure("retention.bytes", Integer.toString(bytes * 3 / 2));
         topic.configure("remote.log.copy.disable", "true");
         return topic;
+    }
+
+    /** Before 4.4, a restarted leader never asks for the highest tiered offset while copying is disabled. */
+    private static void assertExpiresWithoutCopying(TieredTopic topic) {
+        int segments = topic.remoteSegments(0).size();
+        Kafka.answer(
+                topic.cluster()
+                        .admin()
+                        .deleteRecords(Map.of(topic.partition(0), RecordsToDelete.beforeOffset(200)))
+                        .all(),
+                "deleting records");
+        TwoBrokers.eventually(
+                "the segments below the log start to be deleted",
+                () -> assertThat(topic.remoteSegments(0)).hasSizeBetween(segments / 2, segments - 1));
+
+        topic.configure("retention.ms", "1");
+        TwoBrokers.eventually(
+                "all segments to expire",
+                () -> assertThat(topic.remoteSegments(0)).isEmpty());
     }
 
     /** Before 4.4, a new leader counts segments that are in both tiers twice until it begins to copy (KAFKA-20732). */
@@ -195,10 +217,6 @@ final class KafkaVersionsBrokerTest {
         assertThat(broker.threadNames())
                 .filteredOn(name -> !name.startsWith("shelfmark-"))
                 .map(BrokerThread::named)
-                .contains(
-                        BrokerThread.REMOTE_READER,
-                        BrokerThread.TIERING,
-                        BrokerThread.RETENTION,
-                        BrokerThread.METADATA);
+                .contains(BrokerThread.REMOTE_READER, BrokerThread.COPY, BrokerThread.RETENTION, BrokerThread.METADATA);
     }
 }

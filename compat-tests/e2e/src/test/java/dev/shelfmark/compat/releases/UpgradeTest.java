@@ -23,10 +23,12 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
@@ -151,7 +153,11 @@ class UpgradeTest {
         assertThat(broker.remoteLogSegmentMetadata(ORDERS, 3, 250)).contains(segment(ORDERS, 2, COPY_SEGMENT_FINISHED));
         assertThat(broker.nextSegmentWithTxnIndex(ORDERS, 3, 250)).contains(segment(ORDERS, 3, COPY_SEGMENT_FINISHED));
         assertThat(broker.highestOffsetForEpoch(ORDERS, 0)).contains(49L);
-        assertThat(broker.listRemoteLogSegments(ORDERS))
+        // A thread with an unknown name would be taken for Kafka's retention, which gets another list on purpose.
+        FutureTask<Iterator<RemoteLogSegmentMetadata>> list =
+                new FutureTask<>(() -> broker.listRemoteLogSegments(ORDERS));
+        new Thread(list, "shelfmark-test").start();
+        assertThat(list.get(1, TimeUnit.MINUTES))
                 .toIterable()
                 .containsExactly(
                         segment(ORDERS, 1, DELETE_SEGMENT_STARTED),

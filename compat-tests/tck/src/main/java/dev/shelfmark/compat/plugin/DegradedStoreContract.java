@@ -29,6 +29,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The plugin on a database that works only in part. Needs a {@link CorruptibleHarness}. */
 @DisplayName("Degraded store: a database that works only in part loses no record")
@@ -51,6 +52,28 @@ public abstract class DegradedStoreContract extends PluginContract {
     @DisplayName("Retention stays exact if Kafka renames its retention threads")
     void retentionOnAnUnknownThread() throws Exception {
         assertRetentionIsExact(WriteFault.PRIVILEGE_REVOKED, "pool-7-thread-1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"kafka-rlm-expiration-thread-pool-0", "pool-7-thread-1"})
+    @DisplayName(
+            "While the remote storage refuses deletions, retention by size deletes no more than its limit requires")
+    void retentionWhileTheStorageRefuses(String thread) throws Exception {
+        CatalogueRemoteLogMetadataManager leader = broker(1);
+        leader.onPartitionLeadershipChanges(Set.of(orders), Set.of());
+        for (int offset = 0; offset < SEGMENTS; offset++) {
+            copy(leader, started(orders, offset, offset));
+        }
+        // This loads the partition, for which a thread with an unknown name may not wait long.
+        assertThat(toList(leader.listRemoteLogSegments(orders))).hasSize(SEGMENTS);
+        RetentionTask retention = new RetentionTask(leader);
+        retention.isStorageRefusing = true;
+
+        for (int cycle = 0; cycle < 6; cycle++) {
+            onThread(thread, () -> retention.run(RETAINED_SEGMENTS));
+        }
+
+        assertThat(retention.logStart).isEqualTo(SEGMENTS - RETAINED_SEGMENTS);
     }
 
     private void assertRetentionIsExact(WriteFault fault, String thread) throws Exception {
@@ -140,6 +163,7 @@ public abstract class DegradedStoreContract extends PluginContract {
     private final class RetentionTask {
         private final CatalogueRemoteLogMetadataManager manager;
         private volatile long logStart;
+        private volatile boolean isStorageRefusing;
 
         RetentionTask(CatalogueRemoteLogMetadataManager manager) {
             this.manager = manager;
@@ -169,6 +193,9 @@ public abstract class DegradedStoreContract extends PluginContract {
             for (RemoteLogSegmentMetadata segment : selected) {
                 done(manager.updateRemoteLogSegmentMetadata(
                         update(segment, RemoteLogSegmentState.DELETE_SEGMENT_STARTED)));
+                if (isStorageRefusing) {
+                    break;
+                }
                 done(manager.updateRemoteLogSegmentMetadata(
                         update(segment, RemoteLogSegmentState.DELETE_SEGMENT_FINISHED)));
             }

@@ -13,7 +13,6 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.Selection;
-import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -22,12 +21,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
@@ -37,51 +35,49 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Kafka deletes all segments of a partition that is too large for one commit, with its topic or its tiering. */
-@DisplayName("Deletion: the metadata thread waits for one mark, and the rows follow")
+/** Kafka deletes all segments of a partition, with its topic or its tiering. */
+@DisplayName("Deletion: one mark begins it, and no interruption loses a record")
 public abstract class DeletionContract extends PluginContract {
     private static final String METADATA_THREAD = "kafka-1-metadata-loader-event-handler";
+    private static final String COPY_THREAD = "kafka-rlm-copy-thread-pool-0";
+    private static final String UNKNOWN_THREAD = "pool-7-thread-1";
     private static final Duration PATIENCE = Duration.ofMinutes(5);
 
-    /** The deleting broker's reads and commits, except those of its background work. */
-    private final List<String> requests = new CopyOnWriteArrayList<>();
+    /** The deleting broker's commits. */
+    private final AtomicInteger commits = new AtomicInteger();
 
-    private final AtomicBoolean mayWriteInBackground = new AtomicBoolean();
     private Path disk;
 
     @BeforeEach
     final void reset(@TempDir Path directory) {
         disk = directory;
-        // All tests share this instance.
-        mayWriteInBackground.set(false);
     }
 
     @ParameterizedTest(name = "more than {0} commits of rows")
-    @ValueSource(ints = {1, 3})
-    @DisplayName("The metadata thread waits for one commit, whatever the size of the partition")
-    void oneCommit(int commits) throws Exception {
-        assertDeletedWithOneCommit(openStore(), commits * store().maxSegmentsPerCommit() + 1);
+    @ValueSource(ints = {0, 3})
+    @DisplayName("One commit begins the deletion, and its end is acknowledged only when the database has it")
+    void oneMark(int fullCommits) throws Exception {
+        assertDeletedWithOneMark(openStore(), fullCommits * store().maxSegmentsPerCommit() + 3);
     }
 
     /** Fills a partition, and deletes it as Kafka does, by a plugin on the given store. */
-    protected final void assertDeletedWithOneCommit(CatalogueStore store, int segments) throws Exception {
+    protected final void assertDeletedWithOneMark(CatalogueStore store, int segments) throws Exception {
         CatalogueRemoteLogMetadataManager other = upload(segments);
         CatalogueRemoteLogMetadataManager leader = deletingBroker(store);
         List<RemoteLogSegmentMetadata> listed = listForDeletion(leader);
-        requests.clear();
+        commits.set(0);
 
-        reportAll(leader, listed, DELETE_SEGMENT_STARTED);
+        reportAll(leader, METADATA_THREAD, listed, DELETE_SEGMENT_STARTED);
+        assertThat(commits).hasValue(1);
         assertReadsRetriable(other, orders, "are being deleted");
         assertThatThrownBy(() -> copy(other, started(orders, 0, 0))).hasMessageContaining("takes no upload");
-        reportAll(leader, listed, DELETE_SEGMENT_FINISHED);
-        leader.onStopPartitions(Set.of(orders));
-        assertThat(requests).containsExactly("commit");
-        assertThat(head().liveSegments()).isEqualTo(segments);
+        reportAll(leader, METADATA_THREAD, listed, DELETE_SEGMENT_FINISHED);
 
-        mayWriteInBackground.set(true);
-        awaitNoRows();
+        assertThat(head().liveSegments()).isZero();
+        assertThat(head().deletion()).isEqualTo(PartitionDeletion.NONE);
         assertThat(other.listRemoteLogSegments(orders)).isExhausted();
         assertThat(other.highestOffsetForEpoch(orders, 0)).isEmpty();
     }
@@ -93,17 +89,13 @@ public abstract class DeletionContract extends PluginContract {
         int segments = store().maxSegmentsPerCommit() + 1;
         CatalogueRemoteLogMetadataManager next = upload(segments);
         CatalogueRemoteLogMetadataManager leader = deletingBroker(openStore());
-        reportAll(leader, listForDeletion(leader), DELETE_SEGMENT_STARTED);
+        reportAll(leader, METADATA_THREAD, listForDeletion(leader), DELETE_SEGMENT_STARTED);
         leader.close();
 
         next.onPartitionLeadershipChanges(Set.of(orders), Set.of());
 
-        Optional<RemoteLogSegmentMetadata> firstAnswer = Awaitility.await("the leader answers")
-                .atMost(PATIENCE)
-                .pollInSameThread()
-                .ignoreExceptionsInstanceOf(RetriableException.class)
-                .until(() -> next.remoteLogSegmentMetadata(orders, 0, segments - 1), unused -> true);
-        assertThat(firstAnswer).isEmpty();
+        assertThat(eventually(() -> next.remoteLogSegmentMetadata(orders, 0, segments - 1)))
+                .isEmpty();
         assertThat(next.highestOffsetForEpoch(orders, 0)).isEmpty();
         assertThat(toList(next.listRemoteLogSegments(orders)))
                 .hasSize(segments)
@@ -113,20 +105,22 @@ public abstract class DeletionContract extends PluginContract {
     }
 
     @Test
-    @DisplayName("If the broker stops before the rows have followed, it writes them after its next start")
-    void stopsBeforeTheRowsFollow() throws Exception {
-        upload(store().maxSegmentsPerCommit() + 1);
+    @DisplayName(
+            "If the broker stops in the middle of a deletion, it writes the mark into the rows after its next start")
+    void stopsInTheMiddle() throws Exception {
+        CatalogueRemoteLogMetadataManager other = upload(6);
         CatalogueRemoteLogMetadataManager leader = deletingBroker(openStore());
         List<RemoteLogSegmentMetadata> listed = listForDeletion(leader);
-        reportAll(leader, listed, DELETE_SEGMENT_STARTED);
-        reportAll(leader, listed, DELETE_SEGMENT_FINISHED);
-        leader.onStopPartitions(Set.of(orders));
+        reportAll(leader, METADATA_THREAD, listed, DELETE_SEGMENT_STARTED);
+        reportAll(leader, METADATA_THREAD, listed.subList(0, 2), DELETE_SEGMENT_FINISHED);
         leader.close();
-        assertThat(head().liveSegments()).isEqualTo(listed.size());
+        assertReadsRetriable(other, orders, "are being deleted");
 
         broker(1, Map.of("log.dir", disk.toString()));
 
-        awaitNoRows();
+        assertThat(eventually(() -> toList(other.listRemoteLogSegments(orders))))
+                .hasSize(4)
+                .allMatch(segment -> segment.state() == DELETE_SEGMENT_STARTED);
     }
 
     @Test
@@ -138,9 +132,9 @@ public abstract class DeletionContract extends PluginContract {
         List<RemoteLogSegmentMetadata> listed = listForDeletion(leader);
         RemoteLogSegmentMetadata late = copy(other, started(orders, segments, segments));
 
-        reportAll(leader, listed, DELETE_SEGMENT_STARTED);
+        reportAll(leader, METADATA_THREAD, listed, DELETE_SEGMENT_STARTED);
         assertThat(other.remoteLogSegmentMetadata(orders, 0, 0)).isEmpty();
-        reportAll(leader, listed, DELETE_SEGMENT_FINISHED);
+        reportAll(leader, METADATA_THREAD, listed, DELETE_SEGMENT_FINISHED);
 
         assertThat(toList(other.listRemoteLogSegments(orders))).containsExactly(late);
         assertThat(other.highestOffsetForEpoch(orders, 0)).contains((long) segments);
@@ -159,24 +153,67 @@ public abstract class DeletionContract extends PluginContract {
         leader.onStopPartitions(Set.of(orders));
         done(report);
 
-        assertThat(other.remoteLogSegmentMetadata(orders, 0, 0)).isEmpty();
-        assertThat(other.remoteLogSegmentMetadata(orders, 0, 1)).contains(listed.get(1));
+        assertThat(other.remoteLogSegmentMetadata(orders, 0, listed.get(0).startOffset()))
+                .isEmpty();
+        assertThat(other.remoteLogSegmentMetadata(orders, 0, listed.get(1).startOffset()))
+                .contains(listed.get(1));
     }
 
-    @Test
-    @DisplayName("Under the mark, a finished deletion that does not go to the journal is written at once")
-    void finishedUnderTheMark() throws Exception {
-        upload(store().maxSegmentsPerCommit() + 1);
+    @ParameterizedTest(name = "Kafka deletes on {0}, and copies on {1}")
+    @CsvSource({
+        METADATA_THREAD + "," + COPY_THREAD,
+        METADATA_THREAD + "," + UNKNOWN_THREAD,
+        UNKNOWN_THREAD + "," + COPY_THREAD
+    })
+    @DisplayName("If tiering is turned on while rows are still being deleted, the log start offset stays")
+    void turnedOnAgain(String deletingThread, String copyThread) throws Exception {
+        CatalogueRemoteLogMetadataManager next = upload(6);
         CatalogueRemoteLogMetadataManager leader = deletingBroker(openStore());
-        List<RemoteLogSegmentMetadata> listed = listForDeletion(leader);
-        reportAll(leader, listed, DELETE_SEGMENT_STARTED);
-        // This ends the gathering of reports.
-        leader.onStopPartitions(Set.of(orders));
+        List<RemoteLogSegmentMetadata> listed = list(leader, deletingThread);
+        reportAll(leader, deletingThread, listed, DELETE_SEGMENT_STARTED);
+        leader.close();
+        next.onPartitionLeadershipChanges(Set.of(orders), Set.of());
 
-        reportAll(leader, listed, DELETE_SEGMENT_FINISHED);
-
+        // Retention finishes the deletion from the lowest row on, and the copy task may come at any point.
+        for (RemoteLogSegmentMetadata row : eventually(() -> toList(next.listRemoteLogSegments(orders, 0)))) {
+            assertThat(logStartFoundBy(next, copyThread)).isZero();
+            done(next.updateRemoteLogSegmentMetadata(update(row, DELETE_SEGMENT_FINISHED)));
+        }
         assertThat(head().liveSegments()).isZero();
-        assertThat(head().deletion()).isEqualTo(PartitionDeletion.NONE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {METADATA_THREAD, UNKNOWN_THREAD})
+    @DisplayName("If a deletion ends after some of its first reports, the log start offset stays")
+    void interruptedWithoutAMark(String deletingThread) throws Exception {
+        CatalogueRemoteLogMetadataManager next = upload(6);
+        CatalogueRemoteLogMetadataManager leader = deletingBroker(openStore());
+        List<RemoteLogSegmentMetadata> reported = list(leader, deletingThread).subList(0, 3);
+        CompletableFuture<Void> reports = send(leader, deletingThread, reported, DELETE_SEGMENT_STARTED);
+        leader.onStopPartitions(Set.of(orders));
+        done(reports);
+
+        next.onPartitionLeadershipChanges(Set.of(orders), Set.of());
+        reportAll(next, "kafka-rlm-expiration-thread-pool-0", reported, DELETE_SEGMENT_FINISHED);
+
+        assertThat(logStartFoundBy(next, COPY_THREAD)).isZero();
+    }
+
+    /** Kafka takes the first listed segment for the start of the log, or else its first local offset, which is 0 here. */
+    private long logStartFoundBy(CatalogueRemoteLogMetadataManager leader, String thread) throws Exception {
+        return onThread(thread, () -> eventually(() -> toList(leader.listRemoteLogSegments(orders, 0)))).stream()
+                .mapToLong(RemoteLogSegmentMetadata::startOffset)
+                .findFirst()
+                .orElse(0);
+    }
+
+    private static <T> T eventually(Callable<T> read) {
+        return Awaitility.await("an answer")
+                .atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .pollInSameThread()
+                .ignoreExceptionsInstanceOf(RetriableException.class)
+                .until(read, unused -> true);
     }
 
     private CatalogueStore openStore() {
@@ -202,7 +239,9 @@ public abstract class DeletionContract extends PluginContract {
     private CatalogueRemoteLogMetadataManager deletingBroker(CatalogueStore store) {
         CatalogueStore watched = (CatalogueStore) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {CatalogueStore.class}, (proxy, method, arguments) -> {
-                    beforeRequest(method.getName());
+                    if (method.getName().equals("commit")) {
+                        commits.incrementAndGet();
+                    }
                     try {
                         return method.invoke(store, arguments);
                     } catch (InvocationTargetException e) {
@@ -215,39 +254,38 @@ public abstract class DeletionContract extends PluginContract {
         return leader;
     }
 
-    private void beforeRequest(String name) {
-        if (!name.equals("read") && !name.equals("commit")) {
-            return;
-        }
-        if (!Thread.currentThread().getName().contains("-replay")) {
-            requests.add(name);
-        } else if (!mayWriteInBackground.get()) {
-            throw new StoreException.Unavailable("the test holds the background work back", null);
-        }
+    private List<RemoteLogSegmentMetadata> listForDeletion(CatalogueRemoteLogMetadataManager leader) throws Exception {
+        return list(leader, METADATA_THREAD);
     }
 
-    private List<RemoteLogSegmentMetadata> listForDeletion(CatalogueRemoteLogMetadataManager leader) throws Exception {
-        return onThread(METADATA_THREAD, () -> toList(leader.listRemoteLogSegments(orders)));
+    private List<RemoteLogSegmentMetadata> list(CatalogueRemoteLogMetadataManager leader, String thread)
+            throws Exception {
+        return onThread(thread, () -> eventually(() -> toList(leader.listRemoteLogSegments(orders))));
     }
 
     private static void reportAll(
             CatalogueRemoteLogMetadataManager leader,
+            String thread,
             List<RemoteLogSegmentMetadata> segments,
             RemoteLogSegmentState state)
             throws Exception {
-        done(onThread(
-                METADATA_THREAD,
+        send(leader, thread, segments, state).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    private static CompletableFuture<Void> send(
+            CatalogueRemoteLogMetadataManager leader,
+            String thread,
+            List<RemoteLogSegmentMetadata> segments,
+            RemoteLogSegmentState state)
+            throws Exception {
+        return onThread(
+                thread,
                 () -> CompletableFuture.allOf(segments.stream()
                         .map(segment -> leader.updateRemoteLogSegmentMetadata(update(segment, state)))
-                        .toArray(CompletableFuture<?>[]::new))));
+                        .toArray(CompletableFuture<?>[]::new)));
     }
 
     private PartitionHead head() {
         return store().read(KafkaMapping.key(cluster, orders), new Selection.HeadOnly(), unused -> {});
-    }
-
-    private void awaitNoRows() {
-        Awaitility.await("the rows have followed").atMost(PATIENCE).until(() -> head().liveSegments() == 0);
-        assertThat(head().deletion()).isEqualTo(PartitionDeletion.NONE);
     }
 }

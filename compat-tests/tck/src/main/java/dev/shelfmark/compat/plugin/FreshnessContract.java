@@ -2,7 +2,6 @@ package dev.shelfmark.compat.plugin;
 
 import static org.apache.kafka.common.utils.Utils.toList;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.CatalogueRemoteLogMetadataManager;
 import dev.shelfmark.compat.harness.Concurrently;
@@ -21,8 +20,8 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -190,11 +189,19 @@ public abstract class FreshnessContract extends PluginContract {
 
         copy(leader, started(orders, 10, 19));
         follower.onPartitionLeadershipChanges(Set.of(orders), Set.of());
-        Callable<List<RemoteLogSegmentMetadata>> retention = () ->
-                onThread("kafka-rlm-expiration-thread-pool-0", () -> toList(follower.listRemoteLogSegments(orders)));
-        assertThatThrownBy(retention::call).hasCauseInstanceOf(RetriableException.class);
+        Callable<List<RemoteLogSegmentMetadata>> cycle = () -> onThread("kafka-rlm-expiration-thread-pool-0", () -> {
+            toList(follower.listRemoteLogSegments(orders));
+            return toList(follower.listRemoteLogSegments(orders, 0));
+        });
+        // The broker still goes by its last poll, so retention must not count the segments as finished yet.
+        cycle.call();
+        assertThat(cycle.call())
+                .hasSize(2)
+                .noneMatch(segment -> segment.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED);
         assertThat(follower.highestOffsetForEpoch(orders, 0)).contains(19L);
-        assertThat(retention.call()).hasSize(2);
+        assertThat(cycle.call())
+                .hasSize(2)
+                .allMatch(segment -> segment.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED);
     }
 
     /** Asks as Kafka's follower task does after 20 leader changes. */

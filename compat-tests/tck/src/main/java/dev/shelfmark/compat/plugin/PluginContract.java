@@ -40,10 +40,13 @@ public abstract class PluginContract extends StoreContract {
         orders = anotherPartition();
     }
 
-    /** The plugin lets an unknown thread wait only half a second for the store, which a busy machine exceeds. */
+    /**
+     * The plugin's own threads get every list unchanged, and may wait long. A thread with an unknown name may wait only half a
+     * second for the store, which a busy machine exceeds.
+     */
     @BeforeEach
-    final void callAsKafkasCopyThread() {
-        Thread.currentThread().setName("kafka-rlm-copy-" + threadName);
+    final void callAsAThreadOfThePlugin() {
+        Thread.currentThread().setName("shelfmark-test-" + threadName);
     }
 
     @AfterEach

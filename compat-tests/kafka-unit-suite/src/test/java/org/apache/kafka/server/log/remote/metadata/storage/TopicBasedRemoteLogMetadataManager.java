@@ -45,6 +45,9 @@ public final class TopicBasedRemoteLogMetadataManager extends CatalogueRemoteLog
             return;
         }
         configured = true;
+        // These tests expect every segment in its true state. A thread with an unknown name would be taken for Kafka's
+        // retention or its copy task, which get other lists on purpose.
+        Thread.currentThread().setName("shelfmark-kafkas-tests");
         Map<String, Object> settings = new HashMap<>(configs);
         settings.putAll(SuiteCluster.registerNew().settings());
         super.configure(settings);

@@ -28,12 +28,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs a model of Kafka's retention over ten segments of one record each, of which six fit the limit. */
 @ParameterizedClass
-@EnumSource(RetentionPassesTest.Kafka.class)
-final class RetentionPassesTest {
+@EnumSource(RetentionCyclesTest.Kafka.class)
+final class RetentionCyclesTest {
 
     enum Kafka {
         /** Adds up the lists of the epochs, with the segments that are being deleted. */
@@ -47,7 +49,7 @@ final class RetentionPassesTest {
     private static final int BYTES = 100;
 
     private final Kafka kafka;
-    private final RetentionPasses passes = new RetentionPasses();
+    private final RetentionCycles cycles;
     private final List<RemoteLogSegmentMetadata> rows = new ArrayList<>();
     private final List<RemoteLogSegmentMetadata> deleted = new ArrayList<>();
     private final Set<RemoteLogSegmentId> ofLostLineage = new HashSet<>();
@@ -61,15 +63,17 @@ final class RetentionPassesTest {
     private int deletionsUntilFailure = Integer.MAX_VALUE;
     private Runnable afterFirstList = () -> {};
 
-    RetentionPassesTest(Kafka kafka) {
+    RetentionCyclesTest(Kafka kafka) {
         this.kafka = kafka;
+        this.cycles = new RetentionCycles(kafka == Kafka.V3_9);
     }
 
     @BeforeEach
     void lead() {
         threadName = Thread.currentThread().getName();
         Thread.currentThread().setName("kafka-rlm-expiration-thread-pool-0");
-        passes.onBecomeLeader(Set.of(ORDERS));
+        cycles.onBecomeLeader(Set.of(ORDERS));
+        cycles.onHighestOffsetAnswered(ORDERS, 9);
         for (int offset = 0; offset < 10; offset++) {
             add(offset, COPY_SEGMENT_FINISHED);
         }
@@ -81,7 +85,7 @@ final class RetentionPassesTest {
     }
 
     @Test
-    void aFirstPassExpiresOnlyByTimeAndShowsTrueSizes() {
+    void aFirstCycleExpiresOnlyByTimeAndShowsTrueSizes() {
         tooOldBelow = 1;
 
         assertThat(run(1)).isEqualTo(1);
@@ -102,7 +106,7 @@ final class RetentionPassesTest {
     }
 
     @Test
-    void rowsResurrectedDuringAPassDeleteNoExtraRecords() {
+    void rowsResurrectedDuringACycleDeleteNoExtraRecords() {
         run(2);
         add(10, COPY_SEGMENT_FINISHED);
         afterFirstList = () -> rows.addAll(deleted);
@@ -124,10 +128,10 @@ final class RetentionPassesTest {
     void aNewLeaderFinishesItsPredecessorsBatch() {
         limit = 10 * BYTES;
         run(2);
-        passes.onResignation(Set.of(ORDERS));
+        cycles.onResignation(Set.of(ORDERS));
         limit = 6 * BYTES;
         logStart = 4;
-        passes.onBecomeLeader(Set.of(ORDERS));
+        cycles.onBecomeLeader(Set.of(ORDERS));
 
         assertThat(run(3)).isEqualTo(4);
         assertThat(rows).hasSize(6);
@@ -213,35 +217,110 @@ final class RetentionPassesTest {
     }
 
     @Test
-    void aFirstPassThatCannotReadIsRepeated() {
+    void aFirstCycleThatCannotReadIsRepeated() {
         logStart = 4;
-        passes.begin(ORDERS, rows.iterator()).forEachRemaining(segment -> {});
-        passes.onReadFailure();
+        cycles.begin(ORDERS, rows.iterator()).forEachRemaining(segment -> {});
+        cycles.onReadFailure();
 
         assertThat(run(3)).isEqualTo(4);
     }
 
     @Test
-    void uploadsRepeatedAttemptsAndRepeatedElectionsDelayNoPass() {
+    void uploadsRepeatedAttemptsAndRepeatedElectionsDelayNoCycle() {
         run(2);
         for (int offset = 10; offset < 15; offset++) {
             add(offset, COPY_SEGMENT_STARTED);
             assertThat(run(1)).isEqualTo(offset - 6);
             rows.remove(rows.size() - 1);
             add(offset, COPY_SEGMENT_FINISHED);
-            passes.onBecomeLeader(Set.of(ORDERS));
+            cycles.onBecomeLeader(Set.of(ORDERS));
             assertThat(run(1)).isEqualTo(offset - 5);
         }
     }
 
     @Test
-    void aFirstPassDoesNotMakeKafkaCountALostLineage() {
+    void aFirstCycleDoesNotMakeKafkaCountALostLineage() {
         ofLostLineage.add(add(7, COPY_SEGMENT_FINISHED).remoteLogSegmentId());
         localBytes = limit + 1;
         run(1);
         localBytes = 0;
 
         assertThat(run(1)).isEqualTo(4);
+    }
+
+    @Test
+    void withoutTheHighestOffsetSegmentsExpireByTimeAndByLogStartButNotBySize() {
+        cycles.onStopPartitions(Set.of(ORDERS));
+        cycles.onBecomeLeader(Set.of(ORDERS));
+        assertThat(run(5)).isZero();
+
+        tooOldBelow = 1;
+        assertThat(run(1)).isEqualTo(1);
+        logStart = 2;
+        assertThat(run(5)).isEqualTo(2);
+        assertThat(rows).hasSize(8);
+
+        cycles.onHighestOffsetAnswered(ORDERS, 9);
+        assertThat(run(1)).isEqualTo(4);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"9, 4", "8, 0"})
+    void aFormerFollowerCountsOnlyIfItsLastPollWasCurrent(long polled, long expectedLogStart) {
+        electAfterAPoll(polled);
+
+        assertThat(run(5)).isEqualTo(expectedLogStart);
+    }
+
+    @Test
+    void aLateUploadOfTheOldLeaderIsNotCountedTwice() {
+        electAfterAPoll(9);
+        run(1);
+        add(10, COPY_SEGMENT_FINISHED);
+        assertThat(run(5)).isZero();
+
+        cycles.onUpload(ORDERS);
+        assertThat(run(1)).isEqualTo(5);
+    }
+
+    /** The poll ends only after the election. */
+    private void electAfterAPoll(long polled) {
+        cycles.onResignation(Set.of(ORDERS));
+        cycles.onBecomeLeader(Set.of(ORDERS));
+        Thread.currentThread().setName("kafka-rlm-follower-thread-pool-0");
+        cycles.onHighestOffsetAnswered(ORDERS, polled);
+        Thread.currentThread().setName("kafka-rlm-expiration-thread-pool-0");
+    }
+
+    @Test
+    void rowsLeftByAnInterruptedDeletionDoNotCount() {
+        limit = 10 * BYTES;
+        add(7, DELETE_SEGMENT_STARTED);
+        add(8, DELETE_SEGMENT_STARTED);
+
+        assertThat(run(5)).isZero();
+    }
+
+    @Test
+    void laterVersionsFinishAnInterruptedDeletionWithoutMovingTheLogStart() {
+        rows.clear();
+        add(8, DELETE_SEGMENT_STARTED);
+        localBytes = limit + BYTES;
+
+        // Kafka 3.9 expires such a row like any other, with its own manager too.
+        assertThat(run(1)).isEqualTo(kafka == Kafka.V3_9 ? 9 : 0);
+        assertThat(rows).isEmpty();
+    }
+
+    @Test
+    void aThreadWithAnUnknownNameIsProtectedAndReported() {
+        run(1);
+        assertThat(cycles.unknownThreadNote()).isEmpty();
+        Thread.currentThread().setName("pool-7-thread-1");
+        deletionsUntilFailure = 0;
+
+        assertThat(run(5)).isEqualTo(4);
+        assertThat(cycles.unknownThreadNote()).get().asString().contains("pool-7-thread-1");
     }
 
     private RemoteLogSegmentMetadata add(long offset, RemoteLogSegmentState state) {
@@ -260,15 +339,15 @@ final class RetentionPassesTest {
         return segment;
     }
 
-    /** Runs passes, and returns the log start offset. */
+    /** Runs cycles, and returns the log start offset. */
     private long run(int count) {
         for (int i = 0; i < count; i++) {
             try {
                 delete(select(excessBytes()));
-            } catch (ReplicaNotAvailableException nextPassTriesAgain) {
-                passes.onReadFailure();
+            } catch (ReplicaNotAvailableException nextCycleTriesAgain) {
+                cycles.onReadFailure();
             }
-            passes.end();
+            cycles.end();
         }
         return logStart;
     }
@@ -277,7 +356,7 @@ final class RetentionPassesTest {
         // Kafka's own manager lists a partition in any order.
         List<RemoteLogSegmentMetadata> shuffled = new ArrayList<>(rows);
         Collections.reverse(shuffled);
-        List<RemoteLogSegmentMetadata> all = toList(passes.begin(ORDERS, shuffled.iterator()));
+        List<RemoteLogSegmentMetadata> all = toList(cycles.begin(ORDERS, shuffled.iterator()));
         afterFirstList.run();
         if (kafka == Kafka.V3_9) {
             sizeMetric = bytes(all.stream(), RemoteLogSegmentState.values());
@@ -306,7 +385,8 @@ final class RetentionPassesTest {
         long excess = excessBytes;
         for (RemoteLogSegmentMetadata segment :
                 ofEpoch().stream().filter(this::isValid).toList()) {
-            if (segment.endOffset() >= logStart) {
+            boolean isOnlyFinished = kafka == Kafka.V4_3 && segment.state() == DELETE_SEGMENT_STARTED;
+            if (!isOnlyFinished && segment.endOffset() >= logStart) {
                 excess -= segment.segmentSizeInBytes();
                 if (excess < 0 && segment.endOffset() >= tooOldBelow) {
                     break;
@@ -340,15 +420,13 @@ final class RetentionPassesTest {
     private void report(RemoteLogSegmentMetadata segment, RemoteLogSegmentState state) {
         RemoteLogSegmentMetadataUpdate update =
                 new RemoteLogSegmentMetadataUpdate(segment.remoteLogSegmentId(), 0, Optional.empty(), state, 1);
-        passes.trackUpdate(update, CompletableFuture.completedFuture(null)).join();
+        cycles.trackUpdate(update, CompletableFuture.completedFuture(null)).join();
     }
 
     private List<RemoteLogSegmentMetadata> ofEpoch() {
-        return toList(passes.ofEpoch(
-                ORDERS,
-                rows.stream()
-                        .sorted(Comparator.comparingLong(RemoteLogSegmentMetadata::startOffset))
-                        .iterator()));
+        return toList(cycles.ofEpoch(rows.stream()
+                .sorted(Comparator.comparingLong(RemoteLogSegmentMetadata::startOffset))
+                .iterator()));
     }
 
     private static long bytes(Stream<RemoteLogSegmentMetadata> segments, RemoteLogSegmentState... states) {

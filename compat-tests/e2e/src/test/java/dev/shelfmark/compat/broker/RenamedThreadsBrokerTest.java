@@ -1,0 +1,154 @@
+package dev.shelfmark.compat.broker;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.catalogue.rules.MetadataEvent;
+import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
+import dev.shelfmark.compat.harness.SkippedBackEnds;
+import dev.shelfmark.compat.remote.StoragePoint;
+import dev.shelfmark.store.SegmentState;
+import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicIdPartition;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * No record is lost on a future Kafka that has renamed one kind of its threads. The test changes the name in a copy of Kafka's
+ * jars, and then runs the two histories in which the plugin depends most on knowing its caller.
+ */
+@Tag("long")
+@Timeout(600)
+final class RenamedThreadsBrokerTest {
+
+    private static final int RECORDS = 600;
+    private static final String REFUSED = "failure injected by a test";
+
+    @BeforeAll
+    static void skip() {
+        SkippedBackEnds.abortIfNamed("postgres");
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"rlm-copy, 1", "rlm-expiration, 1", "metadata-loader, 1", "remote-log-reader, 1", "rlm-follower, 2"})
+    void noRecordIsLost(String threadName, int replicas, @TempDir Path directory) throws IOException {
+        // A class file has the length of each text, so the new name must be as long as the old one.
+        String newName = "z".repeat(threadName.length());
+        Integer[] brokers = Stream.iterate(1, id -> id + 1).limit(replicas).toArray(Integer[]::new);
+        try (JdbcCatalogue catalogue = JdbcCatalogue.start();
+                TestCluster cluster = TestCluster.builder()
+                        .brokers(replicas)
+                        .kafka(kafkaWith(threadName, newName, directory))
+                        .catalogue(catalogue.brokerProperties())
+                        .startAfter(catalogue::register)) {
+            turnTieringOnDuringADeletion(
+                    catalogue, cluster.create(TopicSpec.named("kept", brokers).with("local.retention.bytes", "-2")));
+            lowerRetentionWhileDeletionsFail(cluster.create(TopicSpec.named("limited", brokers)));
+
+            assertThat(cluster.broker(replicas).threadNames())
+                    .anyMatch(name -> name.contains(newName))
+                    .noneMatch(name -> name.contains(threadName));
+        }
+    }
+
+    /** All records are on disk too. The deletion is interrupted with its lowest rows gone, and its higher rows left. */
+    private static void turnTieringOnDuringADeletion(JdbcCatalogue catalogue, TieredTopic topic) {
+        Broker leader = topic.leader(0);
+        String clusterId = topic.cluster().clusterId();
+        try (Ledger ledger = new Ledger(topic, 0)) {
+            ledger.write(RECORDS);
+            topic.await(
+                    0,
+                    "uploaded",
+                    now -> now.latestTiered() + 1
+                            == leader.baseOffsets(topic.partition(0)).stream().reduce(0L, Math::max));
+            leader.storage().failAt(StoragePoint.BEFORE_DELETE);
+            topic.configure("remote.log.delete.on.disable", "true");
+            topic.configure("remote.storage.enable", "false");
+            TwoBrokers.eventually(
+                    "the deletion to fail",
+                    () -> assertThat(leader.logLines(REFUSED)).isNotEmpty());
+            List<MetadataEvent> lowestRowsAreGone = catalogue.records(clusterId, topic.id(), 0).stream()
+                    .filter(row -> row.endOffset() < RECORDS / 2)
+                    .<MetadataEvent>map(row -> new MetadataEvent.UpdateSegment(
+                            row.segmentId(), SegmentState.DELETE_SEGMENT_FINISHED, null, 1, 0))
+                    .toList();
+            assertThat(lowestRowsAreGone).isNotEmpty();
+            catalogue.write(clusterId, new TopicIdPartition(topic.id(), topic.partition(0)), lowestRowsAreGone);
+
+            topic.configure("remote.storage.enable", "true");
+            TwoBrokers.eventually(
+                    "the copy task to begin again",
+                    () -> assertThat(leader.logLines("Found the logStartOffset"))
+                            .hasSize(2));
+            leader.storage().release(StoragePoint.BEFORE_DELETE);
+            TwoBrokers.eventually(
+                    "retention to finish the deletion",
+                    () -> assertThat(catalogue.records(clusterId, topic.id(), 0))
+                            .noneMatch(row -> row.state() == SegmentState.DELETE_SEGMENT_STARTED));
+
+            assertThat(topic.offsets(0).start()).as("the log start").isZero();
+            ledger.verify();
+        }
+    }
+
+    private static void lowerRetentionWhileDeletionsFail(TieredTopic topic) {
+        Broker leader = topic.leader(0);
+        try (Ledger ledger = new Ledger(topic, 0)) {
+            ledger.write(RECORDS);
+            topic.awaitTiered(0);
+            ledger.verify();
+            int failures = leader.logLines(REFUSED).size();
+            leader.storage().failAt(StoragePoint.BEFORE_DELETE);
+
+            int bytes = topic.remoteSegments(0).size() * TopicSpec.SEGMENT_BYTES;
+            topic.configure("retention.bytes", Integer.toString(bytes * 4 / 5));
+            TwoBrokers.eventually(
+                    "twenty cycles to fail",
+                    () -> assertThat(leader.logLines(REFUSED)).hasSizeGreaterThan(failures + 20));
+
+            assertThat(topic.offsets(0).start()).as("the log start").isBetween(1L, RECORDS / 4L);
+        }
+    }
+
+    private static KafkaDistribution kafkaWith(String oldText, String newText, Path directory) throws IOException {
+        Path original = KafkaDistribution.locate().directory();
+        Path release = directory.resolve(original.getFileName());
+        Path libs = Files.createDirectories(release.resolve("libs"));
+        try (Stream<Path> jars = Files.list(original.resolve("libs"))) {
+            for (Path jar : jars.toList()) {
+                Path copy = libs.resolve(jar.getFileName());
+                if (jar.getFileName().toString().matches("kafka-(storage|metadata)-[0-9].*")) {
+                    replaceInClasses(Files.copy(jar, copy), oldText, newText);
+                } else {
+                    Files.createSymbolicLink(copy, jar.toAbsolutePath());
+                }
+            }
+        }
+        return new KafkaDistribution(release);
+    }
+
+    private static void replaceInClasses(Path jar, String oldText, String newText) throws IOException {
+        try (FileSystem archive = FileSystems.newFileSystem(jar, Map.of());
+                Stream<Path> entries = Files.walk(archive.getPath("/"))) {
+            for (Path entry :
+                    entries.filter(path -> path.toString().endsWith(".class")).toList()) {
+                String bytes = Files.readString(entry, ISO_8859_1);
+                if (bytes.contains(oldText)) {
+                    Files.writeString(entry, bytes.replace(oldText, newText), ISO_8859_1);
+                }
+            }
+        }
+    }
+}
