@@ -62,8 +62,11 @@ public final class SegmentCatalogue {
     private final SetReader firstLoads;
     private final AtomicBoolean isLoadingSets = new AtomicBoolean();
 
-    /** The partitions that this broker leads, and since when by {@link Ticker#nanoTime()}. */
+    /** The partitions that this broker leads, and when Kafka has last said so, by {@link Ticker#nanoTime()}. */
     private final Map<PartitionKey, Long> led = new ConcurrentHashMap<>();
+
+    /** When each of these partitions was first announced since this broker last followed it. */
+    private final Map<PartitionKey, Long> firstLed = new ConcurrentHashMap<>();
 
     /** The partitions that could not be loaded last time, because rows are missing or unreadable. */
     private final Set<PartitionKey> damaged = ConcurrentHashMap.newKeySet();
@@ -260,12 +263,20 @@ public final class SegmentCatalogue {
     }
 
     /**
-     * Records that this broker leads these partitions from now on: it may have lost them in between. Never blocks.
+     * Records that this broker leads these partitions. Never blocks.
+     *
+     * <p>Kafka repeats this call whenever a follower stops or rejoins. It also does so if another broker has led in between
+     * and this broker never noticed, so the next answer asks the store. During an outage, the cache may still answer: this
+     * broker has not followed meanwhile, so it has on its own disk whatever the other leader has uploaded.
      *
      * @param partitions in the order in which they will be asked for
      */
     public void onBecomeLeader(Set<PartitionKey> partitions) {
-        partitions.forEach(key -> led.put(key, ticker.nanoTime()));
+        for (PartitionKey key : partitions) {
+            long now = ticker.nanoTime();
+            firstLed.putIfAbsent(key, now);
+            led.put(key, now);
+        }
         firstLoads.add(partitions);
         stopFollowing(partitions);
     }
@@ -291,6 +302,7 @@ public final class SegmentCatalogue {
     private void stopLeading(Set<PartitionKey> partitions) {
         firstLoads.remove(partitions);
         for (PartitionKey key : partitions) {
+            firstLed.remove(key);
             if (led.remove(key) != null) {
                 // Each commit of the next leader would make this broker load the partition again.
                 cache.invalidate(key);
@@ -396,8 +408,9 @@ public final class SegmentCatalogue {
             return fresh;
         }
         ReadPolicy caller = reads.readPolicy.get();
-        PartitionIndex stale = ledSince != null && caller.cacheInOutage()
-                ? cached.checkedSince(earliestCheck(settings.outageMaxStaleness(), ledSince))
+        Long firstLedAt = firstLed.get(key);
+        PartitionIndex stale = firstLedAt != null && caller.cacheInOutage()
+                ? cached.checkedSince(earliestCheck(settings.outageMaxStaleness(), firstLedAt))
                 : null;
         if (stale == null) {
             health.checkAllowed(caller);

@@ -75,6 +75,24 @@ public abstract class OutageContract extends PluginContract {
         awaitRecovery(() -> assertThat(readAll(manager, orders)).isEqualTo(right));
     }
 
+    @Test
+    @DisplayName("A leader goes on answering from memory when a follower stops or rejoins")
+    void leadershipIsAnnouncedAgain() throws Exception {
+        CatalogueRemoteLogMetadataManager manager = disturbed(Map.of());
+        manager.onPartitionLeadershipChanges(Set.of(orders), Set.of());
+        copy(manager, started(orders, 0, 9));
+        Map<String, Object> right = readAll(manager, orders);
+        faults.refuse();
+
+        // Kafka announces the partition again with every change of its in-sync replicas.
+        manager.onPartitionLeadershipChanges(Set.of(orders), Set.of());
+        assertThat(readAll(manager, orders)).isEqualTo(right);
+
+        manager.onPartitionLeadershipChanges(Set.of(), Set.of(orders));
+        manager.onPartitionLeadershipChanges(Set.of(orders), Set.of());
+        assertReadsRetriable(manager, orders, "");
+    }
+
     private static void awaitRecovery(ThrowingRunnable check) {
         Awaitility.await().atMost(SLACK.multipliedBy(2)).ignoreExceptions().untilAsserted(check);
     }
