@@ -7,6 +7,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
@@ -15,6 +16,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import dev.shelfmark.compat.broker.Checkout;
+import dev.shelfmark.plugin.broker.BrokerThread;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.tool.storage.bucket.ObjectStorage;
@@ -95,6 +97,39 @@ final class ArchitectureTest {
                         "dev.shelfmark.jdbc",
                         "dev.shelfmark.dynamodb",
                         "dev.shelfmark.tool");
+    }
+
+    /** Kafka may move or remove any other class, as it has done with most of {@code common.utils}. */
+    @Test
+    void insideABrokerOnlyKafkasPublicClassesAreUsed() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(TOOL, "dev.shelfmark.plugin.broker", "dev.shelfmark.plugin.bridge")
+                .should()
+                .dependOnClassesThat(
+                        DescribedPredicate.describe("are internal to Kafka", ArchitectureTest::isKafkaInternal))
+                .check(PRODUCT);
+    }
+
+    private static boolean isKafkaInternal(JavaClass type) {
+        JavaClass outermost = type.getBaseComponentType();
+        if (outermost.getEnclosingClass().isPresent()) {
+            return isKafkaInternal(outermost.getEnclosingClass().get());
+        }
+        return outermost.getPackageName().matches("(org[.]apache[.])?kafka([.].*)?")
+                && !outermost.isAnnotatedWith("org.apache.kafka.common.annotation.InterfaceAudience$Public");
+    }
+
+    @Test
+    void onlyOnePackageTellsKafkasThreadsApart() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(TOOL, "dev.shelfmark.plugin.broker")
+                .should()
+                .callMethod(Thread.class, "getName")
+                .orShould()
+                .callMethod(BrokerThread.class, "named", String.class)
+                .check(PRODUCT);
     }
 
     @Test

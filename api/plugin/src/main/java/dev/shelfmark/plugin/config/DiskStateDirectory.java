@@ -10,10 +10,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
-import org.apache.kafka.common.utils.Utils;
 
 /** A state directory on the broker's disk. */
 final class DiskStateDirectory implements StateDirectory {
@@ -66,8 +66,11 @@ final class DiskStateDirectory implements StateDirectory {
             Files.deleteIfExists(next);
             throw e;
         }
-        // Also flushes the directory, without which a power failure could undo the move.
-        Utils.atomicMoveWithFallback(next, path.resolve(name));
+        Files.move(next, path.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        // Without this, a power failure could undo the move.
+        try (FileChannel directory = FileChannel.open(path, StandardOpenOption.READ)) {
+            directory.force(true);
+        }
     }
 
     @Override

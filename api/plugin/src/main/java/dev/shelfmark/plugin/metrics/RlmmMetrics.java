@@ -20,7 +20,6 @@ import org.apache.kafka.common.metrics.JmxReporter;
 import org.apache.kafka.common.metrics.KafkaMetricsContext;
 import org.apache.kafka.common.metrics.MetricConfig;
 import org.apache.kafka.common.metrics.Metrics;
-import org.apache.kafka.common.utils.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,8 +63,10 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
             return;
         }
         MetricConfig config = new MetricConfig().tags(Map.of("broker", Integer.toString(brokerId)));
-        Metrics beans =
-                new Metrics(config, List.of(new JmxReporter()), Time.SYSTEM, new KafkaMetricsContext("dev.shelfmark"));
+        JmxReporter reporter = new JmxReporter();
+        reporter.contextChange(new KafkaMetricsContext("dev.shelfmark"));
+        Metrics beans = new Metrics(config);
+        beans.addReporter(reporter);
         jmx = beans;
         publishTo((metric, gauge) -> beans.addMetric(
                 beans.metricName(metric.name(), GROUP, metric.description(), metric.tags()), null, gauge));
