@@ -178,7 +178,8 @@ public final class RlmmConfig {
                         "",
                         LOW,
                         "A directory of this broker alone, on a disk that outlives it. It holds the journal, from which the broker replays "
-                                + "what the database has lost: about 50 MiB at most. Empty: the broker's first log directory.")
+                                + "what the database has lost: about 50 MiB at most. It is created if necessary, and must not be "
+                                + "a subdirectory of a log directory. Empty: the broker's first log directory.")
                 .define(
                         MIGRATION_LEASE_MS,
                         LONG,
@@ -331,6 +332,15 @@ public final class RlmmConfig {
     /** Returns the directory for this broker's own files; it may not exist. */
     public Path stateDirectory() {
         return stateDirectory;
+    }
+
+    /** Returns the error for a {@link #stateDirectory} that is a subdirectory of this log directory. */
+    public ConfigException stateDirectoryInside(Path logs) {
+        return new ConfigException(
+                STATE_DIRECTORY,
+                stateDirectory.toString(),
+                "it is inside the log directory " + logs + ", where Kafka would take it for a partition and fail to"
+                        + " start. Name a directory elsewhere, or the log directory itself");
     }
 
     /** Returns how many partitions may be written at the same time. */

@@ -10,6 +10,7 @@ import dev.shelfmark.kafka.KafkaExceptions;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.plugin.broker.BrokerThread;
 import dev.shelfmark.plugin.broker.KafkaVersion;
+import dev.shelfmark.plugin.broker.LogDirectories;
 import dev.shelfmark.plugin.cluster.Acknowledgement;
 import dev.shelfmark.plugin.cluster.ClusterGate;
 import dev.shelfmark.plugin.cluster.ClusterSnapshot;
@@ -17,6 +18,7 @@ import dev.shelfmark.plugin.cluster.ClusterWatch;
 import dev.shelfmark.plugin.cluster.ClusterWatch.ClusterObserver;
 import dev.shelfmark.plugin.cluster.Safeguards;
 import dev.shelfmark.plugin.config.PluginEnvironment;
+import dev.shelfmark.plugin.config.StateDirectory;
 import dev.shelfmark.plugin.failover.Failover;
 import dev.shelfmark.plugin.guard.BrokerIdentity;
 import dev.shelfmark.plugin.guard.CatalogueGuard;
@@ -100,6 +102,11 @@ public final class CataloguePlugin {
 
     /** Opens the store without waiting for it. The caller must {@link #start} the plugin. */
     public CataloguePlugin(RlmmConfig config, PluginEnvironment environment) {
+        LogDirectories logDirectories = new LogDirectories(config.logDirectory(), config.brokerId());
+        logDirectories.containing(config.stateDirectory()).ifPresent(logs -> {
+            throw config.stateDirectoryInside(logs);
+        });
+        StateDirectory stateDirectory = environment.stateDirectory(config.stateDirectory(), config.logDirectory());
         this.config = config;
         this.environment = environment;
         this.ticker = environment.ticker();
@@ -118,7 +125,8 @@ public final class CataloguePlugin {
         this.failover = new Failover(
                 config.clusterId(),
                 config.brokerId(),
-                config.stateDirectory(),
+                stateDirectory,
+                environment.localLogs(logDirectories),
                 reads,
                 this::mayWrite,
                 environment,
@@ -128,8 +136,7 @@ public final class CataloguePlugin {
         String process = ManagementFactory.getRuntimeMXBean().getName() + "/" + UUID.randomUUID();
         BrokerIdentity broker =
                 new BrokerIdentity(config.clusterId(), config.brokerId(), process, config.clusterStatePoll());
-        this.guard = new CatalogueGuard(
-                store, broker, trust, failover, config.stateDirectory(), config.logDirectory(), environment);
+        this.guard = new CatalogueGuard(store, broker, trust, failover, stateDirectory, logDirectories, environment);
         this.watch = new ClusterWatch(store, config, broker, guard, environment);
         this.background = environment.scheduler(config.brokerId(), "background");
         this.markedDeletions = new MarkedDeletions(background, environment.clock());
@@ -142,6 +149,8 @@ public final class CataloguePlugin {
 
     private void watchSafeguards(Safeguards safeguards) {
         safeguards.watch(Safeguard.TESTED_KAFKA, KafkaVersion.ofThisBroker()::untestedNote);
+        safeguards.watch(Safeguard.JOURNAL, failover::journalFailure);
+        safeguards.watch(Safeguard.LOG_COMPARISON, failover::logComparisonFailure);
         safeguards.watch(Safeguard.CHECKPOINT, guard::checkpointFailure);
     }
 
@@ -268,7 +277,7 @@ public final class CataloguePlugin {
         } else if (request.deletesPartition()) {
             future = deletions.submit(request, timeout, this::writeIfStillOpen);
         } else {
-            future = writes.submit(key(partition), request, timeout);
+            future = writes.submit(comparedKey(partition), request, timeout);
         }
         return future.whenComplete((done, failure) -> {
             metrics.call(request.call()).record(ticker.nanoTime() - began);
@@ -368,6 +377,16 @@ public final class CataloguePlugin {
     /** Returns the key of a partition of this broker's cluster. */
     public PartitionKey key(TopicIdPartition partition) {
         return KafkaMapping.key(config.clusterId(), partition);
+    }
+
+    /**
+     * Returns the key with which the catalogue may be asked about a partition. The first call for a partition reads Kafka's
+     * files of it, so that the guard knows what this broker has dropped. Call it only while the gate is open.
+     */
+    public PartitionKey comparedKey(TopicIdPartition partition) {
+        PartitionKey key = key(partition);
+        failover.compareWithLocalLog(key, partition.topic());
+        return key;
     }
 
     /** Keeps the order, in which Kafka also starts its tasks. */

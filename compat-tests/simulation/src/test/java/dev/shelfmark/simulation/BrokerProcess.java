@@ -2,6 +2,8 @@ package dev.shelfmark.simulation;
 
 import dev.shelfmark.CatalogueRemoteLogMetadataManager;
 import dev.shelfmark.SimulatedPlugins;
+import dev.shelfmark.plugin.broker.EpochOffset;
+import dev.shelfmark.plugin.broker.LocalLogs;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -19,11 +21,16 @@ final class BrokerProcess {
     private final EventLoop loop;
     private final SimulatedEnvironment environment;
 
+    /** Starts a process that has no replicas, such as a copy of a broker. */
     BrokerProcess(int id, Disk disk, Database database, EventLoop loop) {
+        this(id, disk, (topic, key) -> EpochOffset.NONE, database, loop);
+    }
+
+    BrokerProcess(int id, Disk disk, LocalLogs logs, Database database, EventLoop loop) {
         this.id = id;
         this.disk = disk;
         this.loop = loop;
-        this.environment = new SimulatedEnvironment(loop, disk);
+        this.environment = new SimulatedEnvironment(loop, disk, logs);
         this.store = new SimulatedStore(database, loop, environment);
         this.plugin = SimulatedPlugins.in(environment);
         Map<String, Object> settings = Map.of(

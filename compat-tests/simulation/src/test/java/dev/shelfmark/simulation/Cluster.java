@@ -1,5 +1,8 @@
 package dev.shelfmark.simulation;
 
+import dev.shelfmark.plugin.broker.EpochOffset;
+import dev.shelfmark.store.PartitionKey;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -67,7 +70,8 @@ final class Cluster {
             replica.logStart = replica.savedLogStart;
             replica.highestTiered = -1;
         });
-        BrokerProcess process = new BrokerProcess(broker, disk, database, loop);
+        BrokerProcess process =
+                new BrokerProcess(broker, disk, (topic, key) -> lastRemoteOffset(broker, key), database, loop);
         processes.put(broker, process);
         loop.schedule(START, () -> {
             if (process.isRunning()) {
@@ -80,6 +84,14 @@ final class Cluster {
                 electWhereNeeded();
             }
         });
+    }
+
+    private EpochOffset lastRemoteOffset(int broker, PartitionKey key) throws IOException {
+        return partitions.stream()
+                .filter(partition -> partition.key().equals(key) && partition.replicas.containsKey(broker))
+                .map(partition -> partition.replica(broker).lastRemoteOffset())
+                .findFirst()
+                .orElseThrow(() -> new IOException("its folder is gone"));
     }
 
     void kill(BrokerProcess process) {
@@ -147,7 +159,11 @@ final class Cluster {
                 .values()
                 .forEach(replica -> partition.retainedFrom = Math.max(partition.retainedFrom, replica.localStart()));
         for (Replica replica : partition.replicas.values()) {
-            replica.logStart = Math.min(partition.retainedFrom, replica.logEnd);
+            long start = Math.min(partition.retainedFrom, replica.logEnd);
+            if (isUp(replica.broker)) {
+                replica.raiseLogStart(start);
+            }
+            replica.logStart = start;
             replica.savedLogStart = replica.logStart;
             replica.highestTiered = -1;
         }
@@ -316,7 +332,7 @@ final class Cluster {
         }
         follower.epochs.putAll(leader.epochs);
         follower.logEnd = leader.logEnd;
-        follower.logStart = Math.max(follower.logStart, leader.logStart);
+        follower.raiseLogStart(leader.logStart);
         follower.isInSync = true;
     }
 

@@ -11,8 +11,13 @@ import org.jspecify.annotations.Nullable;
 /** The files that outlive a broker's process. */
 final class Disk {
 
+    private static final String JOURNAL = "shelfmark-journal";
+
     final Map<String, List<String>> files = new HashMap<>();
     boolean isFull;
+
+    /** Until when no sync of the journal ends, by the simulation's clock. */
+    long hangsUntilNanos;
 
     /** Ends the process in the middle of its next append, which then leaves only half a line. */
     @Nullable
@@ -26,6 +31,11 @@ final class Disk {
         Disk copy = new Disk();
         files.forEach((name, lines) -> copy.files.put(name, new ArrayList<>(lines)));
         return copy;
+    }
+
+    /** Puts the journal of another disk in the place of this one's, or removes it if that disk has none. */
+    void takeJournalOf(Disk other) {
+        files.compute(JOURNAL, (name, lines) -> other.copy().files.get(name));
     }
 
     void write(String name, List<String> lines) throws IOException {

@@ -51,6 +51,10 @@ final class History {
         FAILOVER_AND_KILL,
         POWER_FAILS_IN_A_SYNC,
         POWER_FAILS_EVERYWHERE,
+        DISK_HANGS,
+        DISK_IS_FULL,
+        JOURNAL_IS_LOST,
+        JOURNAL_IS_SET_BACK,
         DISK_IS_LOST,
         REPLICA_IS_REASSIGNED,
         UNCLEAN_ELECTION,
@@ -59,11 +63,17 @@ final class History {
     }
 
     /** After these a journal may lack what a later loss takes. */
-    private static final Set<Fault> MAY_NEED_A_REPAIR = EnumSet.range(Fault.DISK_IS_LOST, Fault.OPERATOR_REPAIRS);
+    private static final Set<Fault> MAY_NEED_A_REPAIR = EnumSet.range(Fault.DISK_HANGS, Fault.OPERATOR_REPAIRS);
 
-    private static final List<Fault> ALL_FAULTS = List.of(Fault.values());
-    private static final List<Fault> ALWAYS_HEALED =
-            List.copyOf(EnumSet.complementOf(EnumSet.copyOf(MAY_NEED_A_REPAIR)));
+    /** After these a journal may lack what its broker has acknowledged, and only Kafka's files show that. */
+    private static final Set<Fault> OUTDATE_A_JOURNAL = EnumSet.range(Fault.DISK_HANGS, Fault.JOURNAL_IS_SET_BACK);
+
+    /** Kafka's files cannot show what is lost below an offset that was tiered before: see docs/design/failovers.md. */
+    private static final Set<Fault> LOWER_OFFSETS = EnumSet.range(Fault.UNCLEAN_ELECTION, Fault.OPERATOR_REPAIRS);
+
+    /** Each history draws its faults from one of these lists. */
+    private static final List<List<Fault>> MIXES =
+            List.of(allBut(MAY_NEED_A_REPAIR), allBut(OUTDATE_A_JOURNAL), allBut(LOWER_OFFSETS));
 
     private final EventLoop loop;
     private final Database database;
@@ -79,6 +89,10 @@ final class History {
         this.cluster = new Cluster(loop, database);
         this.operator = new Operator(loop, database, cluster);
         database.isBehindPooler = loop.chance(40);
+    }
+
+    private static List<Fault> allBut(Set<Fault> excluded) {
+        return List.copyOf(EnumSet.complementOf(EnumSet.copyOf(excluded)));
     }
 
     List<String> notes() {
@@ -97,7 +111,7 @@ final class History {
         cluster.createTopic(Cluster.BROKERS);
         cluster.createTopic(List.of(loop.oneOf(Cluster.BROKERS)));
         loop.runFor(loop.seconds(12, 130));
-        List<Fault> faults = loop.chance(50) ? ALWAYS_HEALED : ALL_FAULTS;
+        List<Fault> faults = loop.oneOf(MIXES);
         for (int left = loop.jitter().nextInt(2, 9); left > 0; left--) {
             Fault fault = loop.oneOf(faults);
             cause(fault);
@@ -150,6 +164,10 @@ final class History {
                     cluster.running().forEach(this::kill);
                     failOver();
                 });
+            case DISK_HANGS -> withARunningBroker(this::hangDisk);
+            case DISK_IS_FULL -> withARunningBroker(this::fillDisk);
+            case JOURNAL_IS_LOST -> withARunningBroker(process -> replaceJournal(process, Disk.empty()));
+            case JOURNAL_IS_SET_BACK -> withARunningBroker(this::setJournalBackLater);
             case DISK_IS_LOST ->
                 withARunningBroker(process -> {
                     cluster.kill(process);
@@ -293,6 +311,47 @@ final class History {
             failOver();
         };
         after(Duration.ofSeconds(10), () -> process.disk.powerFailure = null);
+    }
+
+    private void hangDisk(BrokerProcess process) {
+        loop.note("the disk of broker " + process.id + " hangs");
+        Duration duration = loop.seconds(5, 40);
+        process.disk.hangsUntilNanos = loop.nanoTime() + duration.toNanos();
+        after(duration, () -> {});
+        perhapsFailPowerWithin(duration);
+    }
+
+    private void fillDisk(BrokerProcess process) {
+        loop.note("the disk of broker " + process.id + " is full");
+        Duration duration = loop.seconds(5, 40);
+        process.disk.isFull = true;
+        after(duration, () -> process.disk.isFull = false);
+        perhapsFailPowerWithin(duration);
+    }
+
+    private void perhapsFailPowerWithin(Duration duration) {
+        if (loop.chance(50)) {
+            after(loop.seconds(0, duration.toMillis() / 1000.0 + 10), () -> cause(Fault.POWER_FAILS_EVERYWHERE));
+        }
+    }
+
+    private void setJournalBackLater(BrokerProcess process) {
+        Disk older = process.disk.copy();
+        after(loop.seconds(5, 40), () -> {
+            database.causePendingFault();
+            if (process.isRunning()) {
+                replaceJournal(process, older);
+            }
+        });
+    }
+
+    private void replaceJournal(BrokerProcess process, Disk other) {
+        kill(process);
+        loop.note("the journal of broker " + process.id + " is replaced");
+        process.disk.takeJournalOf(other);
+        if (loop.chance(70)) {
+            failOver();
+        }
     }
 
     private void startLater(int broker, Disk disk) {

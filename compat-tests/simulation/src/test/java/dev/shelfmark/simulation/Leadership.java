@@ -80,7 +80,7 @@ final class Leadership {
             broker.violate("would move the log start offset of " + partition + " from " + partition.retainedFrom
                     + " to " + found);
         } else if (isActive()) {
-            log.logStart = Math.max(log.logStart, found);
+            log.raiseLogStart(found);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.shelfmark.simulation;
 
+import dev.shelfmark.plugin.broker.EpochOffset;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -34,6 +35,9 @@ final class Replica {
     /** Kafka saves the log start offset once a minute, so a kill sets it back. */
     long savedLogStart;
 
+    /** Where the file of leader epochs begins. Kafka cuts it as soon as a running broker moves the log start offset. */
+    private long epochFileStart;
+
     /** What the plugin has said is tiered. Kafka has it only in memory. */
     long highestTiered = -1;
 
@@ -43,6 +47,19 @@ final class Replica {
 
     long localStart() {
         return segments.first();
+    }
+
+    void raiseLogStart(long offset) {
+        if (offset > logStart) {
+            logStart = offset;
+            epochFileStart = Math.max(epochFileStart, offset);
+        }
+    }
+
+    /** Returns what the plugin reads from this log's folder. */
+    EpochOffset lastRemoteOffset() {
+        long offset = localStart() - 1;
+        return offset < epochFileStart ? EpochOffset.NONE : new EpochOffset(epochAt(offset), offset);
     }
 
     int epochAt(long offset) {
@@ -102,6 +119,7 @@ final class Replica {
         epochs.putAll(leader.epochs);
         segments.clear();
         segments.add(offset);
+        epochFileStart = leader.logStart;
         truncateTo(offset);
     }
 

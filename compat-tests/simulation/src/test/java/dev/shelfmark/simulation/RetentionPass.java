@@ -59,7 +59,7 @@ final class RetentionPass {
         }
         if (logStart > log.logStart && broker.isRunning()) {
             requireEnoughLeft();
-            log.logStart = logStart;
+            log.raiseLogStart(logStart);
             partition.retainedFrom = Math.max(partition.retainedFrom, logStart);
         }
         return selected.values();

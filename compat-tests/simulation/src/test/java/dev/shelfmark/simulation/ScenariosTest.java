@@ -3,6 +3,7 @@ package dev.shelfmark.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.catalogue.rules.DeletionMark;
+import dev.shelfmark.plugin.broker.EpochOffset;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
@@ -242,23 +243,82 @@ class ScenariosTest {
         assertAllTiering();
     }
 
-    @Test
-    @DisplayName("A journal that could not be written for a while is complete again within a minute")
-    void aDiskThatWasFull() {
+    @ParameterizedTest(name = "the disk is full: {0}")
+    @ValueSource(booleans = {false, true})
+    @DisplayName("Seconds after its disk was full or has hung, a journal is complete again")
+    void aDiskRecovers(boolean isFull) {
         Partition single = createTopicWithOneReplica(1);
-        cluster.process(1).disk.isFull = true;
-        run(30);
-        cluster.isProducing = false;
-        cluster.process(1).disk.isFull = false;
-        run(70);
+        Disk disk = cluster.process(1).disk;
+        disk.isFull = isFull;
+        disk.hangsUntilNanos =
+                isFull ? 0 : loop.nanoTime() + Duration.ofSeconds(20).toNanos();
+        run(20);
+        disk.isFull = false;
+        run(5);
 
         cluster.kill(cluster.process(1));
-        failOverLosing(Duration.ofSeconds(110));
+        failOverLosing(Duration.ofSeconds(40));
         startAgain(1);
-        cluster.isProducing = true;
         run(20);
 
         assertTiering(single);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"outdated", "missing", "never written"})
+    @DisplayName("A journal that lacks lost uploads costs one repair, and no record")
+    void aJournalLacksUploads(String journal) {
+        Partition single = createTopicWithOneReplica(1);
+        Disk disk = cluster.process(1).disk;
+        Disk older = journal.equals("missing") ? Disk.empty() : disk.copy();
+        disk.isFull = journal.equals("never written");
+        run(40);
+
+        cluster.kill(cluster.process(1));
+        disk.takeJournalOf(older);
+        failOverLosing(Duration.ofSeconds(30));
+        startAgain(1);
+
+        assertOneRepairEndsTheQuarantineOf(single);
+    }
+
+    @Test
+    @DisplayName("An outdated journal costs nothing while the catalogue is complete")
+    void anOutdatedJournalAlone() {
+        createTopicWithOneReplica(1);
+        Disk disk = cluster.process(1).disk;
+        Disk older = disk.copy();
+        run(40);
+
+        cluster.kill(cluster.process(1));
+        disk.takeJournalOf(older);
+        startAgain(1);
+        run(20);
+
+        assertAllTiering();
+    }
+
+    @Test
+    @DisplayName("Kafka's files of a replica that was down while tiering was turned off cause no quarantine later")
+    void filesThatHaveMissedTheEndOfTiering() {
+        Partition partition = ledBy(1);
+        cluster.isProducing = false;
+        loop.runFor(Duration.ofHours(6));
+        cluster.stop(cluster.process(2));
+        cluster.turnTieringOff(partition);
+        run(70);
+        startAgain(2);
+        run(30);
+        cluster.turnTieringOn(partition);
+        run(30);
+        assertThat(partition.replica(2).lastRemoteOffset()).isNotEqualTo(EpochOffset.NONE);
+
+        restart(2, cluster.process(2).disk);
+        restart(2, cluster.process(2).disk);
+        cluster.elect(partition, 2);
+        cluster.isProducing = true;
+
+        assertTiering(partition);
     }
 
     @Test

@@ -1,5 +1,7 @@
 package dev.shelfmark.simulation;
 
+import dev.shelfmark.plugin.broker.LocalLogs;
+import dev.shelfmark.plugin.broker.LogDirectories;
 import dev.shelfmark.plugin.config.PluginEnvironment;
 import dev.shelfmark.plugin.config.StateDirectory;
 import dev.shelfmark.retry.Ticker;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Delayed;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -25,18 +28,22 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** The time, threads and files of one simulated process. Once it has ended, none of its tasks runs and no file changes. */
 final class SimulatedEnvironment implements PluginEnvironment {
 
     private final EventLoop loop;
     private final Disk disk;
+    private final LocalLogs logs;
+    private final Deque<Runnable> queuedSyncs = new ArrayDeque<>();
     private final Deque<Runnable> queuedWrites = new ArrayDeque<>();
     private boolean hasEnded;
 
-    SimulatedEnvironment(EventLoop loop, Disk disk) {
+    SimulatedEnvironment(EventLoop loop, Disk disk, LocalLogs logs) {
         this.loop = loop;
         this.disk = disk;
+        this.logs = logs;
     }
 
     void end() {
@@ -89,7 +96,7 @@ final class SimulatedEnvironment implements PluginEnvironment {
         return new ThreadPoolExecutor(1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>()) {
             @Override
             public void execute(Runnable task) {
-                if (purpose.equals("reader") || purpose.equals("journal")) {
+                if (purpose.equals("reader")) {
                     // Its caller waits for it.
                     task.run();
                 } else if (purpose.equals("writer")) {
@@ -110,9 +117,12 @@ final class SimulatedEnvironment implements PluginEnvironment {
                 later(Duration.ZERO, task);
             }
 
-            /** Its caller waits for it. */
             @Override
             public Future<?> submit(Runnable task) {
+                if (purpose.equals("journal")) {
+                    return queueSync(task);
+                }
+                // Its caller waits for it.
                 Timer timer = new Timer(task);
                 timer.run();
                 return timer;
@@ -136,6 +146,32 @@ final class SimulatedEnvironment implements PluginEnvironment {
                 throw new UnsupportedOperationException("it would start a real thread");
             }
         };
+    }
+
+    /** A sync that nobody waits for takes its time, so that a kill finds the line missing. */
+    private Future<?> queueSync(Runnable task) {
+        FutureTask<Boolean> sync = new FutureTask<>(task, true) {
+            @Override
+            public Boolean get(long timeout, TimeUnit unit)
+                    throws InterruptedException, ExecutionException, TimeoutException {
+                runSyncs();
+                return super.get(0, unit);
+            }
+        };
+        queuedSyncs.add(sync);
+        later(loop.seconds(0, 2), this::runSyncs);
+        return sync;
+    }
+
+    private void runSyncs() {
+        long hangsForNanos = disk.hangsUntilNanos - loop.nanoTime();
+        if (hangsForNanos > 0) {
+            later(Duration.ofNanos(hangsForNanos), this::runSyncs);
+            return;
+        }
+        while (!queuedSyncs.isEmpty()) {
+            queuedSyncs.remove().run();
+        }
     }
 
     private final class Timer extends FutureTask<Boolean> implements ScheduledFuture<Boolean> {
@@ -164,16 +200,16 @@ final class SimulatedEnvironment implements PluginEnvironment {
     }
 
     @Override
-    public StateDirectory stateDirectory(Path path) {
+    public LocalLogs localLogs(LogDirectories directories) {
+        return logs;
+    }
+
+    @Override
+    public StateDirectory stateDirectory(Path path, Path logDirectory) {
         return new StateDirectory() {
             @Override
             public Path path() {
                 return path;
-            }
-
-            @Override
-            public boolean exists() {
-                return true;
             }
 
             @Override

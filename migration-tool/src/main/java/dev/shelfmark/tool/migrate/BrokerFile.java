@@ -5,6 +5,7 @@ import dev.shelfmark.tool.migrate.setup.BrokerInstructions;
 import dev.shelfmark.tool.support.cli.ConfigFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -68,8 +69,16 @@ record BrokerFile(Path path, Map<String, String> settings) {
 
     /** Returns whether this machine has the broker's data, so that the paths in the file must exist here. */
     boolean isOnItsBroker() {
-        String directories = settings.getOrDefault("log.dirs", settings.getOrDefault("log.dir", ""));
-        return !directories.isBlank() && Files.exists(Path.of(directories.split(",", -1)[0].trim(), "meta.properties"));
+        return logDirectories().stream().limit(1).anyMatch(first -> Files.exists(first.resolve("meta.properties")));
+    }
+
+    /** Returns the log directories that the file names. */
+    List<Path> logDirectories() {
+        return Stream.of(settings.getOrDefault("log.dirs", settings.getOrDefault("log.dir", ""))
+                        .split(",", -1))
+                .filter(name -> !name.isBlank())
+                .map(name -> Path.of(name.trim()).normalize())
+                .toList();
     }
 
     /** Returns the path, because the settings contain secrets. */

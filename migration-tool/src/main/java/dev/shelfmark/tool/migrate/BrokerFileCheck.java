@@ -153,7 +153,12 @@ final class BrokerFileCheck {
     /** Applies the plugin's own rules. Returns the settings if they are valid. */
     private Optional<RlmmConfig> validate() {
         try {
-            return Optional.of(new RlmmConfig(file.forPlugin(run.clusterId), run.context.providers()));
+            RlmmConfig config = new RlmmConfig(file.forPlugin(run.clusterId), run.context.providers());
+            Path state = config.stateDirectory().normalize();
+            file.logDirectories().stream()
+                    .filter(logs -> state.startsWith(logs) && !state.equals(logs))
+                    .forEach(logs -> refused(config.stateDirectoryInside(logs)));
+            return Optional.of(config);
         } catch (ConfigException e) {
             refused(e);
         } catch (CommandException unresolved) {

@@ -143,6 +143,10 @@ final class WrongSetUpsTest {
                         s -> s.broker.put("rlmm.config.write.threads", "0"),
                         "write.threads: Value must be at least 1"),
                 wrong(
+                        "state directory inside a log directory",
+                        s -> s.broker.put("rlmm.config.state.directory", directory + "/state"),
+                        "is inside the log directory"),
+                wrong(
                         "tiering off",
                         s -> s.broker.remove("remote.log.storage.system.enable"),
                         "system.enable is not true"),

@@ -12,8 +12,11 @@
  *   <tr><th>Kafka ...<th>class<th>test
  *   <tr><td>names its threads after their tasks, and deletes a topic's segments on its metadata thread
  *       <td>{@code BrokerThread}<td>{@code KafkaVersionsBrokerTest}
- *   <tr><td>keeps the log start offset, the leader epochs and the topic id of a log in text files
- *       <td>{@code LocalLogs}<td>{@code KafkaVersionsBrokerTest}
+ *   <tr><td>keeps the log start offset, the leader epochs and the topic id of a log in text files, and removes the
+ *       epochs below the log start offset as soon as that offset moves
+ *       <td>{@code LogDirectories}<td>{@code KafkaVersionsBrokerTest}
+ *   <tr><td>names each log directory in an MBean, and keeps a file {@code recovery-point-offset-checkpoint} in each
+ *       <td>{@code LogDirectories}<td>{@code KafkaVersionsBrokerTest}
  *   <tr><td>counts local and tiered segments twice until a new leader knows the highest tiered offset
  *       <td>{@code RetentionCycles}<td>{@code KafkaVersionsBrokerTest}
  *   <tr><td>runs retention by listing a partition and then its epochs on one thread, counts no unfinished upload towards the

@@ -29,7 +29,7 @@ final class CatalogueReads {
     /** A replica fetcher's lookup may be the one with which a replica starts its log. A consumer's drops no local data. */
     Optional<RemoteLogSegmentMetadata> lookup(
             SegmentCatalogue catalogue, TopicIdPartition partition, int epoch, long offset) {
-        PartitionKey key = plugin.key(partition);
+        PartitionKey key = plugin.comparedKey(partition);
         Optional<SegmentRecord> found = catalogue.lookup(key, epoch, offset, Function.identity());
         if (BrokerThread.mayStartAReplica()) {
             found = plugin.failover().journalled(key, found);
@@ -39,17 +39,17 @@ final class CatalogueReads {
 
     Optional<RemoteLogSegmentMetadata> nextWithTxnIndex(
             SegmentCatalogue catalogue, TopicIdPartition partition, int epoch, long offset) {
-        return catalogue.nextWithTxnIndex(plugin.key(partition), epoch, offset, toKafka(partition));
+        return catalogue.nextWithTxnIndex(plugin.comparedKey(partition), epoch, offset, toKafka(partition));
     }
 
     Optional<Long> highestOffset(SegmentCatalogue catalogue, TopicIdPartition partition, int epoch) {
-        PartitionKey key = plugin.key(partition);
+        PartitionKey key = plugin.comparedKey(partition);
         Optional<Long> highest = followerPolls.highestOffset(catalogue, key, epoch);
         return plugin.failover().journalled(key, epoch, highest);
     }
 
     Iterator<RemoteLogSegmentMetadata> list(SegmentCatalogue catalogue, TopicIdPartition partition) {
-        PartitionKey key = plugin.key(partition);
+        PartitionKey key = plugin.comparedKey(partition);
         Iterator<RemoteLogSegmentMetadata> segments = catalogue.list(key, toKafka(partition));
         if (BrokerThread.isDeletingAPartition()) {
             return plugin.listedForDeletion(partition, segments);
@@ -58,11 +58,11 @@ final class CatalogueReads {
     }
 
     Iterator<RemoteLogSegmentMetadata> list(SegmentCatalogue catalogue, TopicIdPartition partition, int epoch) {
-        return catalogue.list(plugin.key(partition), epoch, toKafka(partition));
+        return catalogue.list(plugin.comparedKey(partition), epoch, toKafka(partition));
     }
 
     long sizeInBytes(SegmentCatalogue catalogue, TopicIdPartition partition, int epoch) {
-        return catalogue.sizeInBytes(plugin.key(partition), epoch);
+        return catalogue.sizeInBytes(plugin.comparedKey(partition), epoch);
     }
 
     void onStopPartitions(Set<TopicIdPartition> partitions) {

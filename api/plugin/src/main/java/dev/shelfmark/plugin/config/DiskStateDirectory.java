@@ -1,6 +1,7 @@
 package dev.shelfmark.plugin.config;
 
 import java.io.BufferedWriter;
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStreamWriter;
 import java.io.Writer;
@@ -19,11 +20,11 @@ import java.util.Optional;
 final class DiskStateDirectory implements StateDirectory {
 
     private final Path path;
-    private final boolean exists;
+    private final boolean isLogDirectory;
 
-    DiskStateDirectory(Path path) {
+    DiskStateDirectory(Path path, Path logDirectory) {
         this.path = path;
-        this.exists = Files.isDirectory(path);
+        this.isLogDirectory = path.equals(logDirectory);
     }
 
     @Override
@@ -32,14 +33,9 @@ final class DiskStateDirectory implements StateDirectory {
     }
 
     @Override
-    public boolean exists() {
-        return exists;
-    }
-
-    @Override
     public Optional<List<String>> read(String name) throws IOException {
         Path file = path.resolve(name);
-        if (!exists || Files.notExists(file)) {
+        if (!Files.isDirectory(path) || Files.notExists(file)) {
             return Optional.empty();
         }
         // Unlike Files.readAllLines, this tolerates the bytes that a torn write leaves.
@@ -50,8 +46,9 @@ final class DiskStateDirectory implements StateDirectory {
 
     @Override
     public void write(String name, List<String> lines) throws IOException {
-        if (!exists) {
-            return;
+        // Kafka creates its log directories itself, so one that is missing is on a failed disk.
+        if (!isLogDirectory) {
+            create(path.toAbsolutePath());
         }
         Path next = path.resolve(name + ".tmp");
         try {
@@ -67,16 +64,29 @@ final class DiskStateDirectory implements StateDirectory {
             throw e;
         }
         Files.move(next, path.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-        // Without this, a power failure could undo the move.
-        try (FileChannel directory = FileChannel.open(path, StandardOpenOption.READ)) {
-            directory.force(true);
-        }
+        syncDirectory(path);
     }
 
     @Override
     public void append(String name, List<String> lines) throws IOException {
-        if (exists) {
-            writeAndSync(path.resolve(name), lines, StandardOpenOption.APPEND);
+        writeAndSync(path.resolve(name), lines, StandardOpenOption.APPEND);
+    }
+
+    private static void create(Path directory) throws IOException {
+        Path parent = directory.getParent();
+        if (parent != null && !Files.isDirectory(directory)) {
+            create(parent);
+            Files.createDirectories(directory);
+            syncDirectory(parent);
+        }
+    }
+
+    /** Without this, a power failure could undo a move or a creation. Windows cannot open a directory. */
+    private static void syncDirectory(Path directory) throws IOException {
+        if (File.separatorChar == '/') {
+            try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+                channel.force(true);
+            }
         }
     }
 

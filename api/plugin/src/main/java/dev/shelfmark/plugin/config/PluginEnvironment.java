@@ -1,5 +1,7 @@
 package dev.shelfmark.plugin.config;
 
+import dev.shelfmark.plugin.broker.LocalLogs;
+import dev.shelfmark.plugin.broker.LogDirectories;
 import dev.shelfmark.retry.Ticker;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
@@ -40,9 +42,17 @@ public interface PluginEnvironment {
         return new PluginThreads(brokerId, purpose).scheduler();
     }
 
-    /** Returns the directory in which the broker keeps its checkpoints. */
-    default StateDirectory stateDirectory(Path path) {
-        return new DiskStateDirectory(path);
+    /**
+     * Returns the directory in which the broker keeps its journal and its checkpoint. A write creates the directory if
+     * necessary, unless it is the broker's first log directory.
+     */
+    default StateDirectory stateDirectory(Path path, Path logDirectory) {
+        return new DiskStateDirectory(path, logDirectory);
+    }
+
+    /** Returns the broker's logs, which are in these directories. */
+    default LocalLogs localLogs(LogDirectories directories) {
+        return directories;
     }
 
     /** Returns the bytes by which the heap's content could grow, as of the last garbage collections. */

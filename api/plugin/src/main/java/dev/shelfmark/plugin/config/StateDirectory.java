@@ -11,9 +11,6 @@ public interface StateDirectory {
     /** Returns where the files are. */
     Path path();
 
-    /** Whether the directory exists. If not, nothing is read or written. */
-    boolean exists();
-
     /** Returns the lines of a file, or empty if there is none. */
     Optional<List<String>> read(String name) throws IOException;
 

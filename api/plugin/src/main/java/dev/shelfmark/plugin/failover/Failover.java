@@ -3,6 +3,7 @@ package dev.shelfmark.plugin.failover;
 import dev.shelfmark.catalogue.BoundedReads;
 import dev.shelfmark.catalogue.PartitionGuard;
 import dev.shelfmark.catalogue.SegmentCatalogue;
+import dev.shelfmark.plugin.broker.LocalLogs;
 import dev.shelfmark.plugin.config.PluginEnvironment;
 import dev.shelfmark.plugin.config.StateDirectory;
 import dev.shelfmark.plugin.failover.JournalLine.Kind;
@@ -26,7 +27,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -46,9 +46,9 @@ public final class Failover {
     private final BooleanSupplier mayWrite;
     private final Assignments assignments = new Assignments();
     private final RepairLocks locks = new RepairLocks();
-    private final ExecutorService journalThread;
     private final ThreadPoolExecutor replayThread;
     private final Journal journal;
+    private final LogComparison logComparison;
     private final JournalWriter writer;
     private final JournalReplay replay;
     private final ReplayScheduler scheduler;
@@ -67,18 +67,19 @@ public final class Failover {
     public Failover(
             String clusterId,
             int brokerId,
-            Path stateDirectory,
+            StateDirectory stateDirectory,
+            LocalLogs localLogs,
             BoundedReads reads,
             BooleanSupplier mayWrite,
             PluginEnvironment environment,
             Function<PartitionGuard, SegmentCatalogue> catalogue) {
         this.ticker = environment.ticker();
         this.mayWrite = mayWrite;
-        this.journalThread = environment.pool(brokerId, "journal", 1, Integer.MAX_VALUE);
         this.replayThread = environment.pool(brokerId, "replay", 1, Integer.MAX_VALUE);
         this.replayThread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
-        StateDirectory directory = environment.stateDirectory(stateDirectory);
-        this.journal = new Journal(directory, clusterId, brokerId, journalThread, environment.clock());
+        this.journal = new Journal(
+                stateDirectory, clusterId, brokerId, environment.scheduler(brokerId, "journal"), environment.clock());
+        this.logComparison = new LogComparison(localLogs, journal, assignments);
         this.writer = new JournalWriter(journal, reads, key -> catalogue().knownSegments(key), environment.clock());
         this.replay = new JournalReplay(
                 reads,
@@ -120,6 +121,21 @@ public final class Failover {
     /** Returns where the journal is. */
     public Path journalPath() {
         return journal.file().path();
+    }
+
+    /** Returns why the journal's file is out of date; empty if it can be written. */
+    public Optional<String> journalFailure() {
+        return journal.file().failure();
+    }
+
+    /** Makes sure that a partition's watermark covers what Kafka has dropped. Only the first call reads files. */
+    public void compareWithLocalLog(PartitionKey key, String topic) {
+        logComparison.compareOnce(key, topic);
+    }
+
+    /** Returns why {@link #compareWithLocalLog} has failed for one of this broker's partitions, if it has. */
+    public Optional<String> logComparisonFailure() {
+        return logComparison.failure();
     }
 
     /**
@@ -174,7 +190,7 @@ public final class Failover {
         if (nextUpkeep.passed()) {
             nextUpkeep = Deadline.in(UPKEEP_INTERVAL, ticker);
             journal.expire(assignments::isUnassigned);
-            journal.file().retry();
+            logComparison.retryFailures();
             // No read of Kafka's would show that a deletion is lost.
             scheduler.examineSoon(journal.partitionsWith(Kind.DELETIONS));
         }
@@ -225,7 +241,7 @@ public final class Failover {
         for (PartitionKey key : partitions) {
             assignments.onStopped(key);
             scheduler.onRoleChanged(key);
-
+            logComparison.onStopped(key);
             journal.onStopped(key);
         }
     }
@@ -273,16 +289,12 @@ public final class Failover {
         metrics.gauge(
                 "journal-writable",
                 "1 while the journal's file can be written, else 0",
-                () -> journal.file().isWritable() ? 1 : 0);
+                () -> journalFailure().isEmpty() ? 1 : 0);
     }
 
     /** Stops the replay, and waits for the journal's last lines. */
     public void close() {
         replayThread.shutdownNow();
-        try {
-            journal.file().await(journal.file().lastWrite());
-        } finally {
-            journalThread.shutdown();
-        }
+        journal.file().close();
     }
 }

@@ -1,5 +1,6 @@
 package dev.shelfmark.plugin.failover;
 
+import dev.shelfmark.plugin.broker.EpochOffset;
 import dev.shelfmark.plugin.config.StateDirectory;
 import dev.shelfmark.plugin.failover.JournalLine.Kind;
 import dev.shelfmark.store.PartitionKey;
@@ -15,8 +16,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +40,6 @@ final class Journal {
     private static final Duration EXPIRED_IN_FILE = Duration.ofHours(1);
 
     private final String clusterId;
-    private final StateDirectory directory;
     private final Clock clock;
     private final JournalFile file;
     private final Map<PartitionKey, Partition> partitions = new ConcurrentHashMap<>();
@@ -58,6 +58,12 @@ final class Journal {
 
         private volatile Watermark watermark = Watermark.NONE;
 
+        /** The highest offset that the watermark has ever had. Only the end of the replica lowers it. */
+        private EpochOffset highestRecorded = EpochOffset.NONE;
+
+        /** False for a partition from a file of release 0.3.0, in which a new generation may have erased that offset. */
+        private boolean knowsHighestRecorded;
+
         /** When the catalogue was last seen to have reached the watermark. */
         private volatile long confirmedAtMs;
 
@@ -70,9 +76,8 @@ final class Journal {
     }
 
     /** @param thread writes the file */
-    Journal(StateDirectory directory, String clusterId, int brokerId, Executor thread, Clock clock) {
+    Journal(StateDirectory directory, String clusterId, int brokerId, ScheduledExecutorService thread, Clock clock) {
         this.clusterId = clusterId;
-        this.directory = directory;
         this.clock = clock;
         this.file = new JournalFile(directory, clusterId, brokerId, thread, this::content);
     }
@@ -82,30 +87,55 @@ final class Journal {
     }
 
     /**
-     * Makes this the journal of a catalogue. The first call reads the file. What is known of another catalogue is dropped.
+     * Makes this the journal of a catalogue. The first call reads the file. The watermarks and entries of another
+     * catalogue are dropped.
      *
      * @throws IOException if the file cannot be read, or is another broker's
      */
     synchronized void open(String id) throws IOException {
-        partitions.clear();
-        bytes = 0;
         if (catalogueId == null) {
-            restore(id);
+            file.read().ifPresent(this::restore);
+        }
+        if (!id.equals(catalogueId)) {
+            partitions.values().forEach(this::leaveCatalogue);
         }
         catalogueId = id;
         file.rewrite();
     }
 
-    private void restore(String id) throws IOException {
-        Optional<JournalFile.Content> saved = file.read();
-        if (saved.isPresent() && !saved.get().catalogueId().equals(id)) {
-            return;
+    private void restore(JournalFile.Content saved) {
+        saved.lines().forEach(line -> apply(line.key(clusterId), line));
+        for (Partition partition : partitions.values()) {
+            // In a damaged file, the line with the offset may be the one that is lost.
+            partition.knowsHighestRecorded |= partition.watermark.generation() == 0 || saved.isDamaged();
         }
-        saved.ifPresent(content -> content.lines().forEach(line -> apply(line.key(clusterId), line)));
-        if (saved.isEmpty() || saved.get().isDamaged()) {
-            InitialWatermarks.read(directory, clusterId, id, clock.instant())
-                    .forEach((key, watermark) ->
-                            apply(key, JournalLine.of(key, clock.millis(), new JournalEntry.Position(watermark))));
+        catalogueId = saved.catalogueId();
+    }
+
+    /** The highest recorded offset stays, because the repair that has begun the new catalogue may have accepted a loss. */
+    private void leaveCatalogue(Partition partition) {
+        removeLines(partition, line -> true);
+        partition.watermark = Watermark.NONE;
+        partition.isBehind = false;
+    }
+
+    /**
+     * Raises a partition's watermark to the last offset that Kafka has dropped, if the journal has missed that offset.
+     *
+     * <p>An offset that the journal has once had is not missed, even if the watermark is lower now. For example, if a
+     * repair has accepted the loss of offsets 50 to 99, Kafka's files still say 99, and the catalogue is right to say 49.
+     */
+    synchronized void raiseToLocalLog(PartitionKey key, EpochOffset lastRemote) {
+        Partition partition = partitions.get(key);
+        if (partition != null && !partition.knowsHighestRecorded) {
+            // The journal of release 0.3.0 decides alone this one time.
+            append(key, new JournalEntry.Position(Watermark.NONE, Optional.of(lastRemote)));
+        } else if (lastRemote.isAbove(partition == null ? EpochOffset.NONE : partition.highestRecorded)) {
+            long version = watermark(key).minVersion();
+            append(
+                    key,
+                    new JournalEntry.Position(
+                            Watermark.of(version, lastRemote.epoch(), lastRemote.offset(), clock.instant())));
         }
     }
 
@@ -116,16 +146,25 @@ final class Journal {
 
     /** Adds an entry. Never blocks: it is on disk after {@link #awaitSync}. */
     synchronized void append(PartitionKey key, JournalEntry entry) {
+        if (!partitions.containsKey(key)) {
+            // Without this line, the partition would look like one of release 0.3.0 at the next start.
+            JournalEntry first = new JournalEntry.Position(Watermark.NONE, Optional.of(EpochOffset.NONE));
+            write(key, first);
+        }
+        write(key, entry);
+    }
+
+    private void write(PartitionKey key, JournalEntry entry) {
         JournalLine line = JournalLine.of(key, clock.millis(), entry);
         Partition partition = partitions.computeIfAbsent(key, unused -> new Partition());
         apply(key, line);
         partition.lastWrite = file.append(line);
     }
 
-    /** Waits until the entries of a partition are on disk, or the file has failed. */
+    /** Waits until the entries of a partition are on disk, unless the file cannot be written now. */
     void awaitSync(PartitionKey key) {
         Future<?> write = lastWrite(key);
-        if (write != null && file.isWritable()) {
+        if (write != null && file.failure().isEmpty()) {
             file.await(write);
         }
     }
@@ -154,6 +193,12 @@ final class Journal {
         Watermark watermark = line.watermark();
         boolean withdrawsOffsets = line.kind() == Kind.DELETIONS && !watermark.equals(Watermark.NONE);
         partition.watermark = withdrawsOffsets ? watermark : partition.watermark.raisedTo(watermark);
+        Optional<EpochOffset> recorded = line.highestRecorded();
+        partition.knowsHighestRecorded |= recorded.isPresent();
+        partition.highestRecorded = partition
+                .highestRecorded
+                .max(recorded.orElse(EpochOffset.NONE))
+                .max(Watermark.latestOf(watermark.offsets()));
         if (line.kind() != Kind.POSITION) {
             partition.lines.add(line);
             bytes += line.size();
@@ -167,6 +212,8 @@ final class Journal {
     private void stop(PartitionKey key, Partition partition) {
         removeLines(partition, line -> line.kind() == Kind.UPLOADS);
         partition.watermark = Watermark.atVersion(partition.watermark.minVersion());
+        partition.highestRecorded = EpochOffset.NONE;
+        partition.knowsHighestRecorded = true;
         partition.isBehind = false;
         if (partition.lines.isEmpty()) {
             partitions.remove(key);
@@ -279,7 +326,10 @@ final class Journal {
         List<JournalLine> lines = new ArrayList<>();
         partitions.forEach((key, partition) -> {
             lines.addAll(partition.lines);
-            lines.add(JournalLine.of(key, partition.changedAtMs, new JournalEntry.Position(partition.watermark)));
+            Optional<EpochOffset> highest =
+                    partition.knowsHighestRecorded ? Optional.of(partition.highestRecorded) : Optional.empty();
+            lines.add(JournalLine.of(
+                    key, partition.changedAtMs, new JournalEntry.Position(partition.watermark, highest)));
             if (partition.isStopped) {
                 lines.add(JournalLine.of(key, partition.changedAtMs, new JournalEntry.Stopped()));
             }

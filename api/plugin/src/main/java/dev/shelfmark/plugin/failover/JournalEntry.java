@@ -1,9 +1,11 @@
 package dev.shelfmark.plugin.failover;
 
+import dev.shelfmark.plugin.broker.EpochOffset;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 
 /** One record of a broker's {@link Journal}, about one partition. */
@@ -39,8 +41,18 @@ sealed interface JournalEntry {
         }
     }
 
-    /** A watermark without rows. It keeps a partition's watermark when its other entries have expired. */
-    record Position(Watermark watermark) implements JournalEntry {}
+    /**
+     * A watermark without rows. It keeps a partition's watermark when its other entries have expired.
+     *
+     * @param highestRecorded the highest offset that the journal has ever had for this replica. Release 0.3.0 neither
+     *     writes nor reads it
+     */
+    record Position(Watermark watermark, Optional<EpochOffset> highestRecorded) implements JournalEntry {
+
+        Position(Watermark watermark) {
+            this(watermark, Optional.empty());
+        }
+    }
 
     /** Kafka has stopped the partition, so this broker no longer relies on its uploads. */
     record Stopped() implements JournalEntry {

@@ -10,12 +10,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,8 +23,15 @@ import org.slf4j.LoggerFactory;
  * The journal's file: a header that says whose it is, and then one {@link JournalLine} after the other. One thread writes
  * it, and syncs all lines that have come meanwhile together.
  *
- * <p>If the file cannot be written, tiering goes on from memory. Stopping would fill Kafka's disks, and that is a nearer
- * danger than a kill together with a failover. Thread-safe.
+ * <p>If the file cannot be written, tiering goes on from memory. Stopping would fill Kafka's disks, whereas an outdated
+ * journal costs at most a repair ({@link LogComparison}). There are two ways to get there:
+ *
+ * <ul>
+ *   <li>A sync is slow. Callers stop waiting, but their lines are still queued, and are written as soon as the disk answers.
+ *   <li>A write fails, and may have left half a line. The whole file is then rewritten every few seconds until that succeeds.
+ * </ul>
+ *
+ * <p>Thread-safe.
  */
 final class JournalFile {
 
@@ -36,8 +41,10 @@ final class JournalFile {
     private static final String FORMAT = "version 1";
     private static final String CATALOGUE = "catalogue ";
 
-    /** A disk that takes longer for a sync counts as failed. */
+    /** How long a caller waits for a sync. */
     private static final Duration SYNC_LIMIT = Duration.ofSeconds(5);
+
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
 
     /** The file is rewritten when the appended lines exceed its last size, and this. */
     private static final long MIN_APPENDED_BYTES = 1 << 20;
@@ -47,17 +54,21 @@ final class JournalFile {
     private final StateDirectory directory;
     private final String clusterId;
     private final List<String> header;
-    private final Executor thread;
+    private final ScheduledExecutorService thread;
     private final Supplier<Content> content;
 
+    /** The batch that waits for the thread. */
     private @Nullable Batch next;
+
     private Future<?> lastWrite = DONE;
+    private int unfinishedBatches;
     private long bytesUntilRewrite;
 
-    /** False from a failure until the next attempt, which writes all that is in memory. */
+    /** False from a failed write until the next attempt, which writes all that is in memory. */
     private boolean takesLines = true;
 
-    private volatile boolean isWritable;
+    private boolean isClosed;
+    private volatile @Nullable String failure;
 
     /**
      * What a journal's file holds.
@@ -71,18 +82,21 @@ final class JournalFile {
     /** The lines of one sync. */
     private static final class Batch {
         private final List<String> lines = new ArrayList<>();
-        private final CompletableFuture<Boolean> done = new CompletableFuture<>();
         private boolean rewritesFile;
     }
 
     /** @param content returns all that is in memory, for a rewrite */
-    JournalFile(StateDirectory directory, String clusterId, int brokerId, Executor thread, Supplier<Content> content) {
+    JournalFile(
+            StateDirectory directory,
+            String clusterId,
+            int brokerId,
+            ScheduledExecutorService thread,
+            Supplier<Content> content) {
         this.directory = directory;
         this.clusterId = clusterId;
         this.header = List.of(FORMAT, "cluster " + clusterId, "broker " + brokerId);
         this.thread = thread;
         this.content = content;
-        this.isWritable = directory.exists();
     }
 
     Path path() {
@@ -120,8 +134,8 @@ final class JournalFile {
         boolean isDamaged = firstUnreadable < texts.size() - 1;
         if (isDamaged) {
             LOG.warn(
-                    "Cluster {}: {} is damaged at line {}. This broker uses the intact lines. If the database has failed"
-                            + " over while the broker was down, run 'shelfmark check' with the brokers and the bucket",
+                    "Cluster {}: {} is damaged at line {}. This broker uses the intact lines, and takes from"
+                            + " Kafka's own files how far each partition is tiered",
                     clusterId,
                     path(),
                     firstUnreadable + 1);
@@ -136,60 +150,53 @@ final class JournalFile {
 
     /** Queues a line that is already in memory. Never blocks. The result is for {@link #await}. */
     synchronized Future<?> append(JournalLine line) {
-        if (!takesLines) {
-            return DONE;
-        }
         bytesUntilRewrite -= line.size();
-        return submit(batch -> {
+        Batch batch = next == null ? new Batch() : next;
+        batch.rewritesFile |= bytesUntilRewrite < 0;
+        // A rewrite takes its lines from memory, so a disk that hangs for long does not fill the heap.
+        if (!batch.rewritesFile) {
             batch.lines.add(line.text());
-            batch.rewritesFile |= bytesUntilRewrite < 0;
-        });
+        }
+        return submit(batch);
     }
 
     /** Replaces the file by what is in memory, in the background. */
     synchronized void rewrite() {
-        Future<?> unused = submit(batch -> batch.rewritesFile = true);
+        Batch batch = next == null ? new Batch() : next;
+        batch.rewritesFile = true;
+        Future<?> unused = submit(batch);
     }
 
-    private Future<?> submit(Consumer<Batch> work) {
-        Batch waiting = next;
-        Batch batch = waiting == null ? new Batch() : waiting;
-        work.accept(batch);
-        next = batch;
-        lastWrite = batch.done;
-        try {
-            if (waiting == null) {
-                thread.execute(() -> write(batch));
-            }
-        } catch (RejectedExecutionException closed) {
-            next = null;
-            batch.done.completeExceptionally(closed);
+    private Future<?> submit(Batch batch) {
+        if (isClosed) {
+            return CompletableFuture.failedFuture(new IllegalStateException("closed"));
         }
-        return batch.done;
+        if (takesLines && next == null) {
+            next = batch;
+            unfinishedBatches++;
+            lastWrite = thread.submit(() -> write(batch));
+        }
+        return lastWrite;
     }
 
     private void write(Batch batch) {
         try {
-            if (!begin(batch)) {
-                return;
-            }
-            if (batch.rewritesFile) {
+            boolean mayWrite = begin(batch);
+            if (mayWrite && batch.rewritesFile) {
                 replaceFile();
-            } else {
+            } else if (mayWrite) {
                 directory.append(NAME, batch.lines);
             }
-        } catch (IOException | RuntimeException e) {
-            onFailure(e.toString());
-        } finally {
-            batch.done.complete(true);
+            onFinished();
+        } catch (IOException | RuntimeException | Error e) {
+            onFailed(e);
         }
     }
 
-    /** Closes a batch. Returns false if its lines would follow a failed write, which may have left half a line. */
+    /** Closes a batch. Returns false if it has queued behind a write that has failed since. */
     private synchronized boolean begin(Batch batch) {
         next = null;
         if (batch.rewritesFile) {
-            takesLines = true;
             bytesUntilRewrite = MIN_APPENDED_BYTES;
         }
         return takesLines;
@@ -206,27 +213,49 @@ final class JournalFile {
 
     private synchronized void onReplaced(long bytes) {
         bytesUntilRewrite += Math.max(0, bytes - MIN_APPENDED_BYTES);
-        if (takesLines && !isWritable && directory.exists()) {
-            isWritable = true;
+    }
+
+    private synchronized void onFinished() {
+        unfinishedBatches--;
+        if (takesLines && failure != null) {
+            failure = null;
             LOG.info("Cluster {}: {} can be written again", clusterId, path());
         }
     }
 
-    private synchronized void onFailure(String why) {
+    private synchronized void onFailed(Throwable cause) {
+        unfinishedBatches--;
         takesLines = false;
-        if (isWritable) {
-            isWritable = false;
-            LOG.warn(
-                    "Cluster {}: {} cannot be written: {}. Tiering goes on, but if this broker stops and the database"
-                            + " then loses commits, records can be lost. Free or replace the disk; the broker tries again every minute",
-                    clusterId,
-                    path(),
-                    why);
+        report(cause.toString());
+        Future<?> unused = thread.schedule(this::retry, RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private synchronized void retry() {
+        if (!takesLines) {
+            takesLines = true;
+            rewrite();
+        }
+    }
+
+    /** Only the end of a batch clears the failure, so none is reported if the last batch has ended just now. */
+    private synchronized void onSlowSync() {
+        if (unfinishedBatches > 0) {
+            report("a sync has taken more than " + SYNC_LIMIT.toSeconds() + " s");
+        }
+    }
+
+    private void report(String cause) {
+        boolean isNew = failure == null;
+        failure = "the journal " + path() + " cannot be written (" + cause + "). "
+                + "Tiering goes on, but if this broker stops and the database then loses commits, its partitions may need"
+                + " a repair. The broker keeps trying; check the disk, its free space and the directory's permissions";
+        if (isNew) {
+            LOG.warn("Cluster {}: {}", clusterId, failure);
         }
     }
 
     /**
-     * Waits until a line is synced, or the file has failed.
+     * Waits until a line is synced, its write has failed, or the disk has turned out to be slow.
      *
      * @throws StoreException.Unavailable if the thread is interrupted, or the plugin is closed
      */
@@ -236,26 +265,30 @@ final class JournalFile {
         } catch (ExecutionException e) {
             throw new StoreException.Unavailable("the plugin is closed", e);
         } catch (TimeoutException e) {
-            onFailure("a sync has taken more than " + SYNC_LIMIT.toSeconds() + " s");
+            onSlowSync();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new StoreException.Unavailable("interrupted while waiting for the sync of " + path(), e);
         }
     }
 
-    /** Tries again after a failure. */
-    synchronized void retry() {
-        if (!takesLines) {
-            rewrite();
+    /** Returns why the file lags behind memory, and what to do; empty while it can be written. */
+    Optional<String> failure() {
+        return Optional.ofNullable(failure);
+    }
+
+    /** Makes a last attempt if the file has failed, and waits for the last lines. */
+    void close() {
+        try {
+            await(submitLastWrite());
+        } finally {
+            thread.shutdown();
         }
     }
 
-    /** Returns the last write, for {@link #await}. */
-    synchronized Future<?> lastWrite() {
-        return takesLines ? lastWrite : DONE;
-    }
-
-    boolean isWritable() {
-        return isWritable;
+    private synchronized Future<?> submitLastWrite() {
+        retry();
+        isClosed = true;
+        return lastWrite;
     }
 }

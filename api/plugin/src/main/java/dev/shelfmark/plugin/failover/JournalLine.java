@@ -1,5 +1,6 @@
 package dev.shelfmark.plugin.failover;
 
+import dev.shelfmark.plugin.broker.EpochOffset;
 import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionKey;
@@ -29,6 +30,7 @@ import java.util.zip.CRC32C;
  * checksum kind      topic-id partition time-ms  min-version offsets raised-at (words of its kind)
  * 5e1f03aa UPLOADS   2Yx1o4nJ 7         17983…   0           4:199   17983…  4:99 segment segment …
  * 0c77b2d1 DELETIONS 2Yx1o4nJ 7         17983…   0           -       0       generation first-offset false id:state …
+ * 91d4e6b0 POSITION  2Yx1o4nJ 7         17983…   0           4:199   17983…  highest-recorded
  * </pre>
  *
  * <p>A segment is its values, with commas between them. Each line stands by itself, so a damaged one costs no other. The word
@@ -64,6 +66,9 @@ record JournalLine(Kind kind, long timeMs, String text) {
             kind = Kind.DELETIONS;
             words.addAll(List.of(deletions.generation(), deletions.firstOffset(), false));
             deletions.states().forEach((id, state) -> words.add(TextualId.of(id) + ":" + state.code()));
+        } else if (entry instanceof JournalEntry.Position position) {
+            position.highestRecorded()
+                    .ifPresent(highest -> words.add(encode(Map.of(highest.epoch(), highest.offset()))));
         }
         Watermark mark = entry.watermark();
         words.addAll(
@@ -116,6 +121,13 @@ record JournalLine(Kind kind, long timeMs, String text) {
 
     private List<String> wordsOfKind() {
         return Stream.of(text.split(" ", -1)).skip(COMMON_WORDS).toList();
+    }
+
+    /** Same as {@link JournalEntry.Position#highestRecorded}, and empty for the other kinds. */
+    Optional<EpochOffset> highestRecorded() {
+        return kind == Kind.POSITION
+                ? wordsOfKind().stream().findFirst().map(word -> Watermark.latestOf(decodeOffsets(word)))
+                : Optional.empty();
     }
 
     /** Decodes a line of the kind {@link Kind#UPLOADS}. */

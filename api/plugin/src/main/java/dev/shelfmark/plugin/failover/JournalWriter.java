@@ -98,12 +98,16 @@ final class JournalWriter {
     }
 
     /**
-     * Returns the offset of the watermark from which an epoch continues. Empty if there is none, and if there are several: an
-     * unclean election has cut one of them off, and the watermark does not say which.
+     * Returns the offset of the watermark from which an epoch continues. Empty if there is none, and if a new epoch follows
+     * several: an unclean election may have cut one of them off, and the watermark does not say which.
      */
     private static Map<Integer, Long> watermarkUpTo(int epoch, Watermark watermark) {
-        Map<Integer, Long> candidates = watermark.offsets().headMap(epoch, true);
-        return candidates.size() == 1 ? Map.copyOf(candidates) : Map.of();
+        Long inSameEpoch = watermark.offsets().get(epoch);
+        if (inSameEpoch != null) {
+            return Map.of(epoch, inSameEpoch);
+        }
+        Map<Integer, Long> earlier = watermark.offsets().headMap(epoch, false);
+        return earlier.size() == 1 ? Map.copyOf(earlier) : Map.of();
     }
 
     private static long offsetOf(Map<Integer, Long> previous) {

@@ -1,5 +1,6 @@
 package dev.shelfmark.plugin.failover;
 
+import dev.shelfmark.plugin.broker.EpochOffset;
 import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.PartitionHead;
 import java.time.Instant;
@@ -45,6 +46,12 @@ record Watermark(long minVersion, NavigableMap<Integer, Long> offsets, long rais
             }
         }
         return true;
+    }
+
+    /** Returns the offset of the latest epoch, or {@link EpochOffset#NONE} if there is no epoch. */
+    static EpochOffset latestOf(NavigableMap<Integer, Long> offsets) {
+        Map.Entry<Integer, Long> latest = offsets.lastEntry();
+        return latest == null ? EpochOffset.NONE : new EpochOffset(latest.getKey(), latest.getValue());
     }
 
     long generation() {

@@ -7,6 +7,7 @@
  * <ul>
  *   <li>{@code Watermark}: the highest tiered offset that was acknowledged to Kafka, and what "behind" means.
  *   <li>{@code JournalWriter}: syncs the journal before each such acknowledgement.
+ *   <li>{@code LogComparison}: raises a watermark to what Kafka's files show, if the journal is missing or outdated.
  *   <li>{@code WatermarkGuard}: refuses a partition that is behind.
  *   <li>{@code ReplayScheduler}: who replays, and when; it quarantines what stays behind. {@code JournalReplay} makes the commits.
  *   <li>{@code Journal}: the entries and their bounds. {@code JournalFile} and {@code JournalLine} keep them on disk.

@@ -1,7 +1,9 @@
 package dev.shelfmark.plugin.guard;
 
 import dev.shelfmark.catalogue.StoreTrust;
+import dev.shelfmark.plugin.broker.LogDirectories;
 import dev.shelfmark.plugin.config.PluginEnvironment;
+import dev.shelfmark.plugin.config.StateDirectory;
 import dev.shelfmark.plugin.failover.Failover;
 import dev.shelfmark.plugin.guard.AdmissionRules.Admission;
 import dev.shelfmark.plugin.guard.Checkpoints.UnusableFileException;
@@ -16,7 +18,6 @@ import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.store.cluster.Refusal;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Optional;
 import java.util.Set;
@@ -62,16 +63,15 @@ public final class CatalogueGuard {
      * Creates a guard that has seen no poll.
      *
      * @param trust is granted while the verdict is open
-     * @param stateDirectory where the checkpoints are kept; it may not exist
-     * @param logDirectory the broker's first log directory; it may not exist
+     * @param stateDirectory where the checkpoint is kept
      */
     public CatalogueGuard(
             CatalogueStore store,
             BrokerIdentity broker,
             StoreTrust trust,
             Failover failover,
-            Path stateDirectory,
-            Path logDirectory,
+            StateDirectory stateDirectory,
+            LogDirectories logDirectories,
             PluginEnvironment environment) {
         Ticker ticker = environment.ticker();
         this.store = store;
@@ -79,11 +79,11 @@ public final class CatalogueGuard {
         this.trust = trust;
         this.failover = failover;
         this.clock = environment.clock();
-        this.checkpoints = new Checkpoints(broker, environment.stateDirectory(stateDirectory));
+        this.checkpoints = new Checkpoints(broker, stateDirectory);
         this.duplicates = new DuplicateBrokerGuard(store, broker, failover::hasAssignments, ticker);
         this.writer = new BrokerRecordWriter(store, broker, checkpoints, ticker);
         this.identity = new IdentityCheck(broker, checkpoints, duplicates);
-        this.unimportedData = new UnimportedData(broker, logDirectory);
+        this.unimportedData = new UnimportedData(broker, logDirectories);
         this.silentBrokers = new SilentBrokers(ticker);
     }
 

@@ -51,14 +51,6 @@ final class Checkpoints {
         this.clusterId = broker.clusterId();
         this.brokerId = broker.brokerId();
         this.file = new CheckpointFile(directory, "shelfmark-catalogue-checkpoint", clusterId, broker.brokerId());
-
-        if (!directory.exists()) {
-            LOG.warn(
-                    "Cluster {}: there is no directory {}, so this broker keeps no journal. If it stops and the database "
-                            + "then loses commits, records can be lost; set rlmm.config.state.directory",
-                    clusterId,
-                    directory.path());
-        }
     }
 
     Path path() {

@@ -1,10 +1,9 @@
 package dev.shelfmark.plugin.guard;
 
-import dev.shelfmark.plugin.broker.LocalLogs;
+import dev.shelfmark.plugin.broker.LogDirectories;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -16,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 final class UnimportedData {
 
     private final BrokerIdentity broker;
-    private final Path logDirectory;
+    private final LogDirectories logDirectories;
 
-    UnimportedData(BrokerIdentity broker, Path logDirectory) {
+    UnimportedData(BrokerIdentity broker, LogDirectories logDirectories) {
         this.broker = broker;
-        this.logDirectory = logDirectory;
+        this.logDirectories = logDirectories;
     }
 
     /**
@@ -50,13 +49,11 @@ final class UnimportedData {
             return Optional.of("this broker has last used Kafka's metadata topic");
         }
         try {
-            int tiered = LocalLogs.tiered(logDirectory).size();
-            return tiered == 0
-                    ? Optional.empty()
-                    : Optional.of(tiered + " logs in " + logDirectory + " have tiered data");
+            int tiered = logDirectories.countTieredLogs();
+            return tiered == 0 ? Optional.empty() : Optional.of(tiered + " logs of this broker have tiered data");
         } catch (IOException | RuntimeException e) {
             // Kafka may be deleting a log. The next poll looks again.
-            return Optional.of("the logs in " + logDirectory + " cannot be read (" + e + ")");
+            return Optional.of("the logs of this broker cannot be read (" + e + ")");
         }
     }
 }

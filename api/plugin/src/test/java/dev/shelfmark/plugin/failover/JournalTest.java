@@ -2,44 +2,31 @@ package dev.shelfmark.plugin.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
-import dev.shelfmark.catalogue.BoundedReads;
-import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
-import dev.shelfmark.catalogue.StoreTrust;
-import dev.shelfmark.catalogue.rules.MetadataEvent;
-import dev.shelfmark.catalogue.rules.PartitionUpdate;
+import dev.shelfmark.plugin.broker.EpochOffset;
 import dev.shelfmark.plugin.config.PluginEnvironment;
-import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.plugin.failover.ManualThread.Pace;
 import dev.shelfmark.store.CustomMetadata;
+import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.LeaderEpochs;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
-import dev.shelfmark.store.StateChangeReason;
-import dev.shelfmark.store.StoreListener;
-import dev.shelfmark.store.TextualId;
-import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.Executor;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,14 +41,22 @@ class JournalTest {
 
     private Instant now = Instant.parse("2026-12-01T00:00:00Z");
 
+    /** The thread of the journal that was started last. */
+    private ManualThread thread = new ManualThread();
+
     private Journal start() throws IOException {
-        return start("catalogue-1", Runnable::run);
+        return start("catalogue-1");
     }
 
-    private Journal start(String catalogueId, Executor thread) throws IOException {
+    private Journal start(String catalogueId) throws IOException {
         InstantSource clock = () -> now;
+        thread = new ManualThread();
         Journal journal = new Journal(
-                PluginEnvironment.SYSTEM.stateDirectory(directory), "c", 1, thread, clock.withZone(ZoneOffset.UTC));
+                PluginEnvironment.SYSTEM.stateDirectory(directory, directory),
+                "c",
+                1,
+                thread,
+                clock.withZone(ZoneOffset.UTC));
         journal.open(catalogueId);
         return journal;
     }
@@ -101,47 +96,10 @@ class JournalTest {
     }
 
     @Test
-    void anEntryDoesNotStartFromAnEpochThatAnUncleanElectionHasCutOff() throws IOException {
-        Journal journal = start();
-        journal.append(ORDERS, new JournalEntry.Position(Watermark.of(0, 2, 200, now)));
-        journal.append(ORDERS, new JournalEntry.Position(Watermark.of(0, 1, 150, now)));
-        PartitionUpdate update = new PartitionUpdate(PartitionHead.NEW, id -> null);
-        finishUpload(update, SegmentRecord.builder(new UUID(3, 1), 0, 150, LeaderEpochs.of(1, 0)));
-        CatalogueStore store = new InMemoryCatalogueStore(
-                new InMemoryCatalogueStore.Database(Clock.systemUTC()), Retention.NONE, StoreListener.NONE);
-        store.commit(ORDERS, update.commit().orElseThrow());
-        PartitionUpdate next = new PartitionUpdate(update.head(), id -> null);
-        finishUpload(next, SegmentRecord.builder(new UUID(3, 2), 151, 260, LeaderEpochs.of(3, 151)));
-        store.commit(ORDERS, next.commit().orElseThrow());
-        ReadPolicy policy = new ReadPolicy(Duration.ofSeconds(5), Duration.ZERO, true);
-        BoundedReads reads = new BoundedReads(store, StoreTrust.unconditional(), Runnable::run, () -> policy);
-
-        new JournalWriter(journal, reads, key -> Optional.empty(), Clock.systemUTC()).beforeAcknowledging(ORDERS, next);
-
-        JournalEntry.Uploads entry = journal.uploads(ORDERS).get(0);
-        assertThat(entry.from()).isEmpty();
-        assertThat(entry.segments()).extracting(SegmentRecord::startOffset).containsExactly(0L, 151L);
-    }
-
-    private static void finishUpload(PartitionUpdate update, SegmentRecord.Builder builder) {
-        SegmentRecord segment = builder.state(SegmentState.COPY_SEGMENT_STARTED).build();
-        update.apply("orders", new MetadataEvent.AddSegment(segment));
-        update.apply(
-                "orders",
-                new MetadataEvent.UpdateSegment(
-                        segment.segmentId(),
-                        SegmentState.COPY_SEGMENT_FINISHED,
-                        null,
-                        1,
-                        1,
-                        StateChangeReason.WRITTEN_AGAIN));
-    }
-
-    @Test
     void aJournalOfAnotherCatalogueIsDropped() throws IOException {
         start().append(ORDERS, upload(10));
 
-        assertThat(start("catalogue-2", Runnable::run).watermark(ORDERS)).isEqualTo(Watermark.NONE);
+        assertThat(start("catalogue-2").watermark(ORDERS)).isEqualTo(Watermark.NONE);
     }
 
     @Test
@@ -165,52 +123,89 @@ class JournalTest {
     }
 
     @Test
-    void awaitSyncBlocksUntilTheEntryIsOnDisk() throws IOException {
-        Deque<Runnable> writes = new ArrayDeque<>();
-        Journal journal = start("catalogue-1", writes::add);
+    void anInterruptedWaitForASyncGivesNoAnswer() throws IOException {
+        Journal journal = start();
+        thread.pace = Pace.HANGING;
         journal.append(ORDERS, upload(10));
 
-        // Only a thread that waits notices an interrupt.
         Thread.currentThread().interrupt();
         try {
             assertThatThrownBy(() -> journal.awaitSync(ORDERS)).hasMessageContaining("waiting for the sync");
         } finally {
-            Thread.interrupted();
+            assertThat(Thread.interrupted()).isTrue();
         }
-
-        writes.remove().run();
-        journal.awaitSync(ORDERS);
     }
 
     @Test
     void linesAppendedDuringASyncShareTheNextSync() throws IOException {
-        Deque<Runnable> writes = new ArrayDeque<>();
-        Journal journal = start("catalogue-1", writes::add);
-        writes.remove().run();
+        Journal journal = start();
+        thread.pace = Pace.WHEN_AWAITED;
 
         LongStream.of(10, 20, 30).forEach(start -> journal.append(ORDERS, upload(start)));
 
-        assertThat(writes).hasSize(1);
-        assertThat(journal.file().lastWrite()).isNotDone();
-        writes.remove().run();
+        assertThat(thread.tasks).hasSize(1);
+        journal.awaitSync(ORDERS);
         assertThat(start().uploads(ORDERS)).hasSize(3);
+    }
+
+    @Test
+    void aSlowSyncStopsTheWaitingButNotTheAppends() throws IOException {
+        Journal journal = start();
+        thread.pace = Pace.HANGING;
+
+        for (long start : List.of(10, 20, 30)) {
+            journal.append(ORDERS, upload(start));
+            journal.awaitSync(ORDERS);
+        }
+        assertThat(thread.waits).isOne();
+        assertThat(journal.file().failure()).get(STRING).contains("a sync has taken more than 5 s");
+
+        thread.pace = Pace.WHEN_AWAITED;
+        thread.runTasks();
+        assertThat(journal.file().failure()).isEmpty();
+        journal.append(ORDERS, upload(40));
+        journal.awaitSync(ORDERS);
+        assertThat(start().uploads(ORDERS)).hasSize(4);
+    }
+
+    private void fillTheDisk() throws IOException {
+        Files.delete(file());
+        Files.createSymbolicLink(file(), Path.of("/dev/full"));
     }
 
     @Test
     void aFullDiskKeepsEntriesInMemoryUntilARetrySucceeds() throws IOException {
         Journal journal = start();
-        Files.delete(file());
-        Files.createSymbolicLink(file(), Path.of("/dev/full"));
+        fillTheDisk();
+        Path obstacle = Files.createDirectories(directory.resolve(JournalFile.NAME + ".tmp/in the way"));
 
         journal.append(ORDERS, upload(10));
+        thread.runTimers();
         journal.append(ORDERS, upload(20));
         journal.awaitSync(ORDERS);
 
-        assertThat(journal.file().isWritable()).isFalse();
-        assertThat(journal.uploads(ORDERS)).hasSize(2);
-        journal.file().retry();
-        assertThat(journal.file().isWritable()).isTrue();
+        assertThat(journal.file().failure()).get(STRING).contains(file() + " cannot be written");
+        assertThat(thread.timers).hasSize(1);
+        Files.delete(obstacle);
+        Files.delete(obstacle.getParent());
+        thread.runTimers();
+        assertThat(journal.file().failure()).isEmpty();
         assertThat(start().uploads(ORDERS)).hasSize(2);
+    }
+
+    @Test
+    void aJournalThatHasFailedIsWrittenAtShutdownAndTakesNothingAfterwards() throws IOException {
+        Journal journal = start();
+        fillTheDisk();
+        journal.append(ORDERS, upload(10));
+        thread.pace = Pace.WHEN_AWAITED;
+
+        journal.file().close();
+
+        assertThat(file()).isRegularFile();
+        journal.append(ORDERS, upload(20));
+        assertThatThrownBy(() -> journal.awaitSync(ORDERS)).hasMessageContaining("closed");
+        assertThat(start().uploads(ORDERS)).containsExactly(upload(10));
     }
 
     @Test
@@ -267,42 +262,93 @@ class JournalTest {
         assertThat(start().uploads(ORDERS)).hasSize(journal.size()).endsWith(upload(1_500, large));
     }
 
-    @Test
-    void withoutAJournalTheWatermarkComesFromKafkasLogDirectory() throws IOException {
-        Path log = Files.createDirectory(directory.resolve("orders-0"));
-        Files.write(directory.resolve("log-start-offset-checkpoint"), List.of("0", "1", "orders 0 100"));
-        Files.write(
-                log.resolve("partition.metadata"),
-                List.of("version: 0", "topic_id: " + TextualId.of(ORDERS.topicId())));
-        Files.write(log.resolve("leader-epoch-checkpoint"), List.of("0", "3", "2 100", "5 250", "6 300"));
-        Files.createFile(log.resolve("00000000000000000300.log"));
+    /** Returns the watermark's offsets after a start at which Kafka's files show this offset as remote. */
+    private Map<Integer, Long> offsetsAfterStart(String catalogueId, int epoch, long lastRemote) throws IOException {
+        Journal journal = start(catalogueId);
+        journal.raiseToLocalLog(ORDERS, new EpochOffset(epoch, lastRemote));
+        return journal.watermark(ORDERS).offsets();
+    }
 
-        assertThat(start().watermark(ORDERS))
-                .isEqualTo(new Watermark(1, new TreeMap<>(Map.of(5, 299L)), now.getEpochSecond()));
+    private Map<Integer, Long> offsetsAfterStart(int epoch, long lastRemote) throws IOException {
+        return offsetsAfterStart("catalogue-1", epoch, lastRemote);
+    }
+
+    /** Returns the entry with which a broker notes a repair that begins in a moment. */
+    private JournalEntry repair() {
+        return new JournalEntry.Position(Watermark.atVersion(Generations.begin(0, now.plusSeconds(1))));
     }
 
     @Test
-    void versionsAndQuarantinesOfThePreviousReleaseStillApply() throws IOException {
-        String topic = TextualId.of(ORDERS.topicId());
-        Files.write(
-                directory.resolve("shelfmark-partitions-checkpoint"),
-                List.of(
-                        "version 1",
-                        "cluster c",
-                        "broker 1",
-                        "catalogue catalogue-1",
-                        topic + " 0 412 412",
-                        topic + " 1 412 398",
-                        topic + " 2 398 398 UNPROVED 2000000000000",
-                        "end"));
+    void kafkasFilesRaiseTheWatermarkOfAMissingOrOutdatedJournal() throws IOException {
+        assertThat(offsetsAfterStart(-1, -1)).isEmpty();
+        assertThat(offsetsAfterStart(4, 9)).isEqualTo(Map.of(4, 9L));
 
+        start().append(ORDERS, upload(10));
+
+        assertThat(offsetsAfterStart(4, 15)).isEqualTo(Map.of(4, 19L));
+        assertThat(offsetsAfterStart(3, 99)).isEqualTo(Map.of(4, 19L));
+        assertThat(offsetsAfterStart(4, 20)).isEqualTo(Map.of(4, 20L));
+        assertThat(offsetsAfterStart(5, 18)).isEqualTo(Map.of(5, 18L));
+    }
+
+    @Test
+    void aLossThatARepairHasAcceptedIsNotRaisedAgain() throws IOException {
         Journal journal = start();
+        journal.raiseToLocalLog(ORDERS, new EpochOffset(4, 99));
+        journal.append(ORDERS, repair());
 
-        assertThat(IntStream.range(0, 3)
-                        .mapToObj(number -> journal.watermark(new PartitionKey("c", ORDERS.topicId(), number))))
-                .containsExactly(
-                        Watermark.atVersion(412),
-                        Watermark.atVersion(1_000_000_000),
-                        Watermark.atVersion(2_000_000_000_000L));
+        assertThat(offsetsAfterStart(4, 99)).isEmpty();
+        assertThat(offsetsAfterStart(4, 99)).as("after the file was rewritten").isEmpty();
+        assertThat(offsetsAfterStart("catalogue-2", 4, 99)).isEmpty();
+        assertThat(offsetsAfterStart("catalogue-2", 4, 100)).isEqualTo(Map.of(4, 100L));
+    }
+
+    @Test
+    void kafkasFilesCountInAGenerationThatIsAheadOfTheBrokersClock() throws IOException {
+        start().append(ORDERS, repair());
+
+        assertThat(offsetsAfterStart(4, 9)).isEqualTo(Map.of(4, 9L));
+    }
+
+    @Test
+    void aNewReplicaDoesNotInheritTheHighestOffsetOfARemovedOne() throws IOException {
+        Journal journal = start();
+        journal.append(ORDERS, upload(90));
+        journal.append(ORDERS, new JournalEntry.Deletions(Watermark.NONE, 0, 0, Map.of()));
+        journal.onStopped(ORDERS);
+
+        assertThat(offsetsAfterStart(4, 49)).isEqualTo(Map.of(4, 49L));
+    }
+
+    private void writeFileOfRelease030(JournalEntry... entries) throws IOException {
+        List<String> lines = new ArrayList<>(List.of("version 1", "cluster c", "broker 1", "catalogue catalogue-1"));
+        Stream.of(entries)
+                .forEach(entry -> lines.add(JournalLine.of(ORDERS, 0, entry).text()));
+        Files.write(file(), lines);
+    }
+
+    @Test
+    void afterARepairTheJournalOfRelease030DecidesAloneOnce() throws IOException {
+        writeFileOfRelease030(repair());
+        start();
+
+        assertThat(offsetsAfterStart(4, 99)).isEmpty();
+        assertThat(offsetsAfterStart(4, 99)).isEmpty();
+        assertThat(offsetsAfterStart(4, 109)).isEqualTo(Map.of(4, 109L));
+    }
+
+    @Test
+    void withoutARepairTheJournalOfRelease030IsComparedAtOnce() throws IOException {
+        writeFileOfRelease030(upload(10));
+
+        assertThat(offsetsAfterStart(4, 29)).isEqualTo(Map.of(4, 29L));
+    }
+
+    @Test
+    void aDamagedJournalNeverDecidesAlone() throws IOException {
+        start().append(ORDERS, repair());
+        Files.writeString(file(), Files.readString(file()).replace("-1:-1", "-1:-7"));
+
+        assertThat(offsetsAfterStart(4, 9)).isEqualTo(Map.of(4, 9L));
     }
 }

@@ -56,7 +56,8 @@ class ReplaySchedulerTest {
 
     ReplaySchedulerTest(@TempDir Path directory) throws IOException {
         PluginEnvironment environment = PluginEnvironment.SYSTEM;
-        journal = new Journal(environment.stateDirectory(directory), "c", 1, Runnable::run, Clock.systemUTC());
+        journal = new Journal(
+                environment.stateDirectory(directory, directory), "c", 1, new ManualThread(), Clock.systemUTC());
         journal.open("catalogue-1");
         ReadPolicy policy = new ReadPolicy(Duration.ofSeconds(5), Duration.ZERO, true);
         BoundedReads reads = new BoundedReads(brokersStore(), StoreTrust.unconditional(), Runnable::run, () -> policy);

@@ -8,7 +8,9 @@ import dev.shelfmark.catalogue.CatalogueSettings;
 import dev.shelfmark.catalogue.SegmentCatalogue;
 import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
 import dev.shelfmark.catalogue.StoreTrust;
+import dev.shelfmark.plugin.broker.LogDirectories;
 import dev.shelfmark.plugin.config.PluginEnvironment;
+import dev.shelfmark.plugin.config.StateDirectory;
 import dev.shelfmark.plugin.failover.Failover;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.CatalogueStore;
@@ -39,6 +41,8 @@ class ReturningBrokerTest {
 
     private static final ClusterRecord READY = new ClusterRecord("c", ClusterState.READY, 1, Instant.EPOCH, "ada", "");
 
+    private static final Path NOWHERE = Path.of("no-such-directory");
+
     private final InMemoryCatalogueStore store = new InMemoryCatalogueStore(
             new InMemoryCatalogueStore.Database(Clock.systemUTC()), Retention.NONE, StoreListener.NONE);
 
@@ -59,16 +63,20 @@ class ReturningBrokerTest {
         StoreTrust trust = new StoreTrust(() -> 0);
         BoundedReads reads = new BoundedReads(
                 on, trust, Runnable::run, () -> new ReadPolicy(Duration.ofSeconds(5), Duration.ZERO, true));
+        StateDirectory state = PluginEnvironment.SYSTEM.stateDirectory(directory, directory);
+        LogDirectories logs = new LogDirectories(directory, 1);
         Failover failover = new Failover(
                 "c",
                 1,
-                Path.of("no-such-directory"),
+                // The journal is written in the background, and would race with the removal of the directory.
+                PluginEnvironment.SYSTEM.stateDirectory(NOWHERE, NOWHERE),
+                logs,
                 reads,
                 () -> false,
                 PluginEnvironment.SYSTEM,
                 partitionGuard -> new SegmentCatalogue(
                         reads, partitionGuard, CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run));
-        return new CatalogueGuard(on, broker(1), trust, failover, directory, directory, PluginEnvironment.SYSTEM);
+        return new CatalogueGuard(on, broker(1), trust, failover, state, logs, PluginEnvironment.SYSTEM);
     }
 
     @Test

@@ -8,8 +8,9 @@ import dev.shelfmark.compat.harness.WriteFault;
 import dev.shelfmark.compat.remote.StoragePoint;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.plugin.broker.BrokerThread;
-import dev.shelfmark.plugin.broker.LocalLogs;
+import dev.shelfmark.plugin.broker.LogDirectories;
 import dev.shelfmark.servers.ChildProcess;
+import dev.shelfmark.store.PartitionKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -89,6 +90,7 @@ final class KafkaVersionsBrokerTest {
             TwoBrokers.eventually(
                     "the remote tier to be empty",
                     () -> assertThat(topic.remoteSegments(0)).isEmpty());
+            assertOtherLogDirectoriesAreFound(cluster, spec);
         }
     }
 
@@ -205,11 +207,41 @@ final class KafkaVersionsBrokerTest {
 
     private static void assertFilesAreUnderstood(Broker broker, TieredTopic topic) throws IOException {
         long firstLocalOffset = broker.baseOffsets(topic.partition(0)).get(0);
-        assertThat(LocalLogs.tiered(broker.data())).singleElement().satisfies(log -> {
-            assertThat(log.topicId()).isEqualTo(KafkaMapping.uuid(topic.id()));
-            assertThat(log.lastRemoteOffset()).isEqualTo(firstLocalOffset - 1);
-            assertThat(log.epoch()).isPresent();
-        });
+        LogDirectories logs = new LogDirectories(broker.data(), broker.id());
+        PartitionKey key = new PartitionKey(topic.cluster().clusterId(), KafkaMapping.uuid(topic.id()), 0);
+        assertThat(logs.lastRemoteOffset(topic.name(), key).offset()).isEqualTo(firstLocalOffset - 1);
+        assertThat(logs.countTieredLogs()).isOne();
+    }
+
+    /** The broker gets a new first log directory, and so a new journal, which takes a watermark from the second. */
+    private static void assertOtherLogDirectoriesAreFound(TestCluster cluster, TopicSpec spec) throws IOException {
+        Broker broker = cluster.broker(1);
+        TieredTopic topic = cluster.create(new TopicSpec("second", spec.replicas(), spec.config()));
+        Path first = Files.createDirectory(broker.data().resolveSibling("new-disk"));
+        assertThat(new LogDirectories(first, broker.id())
+                        .containing(broker.data().resolve("state")))
+                .isPresent();
+        try (Ledger ledger = new Ledger(topic, 0)) {
+            tierMore(topic, ledger);
+            broker.stop();
+            long lastRemoteOffset = broker.baseOffsets(topic.partition(0)).get(0) - 1;
+            Files.write(
+                    first.resolve("meta.properties"),
+                    Files.readAllLines(broker.data().resolve("meta.properties")).stream()
+                            .filter(line -> !line.startsWith("directory.id"))
+                            .toList());
+            broker.configure("log.dirs", first + "," + broker.data());
+            broker.configure("metadata.log.dir", broker.data().toString());
+            broker.start();
+            cluster.awaitUp(broker);
+
+            ledger.verify();
+            TwoBrokers.eventually(
+                    "the watermark from Kafka's files",
+                    () -> assertThat(first.resolve("shelfmark-journal"))
+                            .content()
+                            .containsPattern("POSITION " + topic.id() + " 0 \\d+ 0 0:" + lastRemoteOffset + " "));
+        }
     }
 
     /** A single broker starts no thread for followers' polls. */

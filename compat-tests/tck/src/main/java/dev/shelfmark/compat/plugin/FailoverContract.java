@@ -255,6 +255,33 @@ public abstract class FailoverContract extends PluginContract {
     }
 
     @Test
+    @DisplayName("Kafka's own files reveal a lost upload that an outdated journal does not know")
+    void outdatedJournal() throws Exception {
+        CatalogueRemoteLogMetadataManager before = leader(1);
+        copy(before, started(orders, 0, 9));
+        byte[] outdated = Files.readAllBytes(diskOf(1).resolve(JOURNAL));
+        standby.stopReplication();
+        copy(before, started(orders, 10, 19));
+        before.close();
+        standby.promote();
+        Files.write(diskOf(1).resolve(JOURNAL), outdated);
+        Path log =
+                Files.createDirectory(diskOf(1).resolve(orders.topicPartition().toString()));
+        Files.write(log.resolve("partition.metadata"), List.of("version: 0", "topic_id: " + orders.topicId()));
+        Files.write(log.resolve("leader-epoch-checkpoint"), List.of("0", "1", "0 0"));
+        Files.createFile(log.resolve("00000000000000000020.log"));
+
+        // A consumer's lookup may come before Kafka has announced the partition.
+        CatalogueRemoteLogMetadataManager restarted = awaitReady(startOnItsDisk(1));
+
+        Awaitility.await()
+                .atMost(SOON)
+                .untilAsserted(() -> assertThatThrownBy(() -> restarted.remoteLogSegmentMetadata(orders, 0, 15))
+                        .isInstanceOf(RetriableException.class)
+                        .hasMessageContaining("its highest offsets are {0=9}, and this broker has seen {0=19}"));
+    }
+
+    @Test
     @DisplayName("A broker replays its deletion of a whole partition, although it no longer has the partition")
     void lostDeletion() throws Exception {
         CatalogueRemoteLogMetadataManager leader = leader(1);

@@ -1,0 +1,21 @@
+package dev.shelfmark.plugin.broker;
+
+/**
+ * An offset with its leader epoch. Such pairs are ordered by epoch first, so offset 80 of epoch 5 is above offset 100 of
+ * epoch 4, which an unclean election has cut off.
+ */
+public record EpochOffset(int epoch, long offset) {
+
+    /** Stands for no offset, and is below every real one. */
+    public static final EpochOffset NONE = new EpochOffset(-1, -1);
+
+    /** Whether this comes later than the other. */
+    public boolean isAbove(EpochOffset other) {
+        return epoch == other.epoch ? offset > other.offset : epoch > other.epoch;
+    }
+
+    /** Returns the later of the two. */
+    public EpochOffset max(EpochOffset other) {
+        return other.isAbove(this) ? other : this;
+    }
+}

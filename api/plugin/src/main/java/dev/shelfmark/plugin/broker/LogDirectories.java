@@ -1,0 +1,209 @@
+package dev.shelfmark.plugin.broker;
+
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.TextualId;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.management.MalformedObjectNameException;
+import javax.management.ObjectName;
+
+/**
+ * Reads Kafka's own files in a broker's log directories. Kafka tells a plugin only the first of {@code log.dirs}, so the
+ * others are taken from the names of its MBeans. Thread-safe.
+ */
+public final class LogDirectories implements LocalLogs {
+
+    private static final String MBEANS = "kafka.log:type=LogManager,name=LogDirectoryOffline";
+    private static final String META_PROPERTIES = "meta.properties";
+    private static final String TOPIC_ID = "topic_id: ";
+    private static final Pattern SEGMENT = Pattern.compile("\\d{20}\\.log");
+
+    private final Path first;
+    private final int brokerId;
+
+    /** What the MBeans say; empty until they have named a directory. */
+    private volatile List<Path> named = List.of();
+
+    /** Reads nothing yet. */
+    public LogDirectories(Path first, int brokerId) {
+        this.first = first;
+        this.brokerId = brokerId;
+    }
+
+    /**
+     * Returns the log directory that has a path below it, if any. The path need not exist. Kafka takes every folder in a
+     * log directory for a partition, and does not start if it finds one with another name.
+     */
+    public Optional<Path> containing(Path path) {
+        Path absolute = path.toAbsolutePath();
+        if (upFrom(absolute.normalize()).skip(1).anyMatch(first.toAbsolutePath().normalize()::equals)) {
+            return Optional.of(first);
+        }
+        // Unlike the MBeans, this file cannot be hidden. Unlike meta.properties, it is not in metadata.log.dir.
+        return upFrom(withoutLinks(absolute))
+                .skip(1)
+                .filter(parent -> Files.exists(parent.resolve("recovery-point-offset-checkpoint")))
+                .findFirst();
+    }
+
+    private static Stream<Path> upFrom(Path path) {
+        return Stream.iterate(path, Objects::nonNull, Path::getParent);
+    }
+
+    private static Path withoutLinks(Path path) {
+        try {
+            return path.toRealPath();
+        } catch (IOException notThereYet) {
+            Path parent = path.getParent();
+            return parent == null ? path : withoutLinks(parent).resolve(path.getFileName());
+        }
+    }
+
+    /**
+     * {@inheritDoc}
+     *
+     * <p>That is the offset before the first local segment, provided that a leader epoch covers it. Kafka removes the
+     * epochs below the log start offset at once, whereas it saves the log start offset itself only once a minute.
+     */
+    @Override
+    public EpochOffset lastRemoteOffset(String topic, PartitionKey key) throws IOException {
+        try {
+            Optional<Path> log = find(topic, key);
+            if (log.isEmpty()) {
+                return EpochOffset.NONE;
+            }
+            // The segments are listed first, so that the epochs are at least as recent if retention runs meanwhile.
+            long offset = firstLocalOffset(log.get()) - 1;
+            return offset < 0 ? EpochOffset.NONE : withEpoch(offset, log.get());
+        } catch (IllegalArgumentException e) {
+            throw new IOException("its files have an unknown format: " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns a partition's folder, or empty if the plugin runs outside a broker and so has no logs at all. */
+    private Optional<Path> find(String topic, PartitionKey key) throws IOException {
+        // The exact name leaves out the folders that end in -delete, -future or -stray.
+        String folder = topic + "-" + key.partition();
+        if (isLogOf(key, first.resolve(folder))) {
+            return Optional.of(first.resolve(folder));
+        }
+        List<Path> directories = named();
+        for (Path directory : directories) {
+            if (isLogOf(key, directory.resolve(folder))) {
+                return Optional.of(directory.resolve(folder));
+            }
+        }
+        if (!directories.isEmpty()) {
+            throw new IOException("its folder is in none of the log directories " + directories);
+        }
+        if (Files.exists(first.resolve(META_PROPERTIES))) {
+            throw new IOException("its folder is not in " + first + ", and the other log directories are unknown,"
+                    + " because JMX does not show " + MBEANS + "; check metrics.jmx.include and metrics.jmx.exclude");
+        }
+        return Optional.empty();
+    }
+
+    /** Kafka writes the topic id a moment after it has created the folder. */
+    private static boolean isLogOf(PartitionKey key, Path log) throws IOException {
+        return Files.isDirectory(log)
+                && linesIfPresent(log.resolve("partition.metadata")).stream()
+                        .filter(line -> line.startsWith(TOPIC_ID))
+                        .allMatch(line -> TextualId.parse(line.substring(TOPIC_ID.length()))
+                                .equals(key.topicId()));
+    }
+
+    private static long firstLocalOffset(Path log) throws IOException {
+        String[] names = log.toFile().list();
+        if (names == null) {
+            throw new IOException(log + " cannot be listed");
+        }
+        return Stream.of(names)
+                .filter(SEGMENT.asMatchPredicate())
+                .mapToLong(name -> Long.parseLong(name.substring(0, name.indexOf('.'))))
+                .min()
+                .orElse(0);
+    }
+
+    private static EpochOffset withEpoch(long offset, Path log) throws IOException {
+        EpochOffset found = EpochOffset.NONE;
+        for (String line : Files.readAllLines(log.resolve("leader-epoch-checkpoint"))) {
+            // After the version and the count, each line has an epoch and its start offset, in ascending order.
+            String[] words = line.split(" ", -1);
+            if (words.length == 2 && Long.parseLong(words[1]) <= offset) {
+                found = new EpochOffset(Integer.parseInt(words[0]), offset);
+            }
+        }
+        return found;
+    }
+
+    /**
+     * Returns how many logs started before their first local segment when Kafka last saved their start offsets. Unlike
+     * {@link #lastRemoteOffset}, this needs no list of the tiered partitions.
+     *
+     * @throws IOException if one of Kafka's files cannot be read
+     */
+    public int countTieredLogs() throws IOException {
+        Set<Path> directories = new LinkedHashSet<>(List.of(first.toAbsolutePath()));
+        directories.addAll(named());
+        int count = 0;
+        for (Path directory : directories) {
+            for (String line : linesIfPresent(directory.resolve("log-start-offset-checkpoint"))) {
+                // After the version and the count, each line has a topic, a partition and an offset.
+                String[] words = line.split(" ", -1);
+                if (words.length == 3 && startsBeforeItsSegments(directory, words)) {
+                    count++;
+                }
+            }
+        }
+        return count;
+    }
+
+    private static boolean startsBeforeItsSegments(Path directory, String[] words) throws IOException {
+        Path log = directory.resolve(words[0] + "-" + words[1]);
+        return Files.isDirectory(log) && Long.parseLong(words[2]) < firstLocalOffset(log);
+    }
+
+    private List<Path> named() {
+        if (named.isEmpty()) {
+            named = ManagementFactory.getPlatformMBeanServer().queryNames(mbeanPattern(), null).stream()
+                    .flatMap(name -> Stream.ofNullable(name.getKeyProperty("logDirectory")))
+                    .map(tag -> Path.of(tag.startsWith("\"") ? ObjectName.unquote(tag) : tag))
+                    .filter(directory -> !isOfAnotherBroker(directory))
+                    .sorted()
+                    .toList();
+        }
+        return named;
+    }
+
+    private static ObjectName mbeanPattern() {
+        try {
+            return new ObjectName(MBEANS + ",*");
+        } catch (MalformedObjectNameException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Several brokers may share a JVM, as they do in many tests. */
+    private boolean isOfAnotherBroker(Path directory) {
+        try {
+            return Files.readAllLines(directory.resolve(META_PROPERTIES)).stream()
+                    .anyMatch(line -> line.matches("(node|broker)\\.id=\\d+") && !line.endsWith("=" + brokerId));
+        } catch (IOException offline) {
+            // A failed disk may come back, and until then no folder is found on it.
+            return false;
+        }
+    }
+
+    private static List<String> linesIfPresent(Path file) throws IOException {
+        return Files.exists(file) ? Files.readAllLines(file) : List.of();
+    }
+}

@@ -1,0 +1,87 @@
+package dev.shelfmark.plugin.failover;
+
+import dev.shelfmark.plugin.broker.LocalLogs;
+import dev.shelfmark.store.PartitionKey;
+import java.io.IOException;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares the journal with Kafka's own files, once for each partition after a start. A journal may be missing or
+ * outdated, but Kafka's files always show which records a replica has dropped. So such a journal can cost a repair, and
+ * never a record. {@link Journal#raiseToLocalLog} has the rule.
+ *
+ * <p>The first call for a partition reads that partition's folder on the caller's thread, so that no partition waits for
+ * the folders of others. Thread-safe.
+ */
+final class LogComparison {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LogComparison.class);
+
+    private final LocalLogs logs;
+    private final Journal journal;
+    private final Assignments assignments;
+
+    /** The partitions whose folder was read, or could not be read since the last {@link #retryFailures}. */
+    private final Set<PartitionKey> tried = ConcurrentHashMap.newKeySet();
+
+    private final NavigableMap<PartitionKey, String> failures = new ConcurrentSkipListMap<>(Failover.KEY_ORDER);
+
+    LogComparison(LocalLogs logs, Journal journal, Assignments assignments) {
+        this.logs = logs;
+        this.journal = journal;
+        this.assignments = assignments;
+    }
+
+    /** Returns once the partition's watermark covers its local log. If the log cannot be read, the journal decides alone. */
+    void compareOnce(PartitionKey key, String topic) {
+        if (tried.contains(key)) {
+            return;
+        }
+        // Two threads may both get here. That is harmless, and cheaper than a lock that is held during disk reads.
+        try {
+            journal.raiseToLocalLog(key, logs.lastRemoteOffset(topic, key));
+            failures.remove(key);
+        } catch (IOException e) {
+            onFailure(key, topic, e);
+        }
+        tried.add(key);
+    }
+
+    private void onFailure(PartitionKey key, String topic, IOException cause) {
+        String failure = "Kafka's files of " + topic + "-" + key.partition() + ", and perhaps of other partitions,"
+                + " cannot be compared with the catalogue (" + cause
+                + "). If the broker's journal is missing or outdated,"
+                + " it may not notice that the database has lost uploads";
+        if (assignments.isAssigned(key) && failure().isEmpty()) {
+            LOG.warn("Cluster {}: {}", key.clusterId(), failure);
+        }
+        failures.put(key, failure);
+    }
+
+    /** Makes the next call for each partition whose folder could not be read try again. */
+    void retryFailures() {
+        failures.keySet().forEach(tried::remove);
+        failures.keySet().removeIf(assignments::isUnassigned);
+    }
+
+    /** Forgets a partition that this broker no longer has. */
+    void onStopped(PartitionKey key) {
+        tried.remove(key);
+        failures.remove(key);
+    }
+
+    /** Returns why one of this broker's partitions is not compared; empty if all are. */
+    Optional<String> failure() {
+        return failures.entrySet().stream()
+                .filter(failure -> assignments.isAssigned(failure.getKey()))
+                .map(Map.Entry::getValue)
+                .findFirst();
+    }
+}

@@ -1,0 +1,136 @@
+package dev.shelfmark.plugin.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.TextualId;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.UUID;
+import javax.management.JMException;
+import javax.management.ObjectName;
+import javax.management.timer.Timer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Files as Kafka writes them. {@code KafkaVersionsBrokerTest} has those of real brokers. */
+class LogDirectoriesTest {
+
+    /** No other test's broker has this id, so that none of them uses the MBeans of this one. */
+    private static final int BROKER = 71;
+
+    private static final PartitionKey ORDERS = new PartitionKey("c", new UUID(1, 2), 0);
+
+    private final List<ObjectName> registered = new ArrayList<>();
+    private final Path disks;
+    private final Path first;
+    private final LogDirectories directories;
+
+    LogDirectoriesTest(@TempDir Path disks) throws IOException {
+        this.disks = disks;
+        first = logDirectory("first", BROKER);
+        directories = new LogDirectories(first, BROKER);
+    }
+
+    @AfterEach
+    void unregister() throws JMException {
+        for (ObjectName name : registered) {
+            ManagementFactory.getPlatformMBeanServer().unregisterMBean(name);
+        }
+    }
+
+    private Path logDirectory(String name, int broker) throws IOException {
+        Path directory = Files.createDirectory(disks.resolve(name));
+        Files.write(directory.resolve("meta.properties"), List.of("version=1", "node.id=" + broker));
+        return directory;
+    }
+
+    private Path inJmx(Path directory) throws JMException {
+        ObjectName name = new ObjectName("kafka.log:type=LogManager,name=LogDirectoryOffline,logDirectory="
+                + ObjectName.quote(directory.toString()));
+        ManagementFactory.getPlatformMBeanServer().registerMBean(new Timer(), name);
+        registered.add(name);
+        return directory;
+    }
+
+    /** Writes a log whose epochs 2, 5 and 6 start at 100, 250 and 300. */
+    private static Path log(Path folder, UUID topicId, long firstLocalOffset) throws IOException {
+        Files.createDirectory(folder);
+        Files.write(folder.resolve("partition.metadata"), List.of("version: 0", "topic_id: " + TextualId.of(topicId)));
+        Files.write(folder.resolve("leader-epoch-checkpoint"), List.of("0", "3", "2 100", "5 250", "6 300"));
+        Files.createFile(folder.resolve(String.format(Locale.ROOT, "%020d.log", firstLocalOffset)));
+        Files.createFile(folder.resolve("00000000000000000900.log"));
+        Files.createFile(folder.resolve("00000000000000000000.log.deleted"));
+        Files.createFile(folder.resolve("00000000000000000000.snapshot"));
+        return folder;
+    }
+
+    private EpochOffset lastRemoteOffset() throws IOException {
+        return directories.lastRemoteOffset("orders", ORDERS);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, -1, -1", "100, -1, -1", "101, 2, 100", "250, 2, 249", "251, 5, 250", "300, 5, 299", "400, 6, 399"})
+    void theLastRemoteOffsetIsTheOneBeforeTheFirstSegmentIfAnEpochCoversIt(long firstLocal, int epoch, long offset)
+            throws IOException {
+        log(first.resolve("orders-0"), ORDERS.topicId(), firstLocal);
+
+        assertThat(lastRemoteOffset()).isEqualTo(new EpochOffset(epoch, offset));
+    }
+
+    @Test
+    void theFolderIsFoundInAnotherLogDirectoryAmongItsLookAlikes() throws Exception {
+        log(first.resolve("orders-0.5a1b-delete"), ORDERS.topicId(), 110);
+        log(first.resolve("orders-0.5a1b-future"), ORDERS.topicId(), 120);
+        log(inJmx(first).resolve("orders-0"), new UUID(9, 9), 130);
+        log(inJmx(logDirectory("of another broker", 171)).resolve("orders-0"), ORDERS.topicId(), 140);
+        log(inJmx(logDirectory("second, \"quoted\"", BROKER)).resolve("orders-0"), ORDERS.topicId(), 150);
+
+        assertThat(lastRemoteOffset()).isEqualTo(new EpochOffset(2, 149));
+    }
+
+    @Test
+    void aMissingFolderIsAnErrorThatSaysWhereItWasLookedFor() throws JMException {
+        assertThatIOException().isThrownBy(this::lastRemoteOffset).withMessageContaining("metrics.jmx.exclude");
+
+        inJmx(first);
+
+        assertThatIOException()
+                .isThrownBy(this::lastRemoteOffset)
+                .withMessageContaining("none of the log directories [" + first);
+    }
+
+    @Test
+    void epochsThatCannotBeReadAreAnErrorAndNotALocalLog() throws IOException {
+        Path epochs = log(first.resolve("orders-0"), ORDERS.topicId(), 300).resolve("leader-epoch-checkpoint");
+
+        Files.write(epochs, List.of("0", "1", "two hundred"));
+        assertThatIOException().isThrownBy(this::lastRemoteOffset).withMessageContaining("unknown format");
+
+        Files.delete(epochs);
+        assertThatIOException().isThrownBy(this::lastRemoteOffset).withMessageContaining("leader-epoch-checkpoint");
+    }
+
+    @Test
+    void tieredLogsAreCountedInAllLogDirectories() throws Exception {
+        Path second = inJmx(logDirectory("second", BROKER));
+        log(inJmx(first).resolve("orders-0"), ORDERS.topicId(), 300);
+        log(second.resolve("orders-1"), ORDERS.topicId(), 300);
+        log(second.resolve("orders-2"), ORDERS.topicId(), 100);
+        Files.write(first.resolve("log-start-offset-checkpoint"), List.of("0", "1", "orders 0 299"));
+        Files.write(
+                second.resolve("log-start-offset-checkpoint"),
+                List.of("0", "3", "orders 1 100", "orders 2 100", "deleted 0 0"));
+
+        assertThat(directories.countTieredLogs()).isEqualTo(2);
+    }
+}

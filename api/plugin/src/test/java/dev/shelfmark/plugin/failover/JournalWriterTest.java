@@ -1,0 +1,167 @@
+package dev.shelfmark.plugin.failover;
+
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.catalogue.BoundedReads;
+import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
+import dev.shelfmark.catalogue.StoreTrust;
+import dev.shelfmark.catalogue.rules.MetadataEvent;
+import dev.shelfmark.catalogue.rules.PartitionUpdate;
+import dev.shelfmark.plugin.config.PluginEnvironment;
+import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.LeaderEpochs;
+import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.Retention;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.Selection;
+import dev.shelfmark.store.StateChangeReason;
+import dev.shelfmark.store.StoreListener;
+import dev.shelfmark.store.memory.InMemoryCatalogueStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Which rows the journal takes before an answer, and that they are on disk by then. */
+class JournalWriterTest {
+
+    private static final PartitionKey ORDERS = new PartitionKey("c", new UUID(1, 2), 0);
+
+    private final CatalogueStore store = new InMemoryCatalogueStore(
+            new InMemoryCatalogueStore.Database(Clock.systemUTC()), Retention.NONE, StoreListener.NONE);
+    private final ManualThread thread = new ManualThread();
+    private final Path directory;
+    private final Journal journal;
+    private final JournalWriter writer;
+
+    JournalWriterTest(@TempDir Path directory) throws IOException {
+        this.directory = directory;
+        journal = open(thread);
+        thread.pace = ManualThread.Pace.WHEN_AWAITED;
+        ReadPolicy policy = new ReadPolicy(Duration.ofSeconds(5), Duration.ZERO, true);
+        BoundedReads reads = new BoundedReads(store, StoreTrust.unconditional(), Runnable::run, () -> policy);
+        writer = new JournalWriter(journal, reads, key -> Optional.empty(), Clock.systemUTC());
+    }
+
+    private Journal open(ManualThread on) throws IOException {
+        Journal opened = new Journal(
+                PluginEnvironment.SYSTEM.stateDirectory(directory, directory), "c", 1, on, Clock.systemUTC());
+        opened.open("catalogue-1");
+        return opened;
+    }
+
+    /** Returns what a broker would find that is killed now. */
+    private Journal afterAKill() throws IOException {
+        return open(new ManualThread());
+    }
+
+    private PartitionUpdate commit(MetadataEvent... events) {
+        Map<UUID, SegmentRecord> rows = new HashMap<>();
+        PartitionHead head = store.read(ORDERS, new Selection.All(), row -> rows.put(row.segmentId(), row));
+        PartitionUpdate update = new PartitionUpdate(head, rows::get);
+        List.of(events).forEach(event -> update.apply("orders", event));
+        store.commit(ORDERS, update.commit().orElseThrow());
+        return update;
+    }
+
+    private PartitionUpdate upload(int epoch, long start, long end) {
+        SegmentRecord segment = SegmentRecord.builder(new UUID(epoch, start), start, end, LeaderEpochs.of(epoch, start))
+                .state(COPY_SEGMENT_STARTED)
+                .build();
+        return commit(
+                new MetadataEvent.AddSegment(segment),
+                report(segment.segmentId(), COPY_SEGMENT_FINISHED, StateChangeReason.WRITTEN_AGAIN));
+    }
+
+    private static MetadataEvent report(UUID id, SegmentState state, StateChangeReason reason) {
+        return new MetadataEvent.UpdateSegment(id, state, null, 1, 1, reason);
+    }
+
+    private void tell(int epoch, long offset) {
+        journal.append(ORDERS, new JournalEntry.Position(Watermark.of(0, epoch, offset, Instant.now())));
+    }
+
+    private JournalEntry.Uploads lastEntry() {
+        List<JournalEntry.Uploads> entries = journal.uploads(ORDERS);
+        return entries.get(entries.size() - 1);
+    }
+
+    @Test
+    void anUploadIsOnDiskBeforeItIsAcknowledged() throws IOException {
+        writer.beforeAcknowledging(ORDERS, upload(1, 0, 9));
+
+        assertThat(afterAKill().uploads(ORDERS)).hasSize(1);
+    }
+
+    @Test
+    void aPartitionsDeletionIsOnDiskBeforeItIsAcknowledged() throws IOException {
+        upload(1, 0, 9);
+
+        writer.beforeAcknowledging(
+                ORDERS, commit(report(new UUID(1, 0), DELETE_SEGMENT_STARTED, StateChangeReason.TOPIC_DELETION)));
+
+        assertThat(afterAKill().deletions(ORDERS)).hasSize(1);
+    }
+
+    @Test
+    void aHighestOffsetIsOnDiskBeforeItIsAnswered() throws IOException {
+        upload(1, 0, 9);
+
+        writer.beforeAnswering(ORDERS, 1, 9);
+
+        assertThat(afterAKill().uploads(ORDERS)).hasSize(1);
+    }
+
+    @Test
+    void anAnswerWaitsForTheEntryThatAnotherThreadHasJustAdded() throws IOException {
+        tell(1, 9);
+
+        writer.beforeAnswering(ORDERS, 1, 9);
+
+        assertThat(afterAKill().watermark(ORDERS).offsets()).containsEntry(1, 9L);
+    }
+
+    @Test
+    void anEntryDoesNotStartFromAnEpochThatAnUncleanElectionHasCutOff() {
+        tell(2, 200);
+        tell(1, 150);
+        upload(1, 0, 150);
+
+        writer.beforeAcknowledging(ORDERS, upload(3, 151, 260));
+
+        assertThat(lastEntry().from()).isEmpty();
+        assertThat(lastEntry().segments())
+                .extracting(SegmentRecord::startOffset)
+                .containsExactly(0L, 151L);
+    }
+
+    /** A follower is told the earlier epoch again while the catalogue lacks the first upload of the later one. */
+    @Test
+    void anEntryContinuesItsOwnEpochAlthoughTheWatermarkAlsoHasAnEarlierOne() {
+        upload(1, 0, 9);
+        upload(2, 10, 19);
+        tell(2, 19);
+        tell(1, 9);
+        upload(2, 20, 29);
+
+        writer.beforeAnswering(ORDERS, 2, 29);
+
+        assertThat(lastEntry().from()).isEqualTo(Map.of(2, 19L));
+        assertThat(lastEntry().segments())
+                .extracting(SegmentRecord::startOffset)
+                .containsExactly(20L);
+    }
+}
