@@ -118,6 +118,7 @@ final class RollingRestartTest {
                         Duration.ZERO,
                         Instant.now(),
                         "",
-                        manager));
+                        manager,
+                        Map.of()));
     }
 }
