@@ -2,9 +2,7 @@ package dev.shelfmark.plugin.broker;
 
 import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
 import dev.shelfmark.retry.Backoff;
-import dev.shelfmark.store.StateChangeReason;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The kind of broker thread that calls the plugin. Kafka's interface does not say, and different threads call the same
@@ -104,20 +102,6 @@ public enum BrokerThread {
     /** Whether the calling thread may be a replica fetcher, which starts a new log after the segment that it looks up. */
     public static boolean mayStartAReplica() {
         return current() == OTHER;
-    }
-
-    /** Whether the calling thread is the metadata thread, whose only business with segments is to delete whole partitions. */
-    public static boolean isDeletingAPartition() {
-        return current() == METADATA;
-    }
-
-    /** Returns why the calling thread deletes segments, or null if that is not known. */
-    public static @Nullable StateChangeReason deletionReason() {
-        return switch (current()) {
-            case RETENTION -> StateChangeReason.EXPIRATION;
-            case METADATA -> StateChangeReason.TOPIC_DELETION;
-            default -> null;
-        };
     }
 
     /** Returns how long the calling thread may wait for the store. */

@@ -22,7 +22,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
  *   <tr><th>interrupted<th>rows that are left<th>the copy task finds
  *   <tr><td>before Kafka has deleted any object<td>the lowest are still finished, because of {@link #highestFirst}
  *       <td>the true start
- *   <tr><td>later<td>all are being deleted, so {@link #forCopyTask} omits them<td>no segment, and keeps its local start
+ *   <tr><td>later<td>all are being deleted, so {@link #mustHide} applies<td>no segment, and keeps its local start
  * </table>
  */
 public final class LogStartProtection {
@@ -40,37 +40,21 @@ public final class LogStartProtection {
         return Collections.unmodifiableList(all).iterator();
     }
 
-    /**
-     * Returns the segments of an epoch, or an empty list if they are all being deleted and the caller may be the copy task.
-     * Retention must get the whole list instead, because it finishes those deletions.
-     */
-    public static Iterator<RemoteLogSegmentMetadata> forCopyTask(Iterator<RemoteLogSegmentMetadata> segments) {
-        if (!BrokerThread.COPY.mayBeCalling()) {
-            return segments;
-        }
-        List<RemoteLogSegmentMetadata> examined = new ArrayList<>();
-        while (segments.hasNext()) {
-            RemoteLogSegmentMetadata segment = segments.next();
-            examined.add(segment);
-            if (segment.state() != DELETE_SEGMENT_STARTED) {
-                return concat(examined.iterator(), segments);
-            }
-        }
-        return Collections.emptyIterator();
+    /** Whether the caller may be the copy task. Retention must see every segment instead, because it finishes deletions. */
+    public static boolean appliesToCaller() {
+        return BrokerThread.COPY.mayBeCalling();
     }
 
-    /** Stays lazy, because the copy task reads only the first of what may be a million segments. */
-    private static <T> Iterator<T> concat(Iterator<T> first, Iterator<T> second) {
-        return new Iterator<>() {
-            @Override
-            public boolean hasNext() {
-                return first.hasNext() || second.hasNext();
+    /**
+     * Whether the copy task must find none of a partition's segments. Hiding only some would be dangerous, because Kafka would
+     * then take a later segment for the start of the log.
+     */
+    public static boolean mustHide(Iterator<RemoteLogSegmentMetadata> ofPartition) {
+        while (ofPartition.hasNext()) {
+            if (ofPartition.next().state() != DELETE_SEGMENT_STARTED) {
+                return false;
             }
-
-            @Override
-            public T next() {
-                return first.hasNext() ? first.next() : second.next();
-            }
-        };
+        }
+        return true;
     }
 }

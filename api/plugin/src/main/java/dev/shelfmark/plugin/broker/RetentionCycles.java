@@ -1,6 +1,9 @@
 package dev.shelfmark.plugin.broker;
 
 import dev.shelfmark.kafka.KafkaExceptions;
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.retry.Ticker;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -46,6 +49,10 @@ import org.slf4j.LoggerFactory;
  * the segments that this leader's last cycle has left</b>, plus newer uploads. That comparison stands in for the log start
  * offset, which Kafka does not tell the plugin.
  *
+ * <p>Kafka counts its local segments in any case. Without the highest tiered offset these include tiered ones, and they stay on
+ * disk for minutes after they have expired, so every cycle would expire the same excess again. Only in this situation does
+ * retention pause after a deletion.
+ *
  * <p>Thread-safe. A cycle belongs to the thread that began it, and any thread with an unknown name may begin one.
  */
 public final class RetentionCycles {
@@ -55,7 +62,11 @@ public final class RetentionCycles {
     /** After so many cycles without the highest tiered offset, the copy task is probably not just late. */
     private static final int CYCLES_UNTIL_WARNING = 10;
 
+    /** Twice the default of {@code log.retention.check.interval.ms}, at which Kafka deletes expired local segments. */
+    private static final Duration LOCAL_DELETION_TIME = Duration.ofMinutes(10);
+
     private final boolean countsSegmentsInDeletion;
+    private final Ticker ticker;
     private final Map<TopicIdPartition, Leadership> led = new ConcurrentHashMap<>();
 
     /** The highest tiered offset that the broker was last told of each partition, which it keeps when it is elected. */
@@ -77,21 +88,27 @@ public final class RetentionCycles {
         /** Whether the broker has asked for the highest tiered offset since its election. Its uploads then keep it current. */
         private volatile boolean hasAsked;
 
+        /** Until when the local log may still hold segments that a cycle has expired by size; null before the first. */
+        private volatile @Nullable Deadline localDeletion;
+
         private final AtomicInteger cyclesWithoutOffset = new AtomicInteger();
     }
 
     /** Creates the instance for the running broker. */
-    public RetentionCycles() {
+    public RetentionCycles(Ticker ticker) {
         // Kafka 4.0 added this method. It identifies 3.9 also under a vendor's own version number.
-        this(Stream.of(RemoteLogMetadataManager.class.getMethods())
-                .noneMatch(method -> method.getName().equals("isReady")));
+        this(
+                Stream.of(RemoteLogMetadataManager.class.getMethods())
+                        .noneMatch(method -> method.getName().equals("isReady")),
+                ticker);
     }
 
     /**
      * @param countsSegmentsInDeletion whether Kafka treats DELETE_SEGMENT_STARTED like a finished segment, as 3.9 does. Later
      *     versions do not count such a segment, and finish its deletion without moving the log start offset
      */
-    RetentionCycles(boolean countsSegmentsInDeletion) {
+    RetentionCycles(boolean countsSegmentsInDeletion, Ticker ticker) {
+        this.ticker = ticker;
         this.countsSegmentsInDeletion = countsSegmentsInDeletion;
     }
 
@@ -169,8 +186,8 @@ public final class RetentionCycles {
     public Optional<String> unknownThreadNote() {
         return Optional.ofNullable(firstUnknownThread.get())
                 .map(name -> "Kafka runs retention or deletes topics on the thread '" + name
-                        + "', whose name this release of Shelfmark does not know. Records stay protected, but a topic's"
-                        + " deletion may be slow or remain unfinished. Upgrade Shelfmark");
+                        + "', whose name this release of Shelfmark does not know. Records stay protected, but that work"
+                        + " fails sooner if the database is slow. Upgrade Shelfmark");
     }
 
     /** Ends the calling thread's cycle, if it has one, because the thread begins another task. */
@@ -194,10 +211,10 @@ public final class RetentionCycles {
     /**
      * Returns an epoch's segments as the calling thread's cycle may see them. It must {@linkplain #isRunningOn have one}.
      *
-     * @throws ReplicaNotAvailableException if the cycle has counted unexpected segments. The next cycle counts nothing
+     * @throws ReplicaNotAvailableException if the cycle must not go on. Kafka tries again with its next cycle
      */
-    public Iterator<RemoteLogSegmentMetadata> ofEpoch(Iterator<RemoteLogSegmentMetadata> segments) {
-        return Objects.requireNonNull(currentCycle.get()).ofEpoch(segments);
+    public Iterator<RemoteLogSegmentMetadata> ofEpoch(int epoch, Iterator<RemoteLogSegmentMetadata> segments) {
+        return Objects.requireNonNull(currentCycle.get()).ofEpoch(epoch, segments);
     }
 
     /** Follows an update by the calling thread. The returned future completes after its outcome is recorded. */
@@ -234,6 +251,11 @@ public final class RetentionCycles {
 
         /** The finished segments that end before a finished one that is listed earlier. */
         private final Set<RemoteLogSegmentId> inner = new HashSet<>();
+
+        private final Set<Integer> listedEpochs = new HashSet<>();
+
+        /** Whether Kafka has listed an epoch twice. It does so only if {@code retention.bytes} may expire segments. */
+        private boolean hasAddedSizes;
 
         private @Nullable RemoteLogSegmentMetadata withHighestEnd;
 
@@ -324,12 +346,26 @@ public final class RetentionCycles {
         }
 
         /** Kafka asks for these lists before it moves the log start offset. */
-        Iterator<RemoteLogSegmentMetadata> ofEpoch(Iterator<RemoteLogSegmentMetadata> segments) {
+        Iterator<RemoteLogSegmentMetadata> ofEpoch(int epoch, Iterator<RemoteLogSegmentMetadata> segments) {
+            if (!listedEpochs.add(epoch) && !hasAddedSizes) {
+                hasAddedSizes = true;
+                requireLocalSizeIsCurrent();
+            }
             if (expected != null && (found.differs() || !knowsHighestOffset(partition, leadership))) {
                 throw KafkaExceptions.notReady("retention of " + partition.topicPartition()
                         + " begins again, because its segments have changed since the last cycle");
             }
             return Uncounted.ofEpoch(segments, this::mustBeUncounted);
+        }
+
+        private void requireLocalSizeIsCurrent() {
+            Deadline localDeletion = leadership.localDeletion;
+            if (localDeletion != null && !localDeletion.passed() && !knowsHighestOffset(partition, leadership)) {
+                // This cycle removes nothing, so segments below the log start offset may remain.
+                leadership.left = null;
+                throw KafkaExceptions.notReady("retention of " + partition.topicPartition()
+                        + " waits until Kafka has deleted the local segments that have just expired");
+            }
         }
 
         private boolean mustBeUncounted(RemoteLogSegmentMetadata segment) {
@@ -341,6 +377,9 @@ public final class RetentionCycles {
         }
 
         CompletableFuture<Void> trackDeletion(RemoteLogSegmentMetadataUpdate update, CompletableFuture<Void> write) {
+            if (hasAddedSizes) {
+                leadership.localDeletion = Deadline.in(LOCAL_DELETION_TIME, ticker);
+            }
             // If the remote storage fails to delete, no further update comes.
             leadership.left = null;
             return write.thenRun(() -> {

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Shows segments to a cycle of Kafka's retention so that it does not count them towards {@code retention.bytes}. Only their
- * state is changed, so Kafka's metrics of sizes and the storage plugin get the true sizes. Kafka still counts what is only
- * on its disk. If that alone exceeds the limit, Kafka deletes only segments that a true count would delete too.
+ * state is changed, so Kafka's metrics of sizes and the storage plugin get the true sizes. Kafka still counts the
+ * segments on its disk that it takes for untiered, and expires tiered segments if those alone exceed the limit.
  */
 final class Uncounted {
 

@@ -10,13 +10,17 @@
  * <table>
  *   <caption>Assumptions and their tests</caption>
  *   <tr><th>Kafka ...<th>class<th>test
- *   <tr><td>names its threads after their tasks, and deletes a topic's segments on its metadata thread
+ *   <tr><td>names its threads after their tasks
  *       <td>{@code BrokerThread}<td>{@code KafkaVersionsBrokerTest}
  *   <tr><td>keeps the log start offset, the leader epochs and the topic id of a log in text files, and removes the
  *       epochs below the log start offset as soon as that offset moves
  *       <td>{@code LogDirectories}<td>{@code KafkaVersionsBrokerTest}
  *   <tr><td>names each log directory in an MBean, and keeps a file {@code recovery-point-offset-checkpoint} in each
  *       <td>{@code LogDirectories}<td>{@code KafkaVersionsBrokerTest}
+ *   <tr><td>deletes all segments of a partition on the thread that announces leaderships
+ *       <td>{@code MetadataThread}<td>{@code RenamedThreadsBrokerTest}
+ *   <tr><td>lists an epoch twice in a cycle of retention only if it adds up sizes
+ *       <td>{@code RetentionCycles}<td>{@code KafkaVersionsBrokerTest}
  *   <tr><td>counts local and tiered segments twice until a new leader knows the highest tiered offset
  *       <td>{@code RetentionCycles}<td>{@code KafkaVersionsBrokerTest}
  *   <tr><td>runs retention by listing a partition and then its epochs on one thread, counts no unfinished upload towards the

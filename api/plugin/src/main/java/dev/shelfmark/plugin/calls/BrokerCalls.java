@@ -10,11 +10,13 @@ import dev.shelfmark.plugin.bridge.Bridge;
 import dev.shelfmark.plugin.bridge.TopicProbe;
 import dev.shelfmark.plugin.broker.BrokerThread;
 import dev.shelfmark.plugin.broker.LogStartProtection;
+import dev.shelfmark.plugin.broker.MetadataThread;
 import dev.shelfmark.plugin.broker.RetentionCycles;
 import dev.shelfmark.plugin.config.PluginEnvironment;
 import dev.shelfmark.plugin.metrics.RlmmMetrics;
 import dev.shelfmark.plugin.writes.WriteRequest;
 import dev.shelfmark.store.cluster.Safeguard;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.Set;
@@ -34,7 +36,8 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
  */
 public final class BrokerCalls {
 
-    private final RetentionCycles retention = new RetentionCycles();
+    private final MetadataThread metadataThread = new MetadataThread();
+    private final RetentionCycles retention;
     private final CataloguePlugin plugin;
     private final CatalogueReads reads;
     private final Bridge bridge;
@@ -47,8 +50,9 @@ public final class BrokerCalls {
      */
     public BrokerCalls(RlmmConfig config, ClassLoader loader, TopicProbe probe, PluginEnvironment environment) {
 
+        this.retention = new RetentionCycles(environment.ticker());
         this.plugin = new CataloguePlugin(config, environment);
-        this.reads = new CatalogueReads(plugin, environment.ticker());
+        this.reads = new CatalogueReads(plugin, metadataThread, environment.ticker());
         this.bridge = new Bridge(plugin, config, loader, probe, environment);
         plugin.watch().safeguards().watch(Safeguard.THREAD_NAMES, retention::unknownThreadNote);
         plugin.start(bridge);
@@ -64,7 +68,7 @@ public final class BrokerCalls {
 
     /** Records a segment's next state. */
     public CompletableFuture<Void> update(RemoteLogSegmentMetadataUpdate update) {
-        MetadataEvent event = KafkaMapping.event(update).because(BrokerThread.deletionReason());
+        MetadataEvent event = KafkaMapping.event(update).because(metadataThread.reasonFor(update.state()));
         CompletableFuture<Void> written = bridge.write(new WriteRequest(
                 "update", update.topicIdPartition(), event, topic -> topic.updateRemoteLogSegmentMetadata(update)));
         return retention.trackUpdate(update, written);
@@ -118,7 +122,7 @@ public final class BrokerCalls {
                     topic -> topic.listRemoteLogSegments(partition));
             return LogStartProtection.highestFirst(retention.begin(partition, segments));
         } catch (ReplicaNotAvailableException e) {
-            if (BrokerThread.isDeletingAPartition()) {
+            if (metadataThread.isCalling()) {
                 plugin.deletions().logAbandoned(partition, e);
             }
             throw e;
@@ -128,13 +132,22 @@ public final class BrokerCalls {
     /** Lists the segments of a leader epoch. */
     public Iterator<RemoteLogSegmentMetadata> list(TopicIdPartition partition, int epoch)
             throws RemoteStorageException {
+        boolean isRetention = retention.isRunningOn(partition);
+        if (!isRetention && LogStartProtection.appliesToCaller() && mustHideSegments(partition)) {
+            return Collections.emptyIterator();
+        }
         Iterator<RemoteLogSegmentMetadata> segments = read(
                 "list-epoch",
                 catalogue -> reads.list(catalogue, partition, epoch),
                 topic -> topic.listRemoteLogSegments(partition, epoch));
-        return retention.isRunningOn(partition)
-                ? retention.ofEpoch(segments)
-                : LogStartProtection.forCopyTask(segments);
+        return isRetention ? retention.ofEpoch(epoch, segments) : segments;
+    }
+
+    private boolean mustHideSegments(TopicIdPartition partition) throws RemoteStorageException {
+        return LogStartProtection.mustHide(read(
+                "list-epoch",
+                catalogue -> reads.peek(catalogue, partition),
+                topic -> topic.listRemoteLogSegments(partition)));
     }
 
     /** Returns the bytes of the segments of a leader epoch. */
@@ -160,6 +173,7 @@ public final class BrokerCalls {
 
     /** Records what this broker leads and follows. Never blocks or throws. */
     public void onLeadershipChanges(Set<TopicIdPartition> leaders, Set<TopicIdPartition> followers) {
+        metadataThread.onAnnouncement();
         retention.onBecomeLeader(leaders);
         retention.onResignation(followers);
         bridge.onLeadershipChanges(leaders, followers);

@@ -5,6 +5,7 @@ import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.plugin.CataloguePlugin;
 import dev.shelfmark.plugin.broker.BrokerThread;
 import dev.shelfmark.plugin.broker.FollowerPolls;
+import dev.shelfmark.plugin.broker.MetadataThread;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
@@ -19,9 +20,11 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 final class CatalogueReads {
 
     private final CataloguePlugin plugin;
+    private final MetadataThread metadataThread;
     private final FollowerPolls followerPolls;
 
-    CatalogueReads(CataloguePlugin plugin, Ticker ticker) {
+    CatalogueReads(CataloguePlugin plugin, MetadataThread metadataThread, Ticker ticker) {
+        this.metadataThread = metadataThread;
         this.plugin = plugin;
         this.followerPolls = new FollowerPolls(ticker);
     }
@@ -51,7 +54,7 @@ final class CatalogueReads {
     Iterator<RemoteLogSegmentMetadata> list(SegmentCatalogue catalogue, TopicIdPartition partition) {
         PartitionKey key = plugin.comparedKey(partition);
         Iterator<RemoteLogSegmentMetadata> segments = catalogue.list(key, toKafka(partition));
-        if (BrokerThread.isDeletingAPartition()) {
+        if (metadataThread.isCalling()) {
             return plugin.listedForDeletion(partition, segments);
         }
         return plugin.metrics().led().trackSize(partition, segments);
@@ -59,6 +62,11 @@ final class CatalogueReads {
 
     Iterator<RemoteLogSegmentMetadata> list(SegmentCatalogue catalogue, TopicIdPartition partition, int epoch) {
         return catalogue.list(plugin.comparedKey(partition), epoch, toKafka(partition));
+    }
+
+    /** Lists a partition for the plugin's own decisions, so that it counts neither as retention nor as a deletion. */
+    Iterator<RemoteLogSegmentMetadata> peek(SegmentCatalogue catalogue, TopicIdPartition partition) {
+        return catalogue.list(plugin.comparedKey(partition), toKafka(partition));
     }
 
     long sizeInBytes(SegmentCatalogue catalogue, TopicIdPartition partition, int epoch) {

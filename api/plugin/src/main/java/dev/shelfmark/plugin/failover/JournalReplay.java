@@ -24,6 +24,7 @@ import dev.shelfmark.store.StateChangeReason;
 import dev.shelfmark.store.StoreException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -204,7 +205,7 @@ final class JournalReplay {
     /** Returns where the segments began when the tiering ended. Retention had deleted all segments before that offset. */
     private static long firstOffset(List<JournalEntry.Deletions> entries, JournalEntry.Deletions end) {
         return entries.stream()
-                .filter(entry -> entry.generation() <= end.generation())
+                .filter(entry -> entry.equals(end) || entry.states().containsValue(DELETE_SEGMENT_STARTED))
                 .mapToLong(JournalEntry.Deletions::firstOffset)
                 .min()
                 .orElseThrow();
@@ -245,7 +246,10 @@ final class JournalReplay {
         entries.forEach(entry -> states.putAll(entry.states()));
         long now = environment.clock().millis();
         List<List<MetadataEvent>> lost = new ArrayList<>();
-        for (SegmentRecord row : rows) {
+        // Highest first, so that an interrupted replay leaves the row that shows Kafka where the log starts.
+        for (SegmentRecord row : rows.stream()
+                .sorted(Comparator.comparingLong(SegmentRecord::startOffset).reversed())
+                .toList()) {
             SegmentState state = row.endOffset() < firstOffset
                     ? DELETE_SEGMENT_FINISHED
                     : states.getOrDefault(row.segmentId(), row.state());

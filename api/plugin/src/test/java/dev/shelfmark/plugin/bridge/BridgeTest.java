@@ -480,14 +480,15 @@ final class BridgeTest {
         soon(() -> assertThat(broker.isReady(partition)).isFalse());
         server.beforePoll = BridgeTest::slowPoll;
         onMetadataThread(() -> {
-            assertThatThrownBy(() -> update(finished(segment)).get(30, TimeUnit.SECONDS))
+            assertThatThrownBy(() -> update(reaches(segment, RemoteLogSegmentState.DELETE_SEGMENT_STARTED))
+                            .get(30, TimeUnit.SECONDS))
                     .isInstanceOf(ExecutionException.class);
-            CompletableFuture<Void> deletion = update(finished(segment));
+            CompletableFuture<Void> deletion = update(reaches(segment, RemoteLogSegmentState.DELETE_SEGMENT_STARTED));
             assertThat(deletion).as("failed at once").isCompletedExceptionally();
             server.down = false;
             for (long end = System.nanoTime() + SOON.toNanos();
                     deletion.isCompletedExceptionally() && System.nanoTime() < end; ) {
-                deletion = update(finished(segment));
+                deletion = update(reaches(segment, RemoteLogSegmentState.DELETE_SEGMENT_STARTED));
             }
             done(deletion);
         });
@@ -500,8 +501,9 @@ final class BridgeTest {
         done(broker.addRemoteLogSegmentMetadata(segment));
         server.beforePoll = BridgeTest::slowPoll;
         onMetadataThread(() -> {
-            assertThatThrownBy(() -> done(update(finished(started(10))))).hasMessageContaining("segment");
-            done(update(finished(segment)));
+            assertThatThrownBy(() -> done(update(reaches(segment, RemoteLogSegmentState.DELETE_SEGMENT_FINISHED))))
+                    .hasMessageContaining("segment");
+            done(update(reaches(segment, RemoteLogSegmentState.DELETE_SEGMENT_STARTED)));
         });
     }
 
@@ -551,9 +553,13 @@ final class BridgeTest {
 
     private void reportAll(List<RemoteLogSegmentMetadata> segments, RemoteLogSegmentState state) throws Exception {
         done(CompletableFuture.allOf(segments.stream()
-                .map(segment -> update(new RemoteLogSegmentMetadataUpdate(
-                        segment.remoteLogSegmentId(), 1, Optional.empty(), state, 1)))
+                .map(segment -> update(reaches(segment, state)))
                 .toArray(CompletableFuture<?>[]::new)));
+    }
+
+    private static RemoteLogSegmentMetadataUpdate reaches(
+            RemoteLogSegmentMetadata segment, RemoteLogSegmentState state) {
+        return new RemoteLogSegmentMetadataUpdate(segment.remoteLogSegmentId(), 1, Optional.empty(), state, 1);
     }
 
     private static void slowPoll() {

@@ -6,6 +6,7 @@ import static org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState.D
 import static org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState.DELETE_SEGMENT_STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
@@ -53,6 +55,7 @@ final class RetentionCyclesTest {
     private final List<RemoteLogSegmentMetadata> rows = new ArrayList<>();
     private final List<RemoteLogSegmentMetadata> deleted = new ArrayList<>();
     private final Set<RemoteLogSegmentId> ofLostLineage = new HashSet<>();
+    private final AtomicLong nowNanos = new AtomicLong();
     private String threadName = "";
     private long logStart;
     private long tooOldBelow;
@@ -65,7 +68,7 @@ final class RetentionCyclesTest {
 
     RetentionCyclesTest(Kafka kafka) {
         this.kafka = kafka;
-        this.cycles = new RetentionCycles(kafka == Kafka.V3_9);
+        this.cycles = new RetentionCycles(kafka == Kafka.V3_9, nowNanos::get);
     }
 
     @BeforeEach
@@ -257,11 +260,39 @@ final class RetentionCyclesTest {
         tooOldBelow = 1;
         assertThat(run(1)).isEqualTo(1);
         logStart = 2;
+        nowNanos.addAndGet(Duration.ofMinutes(11).toNanos());
         assertThat(run(5)).isEqualTo(2);
         assertThat(rows).hasSize(8);
 
         cycles.onHighestOffsetAnswered(ORDERS, 9);
-        assertThat(run(1)).isEqualTo(4);
+        assertThat(run(2)).isEqualTo(4);
+    }
+
+    @Test
+    void withoutTheHighestOffsetTheExcessOfTheLocalLogExpiresOnlyOnce() {
+        cycles.onStopPartitions(Set.of(ORDERS));
+        cycles.onBecomeLeader(Set.of(ORDERS));
+        localBytes = 10 * BYTES;
+        assertThat(run(5)).isEqualTo(4);
+
+        // Kafka has deleted the expired local segments, and a producer has added one.
+        localBytes = 7 * BYTES;
+        nowNanos.addAndGet(Duration.ofMinutes(11).toNanos());
+        assertThat(run(5)).isEqualTo(5);
+    }
+
+    @Test
+    void aPausedCycleDoesNotVouchForTheSegmentsThatItHasListed() {
+        cycles.onStopPartitions(Set.of(ORDERS));
+        cycles.onBecomeLeader(Set.of(ORDERS));
+        localBytes = 10 * BYTES;
+        deletionsUntilFailure = 0;
+        assertThat(run(3)).isEqualTo(4);
+
+        cycles.onHighestOffsetAnswered(ORDERS, 9);
+        localBytes = 0;
+
+        assertThat(run(3)).isEqualTo(4);
     }
 
     @ParameterizedTest
@@ -345,7 +376,7 @@ final class RetentionCyclesTest {
             try {
                 delete(select(excessBytes()));
             } catch (ReplicaNotAvailableException nextCycleTriesAgain) {
-                cycles.onReadFailure();
+                // The plugin's own refusal has ended this cycle.
             }
             cycles.end();
         }
@@ -424,9 +455,11 @@ final class RetentionCyclesTest {
     }
 
     private List<RemoteLogSegmentMetadata> ofEpoch() {
-        return toList(cycles.ofEpoch(rows.stream()
-                .sorted(Comparator.comparingLong(RemoteLogSegmentMetadata::startOffset))
-                .iterator()));
+        return toList(cycles.ofEpoch(
+                0,
+                rows.stream()
+                        .sorted(Comparator.comparingLong(RemoteLogSegmentMetadata::startOffset))
+                        .iterator()));
     }
 
     private static long bytes(Stream<RemoteLogSegmentMetadata> segments, RemoteLogSegmentState... states) {

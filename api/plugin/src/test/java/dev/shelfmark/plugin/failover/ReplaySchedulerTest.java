@@ -10,6 +10,7 @@ import dev.shelfmark.catalogue.rules.PartitionUpdate;
 import dev.shelfmark.plugin.config.PluginEnvironment;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionHead;
@@ -131,6 +132,28 @@ class ReplaySchedulerTest {
         assertThat(head.liveSegments()).isZero();
         assertThat(head.deletion()).isEqualTo(PartitionDeletion.NONE);
         assertThat(journal.watermark(DELETED).isReachedBy(head)).isTrue();
+    }
+
+    @Test
+    void aLostDeletionAlsoRemovesRowsThatRetentionHadDeletedBeforeIt() {
+        Map<UUID, SegmentRecord> rows = addSegments();
+        // The end of an earlier deletion, from before tiering was turned on again, began at offset 0.
+        journal.append(
+                DELETED,
+                new JournalEntry.Deletions(
+                        Watermark.NONE, 0, 0, Map.of(new UUID(9, 9), SegmentState.DELETE_SEGMENT_FINISHED)));
+        Map<UUID, SegmentState> marked = new HashMap<>();
+        rows.values().stream()
+                .filter(row -> row.startOffset() >= 50)
+                .forEach(row -> marked.put(row.segmentId(), SegmentState.DELETE_SEGMENT_STARTED));
+        journal.append(
+                DELETED, new JournalEntry.Deletions(Watermark.atVersion(Generations.firstVersion(2)), 0, 50, marked));
+
+        examine();
+
+        assertThat(store.listing().head(DELETED).liveSegments()).isEqualTo(SEGMENTS - 50);
+        assertThat(journal.watermark(DELETED).isReachedBy(store.listing().head(DELETED)))
+                .isTrue();
     }
 
     /** Kafka's thread gives up if other commits keep it out for some seconds. */

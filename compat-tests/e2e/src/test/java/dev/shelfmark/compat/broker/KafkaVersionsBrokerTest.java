@@ -65,6 +65,7 @@ final class KafkaVersionsBrokerTest {
 
                 TieredTopic both = inBothTiers(cluster, spec, "both");
                 TieredTopic expiring = inBothTiers(cluster, spec, "expiring");
+                expiring.configure("retention.bytes", "-1");
                 broker.stop();
                 assertFilesAreUnderstood(broker, topic);
                 catalogue.stop();
@@ -139,9 +140,10 @@ final class KafkaVersionsBrokerTest {
         SingleBroker.stays(
                 "the log start", () -> assertThat(topic.offsets(0).start()).isZero());
         int bytes = topic.remoteSegments(0).size() * TopicSpec.SEGMENT_BYTES;
-        topic.configure("remote.log.copy.disable", "false");
-        topic.configure("retention.bytes", Integer.toString(bytes / 2));
+        topic.configure("retention.bytes", Integer.toString(bytes * 4 / 5));
         topic.await(0, "shortened", now -> now.start() > 0);
+        SingleBroker.stays(
+                "the log start", () -> assertThat(topic.offsets(0).start()).isLessThan(200));
     }
 
     static TopicSpec suiting(String version, TopicSpec spec) {

@@ -98,6 +98,21 @@ final class RenamedThreadsBrokerTest {
                     () -> assertThat(catalogue.records(clusterId, topic.id(), 0))
                             .noneMatch(row -> row.state() == SegmentState.DELETE_SEGMENT_STARTED));
 
+            // The next leader would start the log at the first new upload, unless the local records were uploaded
+            // again.
+            ledger.write(100);
+            topic.await(0, "uploaded", now -> now.latestTiered() > RECORDS);
+            topic.configure("remote.log.copy.disable", "true");
+            TwoBrokers.eventually(
+                    "the copy task to end",
+                    () -> assertThat(leader.logLines("Resetting remote copy lag metrics"))
+                            .isNotEmpty());
+            topic.configure("remote.log.copy.disable", "false");
+            TwoBrokers.eventually(
+                    "another copy task to begin",
+                    () -> assertThat(leader.logLines("Found the logStartOffset"))
+                            .hasSize(3));
+
             assertThat(topic.offsets(0).start()).as("the log start").isZero();
             ledger.verify();
         }
@@ -128,11 +143,9 @@ final class RenamedThreadsBrokerTest {
         Path libs = Files.createDirectories(release.resolve("libs"));
         try (Stream<Path> jars = Files.list(original.resolve("libs"))) {
             for (Path jar : jars.toList()) {
-                Path copy = libs.resolve(jar.getFileName());
+                Path copy = Files.copy(jar, libs.resolve(jar.getFileName()));
                 if (jar.getFileName().toString().matches("kafka-(storage|metadata)-[0-9].*")) {
-                    replaceInClasses(Files.copy(jar, copy), oldText, newText);
-                } else {
-                    Files.createSymbolicLink(copy, jar.toAbsolutePath());
+                    replaceInClasses(copy, oldText, newText);
                 }
             }
         }

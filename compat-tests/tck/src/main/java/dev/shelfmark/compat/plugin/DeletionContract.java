@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.awaitility.Awaitility;
@@ -197,6 +198,38 @@ public abstract class DeletionContract extends PluginContract {
         reportAll(next, "kafka-rlm-expiration-thread-pool-0", reported, DELETE_SEGMENT_FINISHED);
 
         assertThat(logStartFoundBy(next, COPY_THREAD)).isZero();
+    }
+
+    @Test
+    @DisplayName("The remains of a deletion are not hidden once a later epoch has a new segment")
+    void remainsBeforeANewSegment() throws Exception {
+        CatalogueRemoteLogMetadataManager leader = upload(3);
+        reportAll(leader, COPY_THREAD, toList(leader.listRemoteLogSegments(orders)), DELETE_SEGMENT_STARTED);
+        copy(
+                leader,
+                new RemoteLogSegmentMetadata(RemoteLogSegmentId.generateNew(orders), 3, 3, 0, 1, 0, 1, Map.of(1, 3L)));
+
+        // After an empty list, Kafka would take the segment of epoch 1 for the start of the log.
+        assertThat(onThread(COPY_THREAD, () -> toList(leader.listRemoteLogSegments(orders, 0))))
+                .hasSize(3);
+    }
+
+    @Test
+    @DisplayName("A deletion withdraws the highest offsets even if Kafka has renamed its metadata thread")
+    void renamedMetadataThread() throws Exception {
+        CatalogueRemoteLogMetadataManager leader = upload(3);
+
+        onThread(UNKNOWN_THREAD, () -> {
+            leader.onPartitionLeadershipChanges(Set.of(orders), Set.of());
+            List<CompletableFuture<Void>> reports = new ArrayList<>();
+            for (RemoteLogSegmentMetadata segment : eventually(() -> toList(leader.listRemoteLogSegments(orders)))) {
+                reports.add(leader.updateRemoteLogSegmentMetadata(update(segment, DELETE_SEGMENT_STARTED)));
+            }
+            return CompletableFuture.allOf(reports.toArray(CompletableFuture<?>[]::new))
+                    .get();
+        });
+
+        assertThat(head().highestOffsets()).isEmpty();
     }
 
     /** Kafka takes the first listed segment for the start of the log, or else its first local offset, which is 0 here. */

@@ -1,0 +1,38 @@
+package dev.shelfmark.plugin.broker;
+
+import dev.shelfmark.store.StateChangeReason;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Recognises the deletion of a whole partition, which Kafka's interface does not distinguish from retention. Kafka deletes on its
+ * metadata thread, which also announces leaderships, so that thread is recognised even if Kafka renames it. This matters because
+ * only such a deletion withdraws the highest offsets, so that a leader uploads its local records again. Thread-safe.
+ */
+public final class MetadataThread {
+
+    private volatile @Nullable Thread announcer;
+
+    /** Records that the calling thread announces leaderships. */
+    public void onAnnouncement() {
+        announcer = Thread.currentThread();
+    }
+
+    /** Whether the metadata thread is calling. Its only business with segments is to delete whole partitions. */
+    public boolean isCalling() {
+        BrokerThread kind = BrokerThread.current();
+        return kind == BrokerThread.METADATA
+                || (kind == BrokerThread.OTHER && Thread.currentThread().equals(announcer));
+    }
+
+    /** Returns why the calling thread deletes a segment; null if that is not known, or the new state is no deletion. */
+    public @Nullable StateChangeReason reasonFor(RemoteLogSegmentState newState) {
+        if (newState == RemoteLogSegmentState.COPY_SEGMENT_FINISHED) {
+            return null;
+        }
+        if (isCalling()) {
+            return StateChangeReason.TOPIC_DELETION;
+        }
+        return BrokerThread.current() == BrokerThread.RETENTION ? StateChangeReason.EXPIRATION : null;
+    }
+}
