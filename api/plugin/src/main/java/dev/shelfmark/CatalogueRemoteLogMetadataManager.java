@@ -1,6 +1,7 @@
 package dev.shelfmark;
 
 import dev.shelfmark.config.RlmmConfig;
+import dev.shelfmark.plugin.CataloguePlugin;
 import dev.shelfmark.plugin.bridge.KafkaTopicProbe;
 import dev.shelfmark.plugin.bridge.TopicProbe;
 import dev.shelfmark.plugin.calls.BrokerCalls;
@@ -33,7 +34,7 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
 
     private final TopicProbe topicProbe;
     private final PluginEnvironment environment;
-    private volatile @Nullable BrokerCalls calls;
+    private volatile @Nullable CataloguePlugin plugin;
 
     /** Called by the broker, which then calls {@link #configure}. */
     public CatalogueRemoteLogMetadataManager() {
@@ -53,11 +54,13 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
      */
     @Override
     public synchronized void configure(Map<String, ?> configs) {
-        if (calls != null) {
+        if (plugin != null) {
             throw new IllegalStateException("configure() was called before");
         }
         ClassLoader loader = CatalogueRemoteLogMetadataManager.class.getClassLoader();
-        calls = new BrokerCalls(new RlmmConfig(configs, loader), loader, topicProbe, environment);
+        CataloguePlugin built = new CataloguePlugin(new RlmmConfig(configs, loader), loader, topicProbe, environment);
+        built.start();
+        plugin = built;
     }
 
     @Override
@@ -112,23 +115,23 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
     /** Records what this broker leads and follows. Never blocks or throws: Kafka would not apply the rest of the change. */
     @Override
     public void onPartitionLeadershipChanges(Set<TopicIdPartition> leaders, Set<TopicIdPartition> followers) {
-        if (calls != null) {
-            calls.onLeadershipChanges(leaders, followers);
+        if (plugin != null) {
+            calls().onLeadershipChanges(leaders, followers);
         }
     }
 
     /** Forgets partitions that this broker no longer has. Never blocks or throws, for the same reason. */
     @Override
     public void onStopPartitions(Set<TopicIdPartition> partitions) {
-        if (calls != null) {
-            calls.onStopPartitions(partitions);
+        if (plugin != null) {
+            calls().onStopPartitions(partitions);
         }
     }
 
     /** Returns whether Kafka may use a partition. Never blocks or throws: Kafka would stop its task permanently. */
     @Override
     public boolean isReady(TopicIdPartition partition) {
-        return calls != null && calls.isReady(partition);
+        return plugin != null && calls().isReady(partition);
     }
 
     /**
@@ -137,15 +140,19 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
      */
     @Override
     public void close() {
-        if (calls != null) {
-            calls.close();
+        if (plugin != null) {
+            plugin.close();
         }
     }
 
-    final BrokerCalls calls() {
-        if (calls == null) {
+    private BrokerCalls calls() {
+        return plugin().calls();
+    }
+
+    final CataloguePlugin plugin() {
+        if (plugin == null) {
             throw new IllegalStateException("the plugin was not configured");
         }
-        return calls;
+        return plugin;
     }
 }

@@ -16,7 +16,7 @@ public final class MonitorableCatalogueRemoteLogMetadataManager extends Catalogu
 
     @Override
     public void withPluginMetrics(PluginMetrics metrics) {
-        calls().metrics()
+        plugin().metrics()
                 .publishTo((metric, gauge) -> metrics.addMetric(
                         metrics.metricName(metric.name(), metric.description(), metric.tags()), gauge));
     }

@@ -1,7 +1,6 @@
 /**
- * The plugin: settings, futures with deadlines, metrics and background threads. It has no rules of its own.
- *
- * <p>{@link dev.shelfmark.CatalogueRemoteLogMetadataManager} calls it; it uses {@code dev.shelfmark.catalogue}.
+ * The assembly of the plugin, which has no rules of its own. {@link dev.shelfmark.CatalogueRemoteLogMetadataManager} creates a
+ * {@link dev.shelfmark.plugin.CataloguePlugin}, which builds the parts in the packages below this one.
  */
 @NullMarked
 package dev.shelfmark.plugin;

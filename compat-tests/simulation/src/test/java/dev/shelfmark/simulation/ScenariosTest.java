@@ -1,6 +1,7 @@
 package dev.shelfmark.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.plugin.broker.EpochOffset;
@@ -10,6 +11,7 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.BrokerStatus;
+import dev.shelfmark.store.cluster.DatabaseServer;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.store.cluster.Refusal;
@@ -21,6 +23,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -645,6 +648,44 @@ class ScenariosTest {
         run(60);
 
         assertThat(moved.plugin.isReady(ledBy(1).id)).isFalse();
+    }
+
+    /** The journal alone would not be enough here, because it replays only the last four hours. */
+    @Test
+    @DisplayName("A broker that is given a copy of the database for six hours leaves nothing to repair")
+    void aLongSplitBetweenTwoDatabases() {
+        Partition single = createTopicWithOneReplica(1);
+        Server copy = database.promoteAnotherStandby(Duration.ZERO);
+        Disk disk = cluster.process(1).disk;
+        cluster.stop(cluster.process(1));
+        database.address = "copy";
+        cluster.start(1, disk);
+        cluster.process(1).store.detour = copy;
+        run(90);
+        cluster.isProducing = false;
+        loop.runFor(Duration.ofHours(6));
+
+        database.address = "primary";
+        restart(1, disk);
+        cluster.isProducing = true;
+
+        assertTiering(single);
+    }
+
+    /** The watermarks alone would not be enough here, because this broker has none for the partition. */
+    @Test
+    @DisplayName("Between two polls, another database gives no empty answer about a partition that is new to a broker")
+    void anotherDatabaseBetweenTwoPolls() {
+        Partition elsewhere = createTopicWithOneReplica(1);
+        BrokerProcess newReplica = cluster.process(2);
+        newReplica.store.detour = new Server(new DatabaseServer("another"));
+
+        // The first call only finds its connection broken.
+        for (int call = 0; call < 2; call++) {
+            KafkaThread.COPY.enter();
+            assertThatThrownBy(() -> newReplica.plugin.remoteLogSegmentMetadata(elsewhere.id, 0, 0))
+                    .isInstanceOf(ReplicaNotAvailableException.class);
+        }
     }
 
     @Test

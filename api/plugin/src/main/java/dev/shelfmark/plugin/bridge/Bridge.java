@@ -1,17 +1,19 @@
 package dev.shelfmark.plugin.bridge;
 
-import dev.shelfmark.catalogue.SegmentCatalogue;
 import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.kafka.KafkaExceptions;
 import dev.shelfmark.kafka.TopicCall;
-import dev.shelfmark.plugin.CataloguePlugin;
 import dev.shelfmark.plugin.bridge.InFlightWrites.Permit;
 import dev.shelfmark.plugin.broker.BrokerThread;
 import dev.shelfmark.plugin.cluster.Acknowledgement;
+import dev.shelfmark.plugin.cluster.CallGate;
 import dev.shelfmark.plugin.cluster.ClusterSnapshot;
 import dev.shelfmark.plugin.cluster.ClusterWatch;
 import dev.shelfmark.plugin.config.PluginEnvironment;
+import dev.shelfmark.plugin.failover.Failover;
 import dev.shelfmark.plugin.metrics.RlmmMetrics;
+import dev.shelfmark.plugin.writes.CatalogueWrites;
+import dev.shelfmark.plugin.writes.DeletionWrites;
 import dev.shelfmark.plugin.writes.WriteRequest;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.retry.Ticker;
@@ -28,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
@@ -48,7 +50,8 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
     /** A write of a migrating cluster may take this many times the usual limit, because it may have to outlast a drain. */
     private static final int WRITE_TIMEOUT_FACTOR = 4;
 
-    private final CataloguePlugin catalogue;
+    private final Catalogue catalogue;
+    private final RlmmMetrics metrics;
     private final Ticker ticker;
     private final Duration confirmedWriteTimeout;
     private final InFlightWrites permits;
@@ -65,26 +68,41 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
     private boolean hasGauges;
 
     /**
-     * Creates the bridge. The caller must start the catalogue with it.
+     * What the bridge needs of the catalogue's side.
+     *
+     * @param segmentCount estimates a partition's segments, for the heap that a rollback needs
+     */
+    public record Catalogue(
+            ClusterWatch watch,
+            CallGate gate,
+            CatalogueWrites writes,
+            DeletionWrites deletions,
+            Failover failover,
+            ToLongFunction<TopicIdPartition> segmentCount) {}
+
+    /**
+     * Creates the bridge. The caller must pass it every poll.
      *
      * @param loader finds the class of Kafka's own manager
      * @param probe says whether Kafka's own manager could start
      */
     public Bridge(
-            CataloguePlugin catalogue,
+            Catalogue catalogue,
             RlmmConfig config,
             ClassLoader loader,
             TopicProbe probe,
+            RlmmMetrics metrics,
             PluginEnvironment environment) {
         this.catalogue = catalogue;
+        this.metrics = metrics;
         this.ticker = environment.ticker();
         Duration timeout = Collections.min(List.of(config.duration(RlmmConfig.WRITE_TIMEOUT_MS), Duration.ofDays(1)));
         this.confirmedWriteTimeout = timeout.multipliedBy(WRITE_TIMEOUT_FACTOR);
         this.permits = new InFlightWrites(ticker);
         this.topic = new TopicManager(config, loader, probe, this::pollNow, environment);
-        HeapEstimate heap = new HeapEstimate(catalogue::countSegments, environment);
+        HeapEstimate heap = new HeapEstimate(catalogue.segmentCount(), environment);
         this.readiness = new RollbackReadiness(config.brokerId(), topic, heap, this::pollNow, environment);
-        this.confirmedWrites = new ConfirmedWrites(config.brokerId(), permits, topic, catalogue, environment);
+        this.confirmedWrites = new ConfirmedWrites(config.brokerId(), permits, topic, catalogue, metrics, environment);
     }
 
     /** Polls at once, so that waiting writes and the heartbeat need not wait for news of Kafka's manager. */
@@ -107,11 +125,11 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
         confirmedWrites.onPoll(next);
         if (next.migrating() && !hasGauges) {
             hasGauges = true;
-            addGauges(catalogue.metrics());
+            addGauges();
         }
     }
 
-    private void addGauges(RlmmMetrics metrics) {
+    private void addGauges() {
         metrics.gauge(
                 "bridge-source-of-truth",
                 "where this broker reads: 1 Kafka's topic, 2 the catalogue, 0 neither (closed)",
@@ -167,7 +185,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
     /** Writes a report to the source of truth. Throws nothing; the future completes by a deadline. */
     public CompletableFuture<Void> write(WriteRequest report) {
         if (isClosed(permits.snapshot())) {
-            return catalogue.rejectWrite(report);
+            return catalogue.writes().reject(report);
         }
         return permits.beginIfSettled()
                 .map(permit -> writeDirectly(report, permit))
@@ -183,6 +201,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
     private CompletableFuture<Void> writeDirectly(WriteRequest report, Permit permit) {
         try {
             return catalogue
+                    .writes()
                     .write(report)
                     .whenComplete((done, failure) -> permits.end(permit))
                     .thenCompose(done -> repeatIfRolledBack(report));
@@ -207,22 +226,20 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
     }
 
     /**
-     * Asks the source of truth.
+     * Asks Kafka's own manager.
      *
-     * @param call names the call in metrics
-     * @throws ReplicaNotAvailableException if there is no answer now
+     * @throws ReplicaNotAvailableException if it is not running
      */
-    public <T> T read(String call, Function<SegmentCatalogue, T> ofCatalogue, TopicCall<T> ofTopic)
-            throws RemoteStorageException {
-        return switch (sourceToRead()) {
-            case CATALOGUE -> catalogue.read(call, ofCatalogue);
-            case TOPIC -> topic.read(ofTopic);
-            case NOWHERE -> throw catalogue.rejectRead(call);
-        };
+    public <T> T readTopic(TopicCall<T> question) throws RemoteStorageException {
+        return topic.read(question);
     }
 
-    /** Returns what was the source of truth at some moment during this call. */
-    private SourceOfTruth sourceToRead() {
+    /**
+     * Returns what was the source of truth at some moment during this call.
+     *
+     * @throws ReplicaNotAvailableException if a migrating cluster's state cannot be read in time
+     */
+    public SourceOfTruth sourceToRead() {
         ClusterSnapshot snapshot = permits.snapshot();
         // While the cluster drains or after the short lease, it may have moved on without this broker.
         boolean mayBeOutdated = snapshot.migrating()
@@ -263,7 +280,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
     /** Returns whether the source of truth can answer for a partition. Never waits for the store. */
     public boolean isReady(TopicIdPartition partition) {
         return switch (sourceWithinLease()) {
-            case CATALOGUE -> catalogue.isReady(partition);
+            case CATALOGUE -> catalogue.gate().isReady(partition, ticker.nanoTime());
             case TOPIC -> topic.isReady(partition);
             case NOWHERE -> false;
         };
@@ -274,28 +291,20 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
         return snapshot.expired(ticker.nanoTime()) ? SourceOfTruth.NOWHERE : snapshot.source();
     }
 
-    /** Records which partitions this broker now leads and follows, for both sources. Never blocks. */
+    /** Tells Kafka's manager which partitions this broker now leads and follows. Never blocks. */
     public void onLeadershipChanges(Set<TopicIdPartition> leaders, Set<TopicIdPartition> followers) {
-        catalogue.onLeadershipChanges(leaders, followers);
         topic.onLeadershipChanges(leaders, followers);
     }
 
-    /** Forgets partitions that this broker no longer has, in both sources. Never blocks. */
+    /** Tells Kafka's manager which partitions this broker no longer has. Never blocks. */
     public void onStopPartitions(Set<TopicIdPartition> partitions) {
-        catalogue.onStopPartitions(partitions);
         topic.onStopPartitions(partitions);
     }
 
-    /** Waits a limited time for writes under way, and closes both sources. Safe to call twice. */
-    public void close() {
-        // One deadline for both, as they may have the same writes.
-        Deadline deadline = Deadline.in(catalogue.closeTimeout(), ticker);
-        try {
-            confirmedWrites.close(deadline);
-            readiness.close();
-            topic.close();
-        } finally {
-            catalogue.close(deadline);
-        }
+    /** Waits until the deadline for writes that are being confirmed, and closes Kafka's manager. */
+    public void close(Deadline deadline) {
+        confirmedWrites.close(deadline);
+        readiness.close();
+        topic.close();
     }
 }

@@ -1,9 +1,9 @@
 package dev.shelfmark.plugin.bridge;
 
-import dev.shelfmark.plugin.CataloguePlugin;
 import dev.shelfmark.plugin.bridge.InFlightWrites.Permit;
 import dev.shelfmark.plugin.cluster.ClusterSnapshot;
 import dev.shelfmark.plugin.config.PluginEnvironment;
+import dev.shelfmark.plugin.metrics.RlmmMetrics;
 import dev.shelfmark.plugin.writes.PendingWrites;
 import dev.shelfmark.plugin.writes.PendingWrites.Write;
 import dev.shelfmark.plugin.writes.WriteRequest;
@@ -46,7 +46,8 @@ final class ConfirmedWrites {
 
     private final InFlightWrites permits;
     private final TopicManager topic;
-    private final CataloguePlugin catalogue;
+    private final Bridge.Catalogue catalogue;
+    private final RlmmMetrics metrics;
     private final ScheduledExecutorService thread;
     private final PendingWrites pendingWrites;
 
@@ -62,11 +63,13 @@ final class ConfirmedWrites {
             int brokerId,
             InFlightWrites permits,
             TopicManager topic,
-            CataloguePlugin catalogue,
+            Bridge.Catalogue catalogue,
+            RlmmMetrics metrics,
             PluginEnvironment environment) {
         this.permits = permits;
         this.topic = topic;
         this.catalogue = catalogue;
+        this.metrics = metrics;
         this.thread = environment.scheduler(brokerId, "bridge");
         // Not on the sending thread, which Kafka's producer may block.
         this.pendingWrites = new PendingWrites(
@@ -154,7 +157,7 @@ final class ConfirmedWrites {
                 }
                 answer = pending.request.toTopic().on(manager.get());
             } else {
-                answer = catalogue.write(pending.request);
+                answer = catalogue.writes().write(pending.request);
             }
         } catch (IllegalStateException notStarted) {
             // Kafka's manager is starting or closing, and has sent nothing.
@@ -223,11 +226,9 @@ final class ConfirmedWrites {
         } else if (snapshot.writable() == written.where()) {
             pending.complete(null);
         } else {
-            catalogue
-                    .metrics()
-                    .increment(
-                            "bridge-writes-carried-over-total",
-                            "writes that were repeated because the source of truth had changed");
+            metrics.increment(
+                    "bridge-writes-carried-over-total",
+                    "writes that were repeated because the source of truth had changed");
             LOG.info(
                     "{} was written to the {} before the cluster was {} (revision {}): writing it to the {} too",
                     pending.request,

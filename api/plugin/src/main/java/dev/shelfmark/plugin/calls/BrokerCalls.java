@@ -1,27 +1,20 @@
 package dev.shelfmark.plugin.calls;
 
-import dev.shelfmark.catalogue.SegmentCatalogue;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
-import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.kafka.TopicCall;
-import dev.shelfmark.plugin.CataloguePlugin;
 import dev.shelfmark.plugin.bridge.Bridge;
-import dev.shelfmark.plugin.bridge.TopicProbe;
 import dev.shelfmark.plugin.broker.BrokerThread;
 import dev.shelfmark.plugin.broker.LogStartProtection;
 import dev.shelfmark.plugin.broker.MetadataThread;
 import dev.shelfmark.plugin.broker.RetentionCycles;
-import dev.shelfmark.plugin.config.PluginEnvironment;
-import dev.shelfmark.plugin.metrics.RlmmMetrics;
+import dev.shelfmark.plugin.writes.DeletionWrites;
 import dev.shelfmark.plugin.writes.WriteRequest;
-import dev.shelfmark.store.cluster.Safeguard;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
@@ -30,32 +23,31 @@ import org.apache.kafka.server.log.remote.storage.RemotePartitionDeleteMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 
 /**
- * A running plugin. Each method states one of Kafka's calls for both sources of truth, and the {@link Bridge} chooses
+ * Where every call of Kafka's begins. Each method states one of Kafka's calls for both sources of truth, and the {@link Bridge} chooses
  * between them. On their way, the calls pass the workarounds for Kafka's own arithmetic, {@link RetentionCycles} and
  * {@link LogStartProtection}. Thread-safe.
  */
 public final class BrokerCalls {
 
     private final MetadataThread metadataThread = new MetadataThread();
-    private final RetentionCycles retention;
-    private final CataloguePlugin plugin;
-    private final CatalogueReads reads;
     private final Bridge bridge;
+    private final CatalogueReads reads;
+    private final Announcements announcements;
+    private final DeletionWrites deletions;
+    private final RetentionCycles retention;
 
-    /**
-     * Starts the plugin, which connects in the background.
-     *
-     * @param loader finds the class of Kafka's own manager
-     * @param probe says whether Kafka's own manager could start
-     */
-    public BrokerCalls(RlmmConfig config, ClassLoader loader, TopicProbe probe, PluginEnvironment environment) {
-
-        this.retention = new RetentionCycles(environment.ticker());
-        this.plugin = new CataloguePlugin(config, environment);
-        this.reads = new CatalogueReads(plugin, metadataThread, environment.ticker());
-        this.bridge = new Bridge(plugin, config, loader, probe, environment);
-        plugin.watch().safeguards().watch(Safeguard.THREAD_NAMES, retention::unknownThreadNote);
-        plugin.start(bridge);
+    /** Creates the entry to a plugin's parts. */
+    public BrokerCalls(
+            Bridge bridge,
+            CatalogueReads reads,
+            Announcements announcements,
+            DeletionWrites deletions,
+            RetentionCycles retention) {
+        this.bridge = bridge;
+        this.reads = reads;
+        this.announcements = announcements;
+        this.deletions = deletions;
+        this.retention = retention;
     }
 
     /** Records that the upload of a segment begins. */
@@ -87,8 +79,8 @@ public final class BrokerCalls {
     public Optional<RemoteLogSegmentMetadata> lookup(TopicIdPartition partition, int epoch, long offset)
             throws RemoteStorageException {
         return read(
-                "lookup",
-                catalogue -> reads.lookup(catalogue, partition, epoch, offset),
+                Read.LOOKUP,
+                () -> reads.lookup(partition, epoch, offset),
                 topic -> topic.remoteLogSegmentMetadata(partition, epoch, offset));
     }
 
@@ -96,16 +88,16 @@ public final class BrokerCalls {
     public Optional<RemoteLogSegmentMetadata> nextWithTxnIndex(TopicIdPartition partition, int epoch, long offset)
             throws RemoteStorageException {
         return read(
-                "next-with-txn-index",
-                catalogue -> reads.nextWithTxnIndex(catalogue, partition, epoch, offset),
+                Read.NEXT_WITH_TXN_INDEX,
+                () -> reads.nextWithTxnIndex(partition, epoch, offset),
                 topic -> topic.nextSegmentWithTxnIndex(partition, epoch, offset));
     }
 
     /** Returns the highest tiered offset of a leader epoch. */
     public Optional<Long> highestOffset(TopicIdPartition partition, int epoch) throws RemoteStorageException {
         Optional<Long> highest = read(
-                "highest-offset",
-                catalogue -> reads.highestOffset(catalogue, partition, epoch),
+                Read.HIGHEST_OFFSET,
+                () -> reads.highestOffset(partition, epoch),
                 topic -> topic.highestOffsetForEpoch(partition, epoch));
         // An answer from the topic counts too: Kafka does not ask again after a cutover.
         highest.ifPresent(offset -> retention.onHighestOffsetAnswered(partition, offset));
@@ -115,15 +107,16 @@ public final class BrokerCalls {
     /** Lists a partition's segments. Retention and a topic's deletion begin with this call. */
     public Iterator<RemoteLogSegmentMetadata> list(TopicIdPartition partition) throws RemoteStorageException {
         retention.end();
+        boolean isDeletion = metadataThread.isCalling();
         try {
             Iterator<RemoteLogSegmentMetadata> segments = read(
-                    "list",
-                    catalogue -> reads.list(catalogue, partition),
+                    Read.LIST,
+                    () -> isDeletion ? reads.listForDeletion(partition) : reads.list(partition),
                     topic -> topic.listRemoteLogSegments(partition));
             return LogStartProtection.highestFirst(retention.begin(partition, segments));
         } catch (ReplicaNotAvailableException e) {
-            if (metadataThread.isCalling()) {
-                plugin.deletions().logAbandoned(partition, e);
+            if (isDeletion) {
+                deletions.logAbandoned(partition, e);
             }
             throw e;
         }
@@ -137,31 +130,35 @@ public final class BrokerCalls {
             return Collections.emptyIterator();
         }
         Iterator<RemoteLogSegmentMetadata> segments = read(
-                "list-epoch",
-                catalogue -> reads.list(catalogue, partition, epoch),
+                Read.LIST_EPOCH,
+                () -> reads.list(partition, epoch),
                 topic -> topic.listRemoteLogSegments(partition, epoch));
         return isRetention ? retention.ofEpoch(epoch, segments) : segments;
     }
 
     private boolean mustHideSegments(TopicIdPartition partition) throws RemoteStorageException {
-        return LogStartProtection.mustHide(read(
-                "list-epoch",
-                catalogue -> reads.peek(catalogue, partition),
-                topic -> topic.listRemoteLogSegments(partition)));
+        return LogStartProtection.mustHide(
+                read(Read.LIST_EPOCH, () -> reads.peek(partition), topic -> topic.listRemoteLogSegments(partition)));
     }
 
     /** Returns the bytes of the segments of a leader epoch. */
     public long sizeInBytes(TopicIdPartition partition, int epoch) throws RemoteStorageException {
         return read(
-                "size",
-                catalogue -> reads.sizeInBytes(catalogue, partition, epoch),
-                topic -> topic.remoteLogSize(partition, epoch));
+                Read.SIZE, () -> reads.sizeInBytes(partition, epoch), topic -> topic.remoteLogSize(partition, epoch));
     }
 
-    private <T> T read(String call, Function<SegmentCatalogue, T> ofCatalogue, TopicCall<T> ofTopic)
-            throws RemoteStorageException {
+    /** A read of the catalogue. */
+    private interface CatalogueCall<T> {
+        T get() throws RemoteStorageException;
+    }
+
+    private <T> T read(Read read, CatalogueCall<T> ofCatalogue, TopicCall<T> ofTopic) throws RemoteStorageException {
         try {
-            return bridge.read(call, ofCatalogue, ofTopic);
+            return switch (bridge.sourceToRead()) {
+                case CATALOGUE -> ofCatalogue.get();
+                case TOPIC -> bridge.readTopic(ofTopic);
+                case NOWHERE -> throw reads.reject(read);
+            };
         } catch (ReplicaNotAvailableException e) {
             retention.onReadFailure();
             throw BrokerThread.delayed(e);
@@ -176,13 +173,14 @@ public final class BrokerCalls {
         metadataThread.onAnnouncement();
         retention.onBecomeLeader(leaders);
         retention.onResignation(followers);
+        announcements.onLeadershipChanges(leaders, followers);
         bridge.onLeadershipChanges(leaders, followers);
     }
 
     /** Forgets partitions that this broker no longer has. Never blocks or throws. */
     public void onStopPartitions(Set<TopicIdPartition> partitions) {
         retention.onStopPartitions(partitions);
-        reads.onStopPartitions(partitions);
+        announcements.onStopPartitions(partitions);
         bridge.onStopPartitions(partitions);
     }
 
@@ -191,15 +189,5 @@ public final class BrokerCalls {
         // Each of Kafka's tasks begins with this call.
         retention.end();
         return bridge.isReady(partition);
-    }
-
-    /** Returns the plugin's metrics. */
-    public RlmmMetrics metrics() {
-        return plugin.metrics();
-    }
-
-    /** Waits a limited time for writes under way, then closes everything. Safe to call twice. */
-    public void close() {
-        bridge.close();
     }
 }

@@ -1,80 +1,173 @@
 package dev.shelfmark.plugin.calls;
 
+import dev.shelfmark.catalogue.CatalogueException;
 import dev.shelfmark.catalogue.SegmentCatalogue;
+import dev.shelfmark.kafka.KafkaExceptions;
 import dev.shelfmark.kafka.KafkaMapping;
-import dev.shelfmark.plugin.CataloguePlugin;
 import dev.shelfmark.plugin.broker.BrokerThread;
 import dev.shelfmark.plugin.broker.FollowerPolls;
-import dev.shelfmark.plugin.broker.MetadataThread;
+import dev.shelfmark.plugin.broker.LogStartProtection;
+import dev.shelfmark.plugin.cluster.CallGate;
+import dev.shelfmark.plugin.failover.Failover;
+import dev.shelfmark.plugin.metrics.RlmmMetrics;
+import dev.shelfmark.plugin.writes.DeletionWrites;
+import dev.shelfmark.retry.LogThrottle;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.StoreException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The catalogue's answers in Kafka's types. Each method gets the catalogue from the gate, once that has let the call in. */
-final class CatalogueReads {
+/**
+ * Takes Kafka's reads through the gate to the catalogue, measures them, and gives the answers in Kafka's types. A read that
+ * cannot be answered now throws {@link ReplicaNotAvailableException}, which Kafka retries. Thread-safe.
+ */
+public final class CatalogueReads {
 
-    private final CataloguePlugin plugin;
-    private final MetadataThread metadataThread;
+    private static final Logger LOG = LoggerFactory.getLogger(CatalogueReads.class);
+
+    private final CallGate gate;
+    private final SegmentCatalogue catalogue;
+    private final Failover failover;
+    private final DeletionWrites deletions;
+    private final RlmmMetrics metrics;
+    private final Ticker ticker;
     private final FollowerPolls followerPolls;
+    private final LogThrottle failures = new LogThrottle(Duration.ofMinutes(1));
 
-    CatalogueReads(CataloguePlugin plugin, MetadataThread metadataThread, Ticker ticker) {
-        this.metadataThread = metadataThread;
-        this.plugin = plugin;
+    /** Creates the path of a read. */
+    public CatalogueReads(
+            CallGate gate,
+            SegmentCatalogue catalogue,
+            Failover failover,
+            DeletionWrites deletions,
+            RlmmMetrics metrics,
+            Ticker ticker) {
+        this.gate = gate;
+        this.catalogue = catalogue;
+        this.failover = failover;
+        this.deletions = deletions;
+        this.metrics = metrics;
+        this.ticker = ticker;
         this.followerPolls = new FollowerPolls(ticker);
     }
 
-    /** A replica fetcher's lookup may be the one with which a replica starts its log. A consumer's drops no local data. */
-    Optional<RemoteLogSegmentMetadata> lookup(
-            SegmentCatalogue catalogue, TopicIdPartition partition, int epoch, long offset) {
-        PartitionKey key = plugin.comparedKey(partition);
-        Optional<SegmentRecord> found = catalogue.lookup(key, epoch, offset, Function.identity());
-        if (BrokerThread.mayStartAReplica()) {
-            found = plugin.failover().journalled(key, found);
+    Optional<RemoteLogSegmentMetadata> lookup(TopicIdPartition partition, int epoch, long offset)
+            throws RemoteStorageException {
+        return answer(Read.LOOKUP, partition, key -> {
+            Optional<SegmentRecord> found = catalogue.lookup(key, epoch, offset, Function.identity());
+            // A consumer's lookup drops no local data, so it need not wait for the disk.
+            if (found.isPresent() && BrokerThread.mayStartAReplica()) {
+                failover.syncBeforeAnswering(key, found.get());
+            }
+            return found.map(toKafka(partition));
+        });
+    }
+
+    Optional<RemoteLogSegmentMetadata> nextWithTxnIndex(TopicIdPartition partition, int epoch, long offset)
+            throws RemoteStorageException {
+        return answer(
+                Read.NEXT_WITH_TXN_INDEX,
+                partition,
+                key -> catalogue.nextWithTxnIndex(key, epoch, offset, toKafka(partition)));
+    }
+
+    Optional<Long> highestOffset(TopicIdPartition partition, int epoch) throws RemoteStorageException {
+        return answer(Read.HIGHEST_OFFSET, partition, key -> {
+            Optional<Long> highest = followerPolls.highestOffset(catalogue, key, epoch);
+            highest.ifPresent(offset -> failover.syncBeforeAnswering(key, epoch, offset));
+            return highest;
+        });
+    }
+
+    Iterator<RemoteLogSegmentMetadata> list(TopicIdPartition partition) throws RemoteStorageException {
+        return answer(
+                Read.LIST,
+                partition,
+                key -> metrics.led().trackSize(partition, catalogue.list(key, toKafka(partition))));
+    }
+
+    /** Returns the list with which Kafka begins to delete a partition, and prepares for the reports that follow. */
+    Iterator<RemoteLogSegmentMetadata> listForDeletion(TopicIdPartition partition) throws RemoteStorageException {
+        return answer(Read.LIST, partition, key -> {
+            List<RemoteLogSegmentMetadata> listed = new ArrayList<>();
+            catalogue.list(key, toKafka(partition)).forEachRemaining(listed::add);
+            failover.onDeletionBegun(key);
+            deletions.onListed(partition, listed);
+            return Collections.unmodifiableList(listed).iterator();
+        });
+    }
+
+    /** Lists a whole partition for {@link LogStartProtection#mustHide}. It counts neither as retention nor as a deletion. */
+    Iterator<RemoteLogSegmentMetadata> peek(TopicIdPartition partition) throws RemoteStorageException {
+        return answer(Read.LIST_EPOCH, partition, key -> catalogue.list(key, toKafka(partition)));
+    }
+
+    Iterator<RemoteLogSegmentMetadata> list(TopicIdPartition partition, int epoch) throws RemoteStorageException {
+        return answer(Read.LIST_EPOCH, partition, key -> catalogue.list(key, epoch, toKafka(partition)));
+    }
+
+    long sizeInBytes(TopicIdPartition partition, int epoch) throws RemoteStorageException {
+        return answer(Read.SIZE, partition, key -> catalogue.sizeInBytes(key, epoch));
+    }
+
+    private <T> T answer(Read read, TopicIdPartition partition, Function<PartitionKey, T> query)
+            throws RemoteStorageException {
+        long began = ticker.nanoTime();
+        try {
+            Optional<String> refusal = gate.readRefusal(began);
+            if (refusal.isPresent()) {
+                metrics.recordFailure(read.label);
+                throw KafkaExceptions.notReady(refusal.get());
+            }
+            return query.apply(gate.prepare(partition));
+        } catch (CatalogueException.PartitionDeleted e) {
+            // As in Kafka's own manager.
+            throw new RemoteResourceNotFoundException(recordFailure(read, e));
+        } catch (StoreException | CatalogueException e) {
+            throw KafkaExceptions.notReady(recordFailure(read, e));
+        } finally {
+            metrics.call(read.label).record(ticker.nanoTime() - began);
         }
-        return found.map(toKafka(partition));
     }
 
-    Optional<RemoteLogSegmentMetadata> nextWithTxnIndex(
-            SegmentCatalogue catalogue, TopicIdPartition partition, int epoch, long offset) {
-        return catalogue.nextWithTxnIndex(plugin.comparedKey(partition), epoch, offset, toKafka(partition));
+    /** Returns the failure's message. There may be thousands of failures, and Kafka retries them without a line in its log. */
+    private String recordFailure(Read read, RuntimeException failure) {
+        metrics.recordFailure(read.label);
+        String reason = String.valueOf(failure.getMessage());
+        LOG.debug("{} cannot be answered", read.label, failure);
+        failures.log(
+                failure.getClass(),
+                omitted -> LOG.warn(
+                        "{} cannot be answered ({} more failures of this kind since the last such line): {}",
+                        read.label,
+                        omitted,
+                        reason));
+        return reason;
     }
 
-    Optional<Long> highestOffset(SegmentCatalogue catalogue, TopicIdPartition partition, int epoch) {
-        PartitionKey key = plugin.comparedKey(partition);
-        Optional<Long> highest = followerPolls.highestOffset(catalogue, key, epoch);
-        return plugin.failover().journalled(key, epoch, highest);
+    /** Returns the failure of a read that came while the cluster had no source of truth. */
+    ReplicaNotAvailableException reject(Read read) {
+        metrics.recordRejection(read.label);
+        return KafkaExceptions.notReady(gate.whyThereIsNoSource(ticker.nanoTime()));
     }
 
-    Iterator<RemoteLogSegmentMetadata> list(SegmentCatalogue catalogue, TopicIdPartition partition) {
-        PartitionKey key = plugin.comparedKey(partition);
-        Iterator<RemoteLogSegmentMetadata> segments = catalogue.list(key, toKafka(partition));
-        if (metadataThread.isCalling()) {
-            return plugin.listedForDeletion(partition, segments);
-        }
-        return plugin.metrics().led().trackSize(partition, segments);
-    }
-
-    Iterator<RemoteLogSegmentMetadata> list(SegmentCatalogue catalogue, TopicIdPartition partition, int epoch) {
-        return catalogue.list(plugin.comparedKey(partition), epoch, toKafka(partition));
-    }
-
-    /** Lists a partition for the plugin's own decisions, so that it counts neither as retention nor as a deletion. */
-    Iterator<RemoteLogSegmentMetadata> peek(SegmentCatalogue catalogue, TopicIdPartition partition) {
-        return catalogue.list(plugin.comparedKey(partition), toKafka(partition));
-    }
-
-    long sizeInBytes(SegmentCatalogue catalogue, TopicIdPartition partition, int epoch) {
-        return catalogue.sizeInBytes(plugin.comparedKey(partition), epoch);
-    }
-
-    void onStopPartitions(Set<TopicIdPartition> partitions) {
-        partitions.forEach(partition -> followerPolls.forget(plugin.key(partition)));
+    void forget(Set<PartitionKey> partitions) {
+        partitions.forEach(followerPolls::forget);
     }
 
     private static Function<SegmentRecord, RemoteLogSegmentMetadata> toKafka(TopicIdPartition partition) {

@@ -29,7 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The journal, its guard and its replay, assembled for one broker. Thread-safe, except where a method says otherwise. */
 public final class Failover {
@@ -53,16 +53,17 @@ public final class Failover {
     private final JournalReplay replay;
     private final ReplayScheduler scheduler;
 
-    private final SegmentCatalogue catalogue;
+    private final WatermarkGuard guard;
+
+    private volatile @Nullable SegmentCatalogue catalogue;
 
     private volatile ClusterState clusterState = ClusterState.RESTORING;
     private Deadline nextUpkeep;
 
     /**
-     * Assembles the parts. Reads no file yet.
+     * Assembles the parts. Reads no file yet. The caller must {@link #attach} the catalogue before the first poll.
      *
      * @param mayWrite whether the database is trusted, and no other process can be working as this broker
-     * @param catalogue creates the catalogue that this guard protects
      */
     public Failover(
             String clusterId,
@@ -71,8 +72,7 @@ public final class Failover {
             LocalLogs localLogs,
             BoundedReads reads,
             BooleanSupplier mayWrite,
-            PluginEnvironment environment,
-            Function<PartitionGuard, SegmentCatalogue> catalogue) {
+            PluginEnvironment environment) {
         this.ticker = environment.ticker();
         this.mayWrite = mayWrite;
         this.replayThread = environment.pool(brokerId, "replay", 1, Integer.MAX_VALUE);
@@ -98,13 +98,22 @@ public final class Failover {
                 this::permission,
                 replayThread,
                 ticker);
-        this.catalogue = catalogue.apply(new WatermarkGuard(journal, writer, locks, scheduler));
+        this.guard = new WatermarkGuard(journal, writer, locks, scheduler);
         this.nextUpkeep = Deadline.in(Duration.ZERO, ticker);
     }
 
-    /** Returns the catalogue. */
-    public SegmentCatalogue catalogue() {
-        return catalogue;
+    /** Returns the guard to which the catalogue must show every state of a partition before it uses that state. */
+    public PartitionGuard guard() {
+        return guard;
+    }
+
+    /** Names the guarded catalogue. The journal takes rows from its cache, and a replay invalidates that cache. */
+    public void attach(SegmentCatalogue guarded) {
+        catalogue = guarded;
+    }
+
+    private SegmentCatalogue catalogue() {
+        return Objects.requireNonNull(catalogue, "no catalogue is attached");
     }
 
     private ReplayScheduler.Permission permission() {
@@ -115,7 +124,7 @@ public final class Failover {
     }
 
     private void invalidate(PartitionKey key) {
-        catalogue.invalidate(key);
+        catalogue().invalidate(key);
     }
 
     /** Returns where the journal is. */
@@ -199,30 +208,28 @@ public final class Failover {
 
     /** Drops what was read before the database may have failed over. Only the polling thread calls it. */
     public void onServerChanged() {
-        catalogue.invalidateCache();
+        catalogue().invalidateCache();
         nextUpkeep = Deadline.in(Duration.ZERO, ticker);
     }
 
     /**
-     * Returns the highest offset of an epoch once the journal has it.
+     * Writes an epoch's highest offset to the journal, and waits until it is on disk.
      *
-     * @throws StoreException if it cannot be journalled; the answer must not be given then
+     * @throws StoreException if its rows cannot be read; Kafka must not learn the offset then
      */
-    public Optional<Long> journalled(PartitionKey key, int epoch, Optional<Long> highestOffset) {
-        highestOffset.ifPresent(offset -> writer.beforeAnswering(key, epoch, offset));
-        return highestOffset;
+    public void syncBeforeAnswering(PartitionKey key, int epoch, long highestOffset) {
+        writer.beforeAnswering(key, epoch, highestOffset);
     }
 
     /**
-     * Returns the segment after which a replica starts its log, once the journal has it. A leader's log never starts so.
+     * Does the same for the segment after which a follower starts its log. A leader's log never starts in that way.
      *
-     * @throws StoreException if it cannot be journalled; the answer must not be given then
+     * @throws StoreException if the rows cannot be read; Kafka must not learn of the segment then
      */
-    public Optional<SegmentRecord> journalled(PartitionKey key, Optional<SegmentRecord> segment) {
+    public void syncBeforeAnswering(PartitionKey key, SegmentRecord segment) {
         if (!assignments.isLed(key)) {
-            segment.ifPresent(found -> writer.beforeAnswering(key, found));
+            writer.beforeAnswering(key, segment);
         }
-        return segment;
     }
 
     /** Records that Kafka begins to delete all segments of a partition. That lasts until it stops the partition. */
@@ -259,7 +266,7 @@ public final class Failover {
     /** Returns this broker's partitions that wait for a repair, the most serious cause first. */
     public List<QuarantinedPartition> quarantinedPartitions() {
         Map<PartitionKey, Quarantine> causes = new HashMap<>();
-        catalogue.damagedPartitions().stream()
+        catalogue().damagedPartitions().stream()
                 .filter(assignments::isLed)
                 .forEach(key -> causes.put(key, Quarantine.DAMAGED));
         causes.putAll(locks.all());

@@ -64,29 +64,42 @@ final class AdmissionRules {
     }
 
     /**
-     * Decides for a process that has started without a checkpoint, and so cannot judge the catalogue. The process does
-     * not join a catalogue that another broker refuses. If it has joined already, it leaves once most brokers refuse the
-     * catalogue and have never worked with it.
+     * Decides for a process that has started without a checkpoint. It cannot judge the catalogue, so it relies on the other
+     * brokers. For example, a broker with new disks must not open on an empty database that the rest of its cluster refuses.
      *
-     * @param seen what the process has seen since its start, or null
+     * @param seen what the process has seen since its start, or null if it has not opened yet
      */
     static Admission admitNewcomer(@Nullable CatalogueCheckpoint seen, Observation now) {
         Admission admission = admit(seen, now);
-        List<BrokerRecord> brokers = now.coordination().brokers();
-        List<BrokerRecord> disputing = brokers.stream()
-                .filter(broker -> dispute(broker, now).isPresent())
-                .filter(broker -> seen == null || hasNeverRegistered(broker))
-                .toList();
-        long registered =
-                brokers.stream().filter(broker -> !hasNeverRegistered(broker)).count();
-        boolean isDisputed = !disputing.isEmpty() && (seen == null || disputing.size() >= registered);
-        if (admission instanceof Admission.Admit && isDisputed) {
-            return follow(disputing.get(0), dispute(disputing.get(0), now).orElseThrow());
+        if (!(admission instanceof Admission.Admit)) {
+            return admission;
         }
-        return admission;
+        List<BrokerRecord> objectors = now.coordination().brokers().stream()
+                .filter(broker -> dispute(broker, now).isPresent())
+                .toList();
+        if (seen != null) {
+            objectors = outsidersThatPrevail(objectors, now);
+        }
+        return objectors.isEmpty()
+                ? admission
+                : follow(objectors.get(0), dispute(objectors.get(0), now).orElseThrow());
     }
 
-    private static boolean hasNeverRegistered(BrokerRecord broker) {
+    /**
+     * A newcomer that has opened already may simply have been the first to reach a wrong database. It gives way if the
+     * objectors that have never worked with this catalogue are at least as many as the brokers that have. A single
+     * misconfigured broker therefore cannot close a new cluster of several.
+     */
+    private static List<BrokerRecord> outsidersThatPrevail(List<BrokerRecord> objectors, Observation now) {
+        List<BrokerRecord> outsiders =
+                objectors.stream().filter(AdmissionRules::hasNeverRegistered).toList();
+        long members = now.coordination().brokers().stream()
+                .filter(broker -> !hasNeverRegistered(broker))
+                .count();
+        return outsiders.size() >= members ? outsiders : List.of();
+    }
+
+    static boolean hasNeverRegistered(BrokerRecord broker) {
         return broker.registration().state() == BrokerRegistration.State.NONE;
     }
 
@@ -145,19 +158,6 @@ final class AdmissionRules {
     /** Whether the broker's settings name another address than before. It may be another name of the same server. */
     static boolean hasOtherAddress(CatalogueCheckpoint seen, Observation now) {
         return !seen.address().equals(now.address());
-    }
-
-    /**
-     * Returns the brokers that must answer at a new address before this broker uses that address. If the server's id
-     * differs, stopped brokers must answer too: they may have started on the original database since it was copied. If
-     * the id is the same, running brokers must still answer, because a snapshot of the server's disks has the same id.
-     */
-    static List<BrokerRecord> brokersToAsk(int brokerId, CatalogueCheckpoint seen, CoordinationState coordination) {
-        boolean looksTheSame = coordination.server().hasId(seen.serverId());
-        return coordination.brokers().stream()
-                .filter(other -> other.brokerId() != brokerId && !hasNeverRegistered(other))
-                .filter(other -> other.registration().isRunning() || !looksTheSame)
-                .toList();
     }
 
     /**

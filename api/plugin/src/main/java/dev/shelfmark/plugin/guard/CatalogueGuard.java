@@ -36,7 +36,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Whether the catalogue has lost commits is a question for each partition, and {@link Failover} answers it.
  *
- * <p>The answer is a {@link Verdict}. Only the polling thread calls this class, except where a method says otherwise.
+ * <p>The answer is a {@link Verdict}, and docs/design/refusals.md describes each refusal.
+ * Only the polling thread calls this class, except where a method says otherwise.
  */
 public final class CatalogueGuard {
 
@@ -48,7 +49,9 @@ public final class CatalogueGuard {
     private final Failover failover;
     private final Clock clock;
     private final Checkpoints checkpoints;
+    private final OwnRegistration registration;
     private final DuplicateBrokerGuard duplicates;
+    private final RefusalNotices notices;
     private final BrokerRecordWriter writer;
     private final IdentityCheck identity;
     private final UnimportedData unimportedData;
@@ -80,9 +83,11 @@ public final class CatalogueGuard {
         this.failover = failover;
         this.clock = environment.clock();
         this.checkpoints = new Checkpoints(broker, stateDirectory);
-        this.duplicates = new DuplicateBrokerGuard(store, broker, failover::hasAssignments, ticker);
+        this.registration = new OwnRegistration(store, broker);
+        this.duplicates = new DuplicateBrokerGuard(broker, registration, failover::hasAssignments, ticker);
+        this.notices = new RefusalNotices(broker, registration);
         this.writer = new BrokerRecordWriter(store, broker, checkpoints, ticker);
-        this.identity = new IdentityCheck(broker, checkpoints, duplicates);
+        this.identity = new IdentityCheck(broker, checkpoints, duplicates, new NewAddressCheck(store, broker));
         this.unimportedData = new UnimportedData(broker, logDirectories);
         this.silentBrokers = new SilentBrokers(ticker);
     }
@@ -122,7 +127,7 @@ public final class CatalogueGuard {
     private Verdict check(@Nullable CatalogueCheckpoint seen, ClusterRecord cluster, long serverChanges)
             throws UnusableFileException {
         Observation now = observe(cluster, serverChanges);
-        duplicates.observe(now.coordination());
+        registration.observe(now.coordination());
         Admission admission =
                 checkpoints.isNewcomer() ? AdmissionRules.admitNewcomer(seen, now) : AdmissionRules.admit(seen, now);
         if (!(admission instanceof Admission.Admit)) {
@@ -186,7 +191,7 @@ public final class CatalogueGuard {
 
     private Verdict refuseAlone(Refusal refusal, Observation now) {
         trust.revoke();
-        tryToPublish(() -> duplicates.publishRefusal(refusal, now));
+        tryToPublish(() -> notices.publish(refusal, now));
         return new Verdict.Closed(refusal.reason());
     }
 
@@ -201,7 +206,7 @@ public final class CatalogueGuard {
     private void writeClosure(Refusal refusal, Observation now) {
         CoordinationState coordination = now.coordination();
         if (duplicates.register(checkpoints.directoryId()).isPresent()) {
-            duplicates.publishRefusal(
+            notices.publish(
                     new Refusal(Refusal.Kind.STRANGER, coordination.catalogueId(), Set.of(), refusal.reason()), now);
         } else if (duplicates.isRegistered()) {
             writer.writeClosure(coordination, refusal);
@@ -243,7 +248,9 @@ public final class CatalogueGuard {
         }
         // Background work needs the trust.
         failover.afterPoll();
-        tryToPublish(duplicates::onAdmitted);
+        if (duplicates.isRegistered()) {
+            tryToPublish(notices::onAdmitted);
+        }
         return new Verdict.Open(now.coordination());
     }
 

@@ -1,60 +1,35 @@
 package dev.shelfmark.plugin.guard;
 
-import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.retry.Ticker;
-import dev.shelfmark.store.CatalogueStore;
-import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
-import dev.shelfmark.store.cluster.CoordinationState;
-import dev.shelfmark.store.cluster.ProcessRefusal;
-import dev.shelfmark.store.cluster.Refusal;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * Ensures that only one process works as this broker, and that the other brokers use the same database.
+ * Ensures that only one process writes as this broker. A process that finds the broker registered to another process asks
+ * whether that one is still running ({@link LivenessProbe}), and may only read meanwhile. With a poll every 5 s:
  *
- * <p>Both need a liveness probe, which goes through the database: a process writes a <em>question</em> into a broker's {@link
- * BrokerRegistration}. If the registered process is running, it answers at its next poll by removing the question.
+ * <table>
+ *   <caption>What a starting process finds</caption>
+ *   <tr><th>the last process<th>this process
+ *   <tr><td>has shut down cleanly<td>registers at its first poll
+ *   <tr><td>was killed, and so leaves a question unanswered<td>registers after 10 s
+ *   <tr><td>answers twice, before Kafka has accepted this process<td>is refused, and asks again once Kafka has accepted it
+ *   <tr><td>answers twice, although Kafka has accepted this process<td>is refused until it restarts
+ * </table>
  *
  * <p>Not thread-safe, except for {@link #isRegistered}.
  */
 final class DuplicateBrokerGuard {
 
-    /** One answer proves little: a question is also gone after a rollback that the store does not report. */
-    private static final int ANSWERS_THAT_PROVE_A_RIVAL = 2;
-
-    private final CatalogueStore store;
     private final BrokerIdentity broker;
+    private final OwnRegistration registration;
     private final BooleanSupplier isAcceptedByKafka;
-    private final Ticker ticker;
-    private final Set<Integer> askedBrokers = new HashSet<>();
-
-    /** This broker's registration, as this poll has read or written it. */
-    private BrokerRegistration registration = BrokerRegistration.NONE;
-
-    /** The id of the server that this poll has read. */
-    private String serverId = "";
-
-    /**
-     * The server that got the last question. On any other server, a missing question may have been lost instead of
-     * answered.
-     */
-    private String askedServerId = "";
+    private final LivenessProbe probe;
 
     private Rivalry rivalry = Rivalry.NONE;
     private String rival = "";
-    private boolean isAsking;
     private boolean wasAcceptedAtFirstQuestion;
-    private int answers;
-    private Deadline answerDeadline;
-    private boolean hasPublishedRefusal;
     private volatile boolean isRegistered;
 
     /** What this process knows of a rival: another process with the same broker id. */
@@ -75,14 +50,13 @@ final class DuplicateBrokerGuard {
         PERMANENT
     }
 
-    /** @param isAcceptedByKafka whether Kafka has registered this process as the broker */
+    /** @param isAcceptedByKafka whether Kafka has assigned partitions to this process, which shows that it is the registered broker */
     DuplicateBrokerGuard(
-            CatalogueStore store, BrokerIdentity broker, BooleanSupplier isAcceptedByKafka, Ticker ticker) {
-        this.store = store;
+            BrokerIdentity broker, OwnRegistration registration, BooleanSupplier isAcceptedByKafka, Ticker ticker) {
         this.broker = broker;
+        this.registration = registration;
         this.isAcceptedByKafka = isAcceptedByKafka;
-        this.ticker = ticker;
-        this.answerDeadline = Deadline.in(Duration.ZERO, ticker);
+        this.probe = new LivenessProbe(broker.poll().multipliedBy(2), ticker);
     }
 
     /**
@@ -95,20 +69,12 @@ final class DuplicateBrokerGuard {
 
     /** Whether another process may be working as this broker, so that this process must not write in its name. */
     boolean isContested() {
-        return isAsking || rivalry != Rivalry.NONE;
-    }
-
-    /** Takes in a poll. Called before any other method that uses the store. */
-    void observe(CoordinationState coordination) {
-        registration = coordination.broker(broker.brokerId()).registration();
-        serverId = coordination.server().id();
+        return probe.isWaiting() || rivalry != Rivalry.NONE;
     }
 
     /**
      * Registers this process, asks whether the registered process is still running, or answers such a question.
-     *
-     * <p>The registration is free if the last process has stopped, or leaves a question unanswered for two polls. If it answers
-     * twice, it is a rival. So this takes several polls, and {@link #isRegistered} says whether it has succeeded.
+     * This can take several polls, and {@link #isRegistered} says whether it has succeeded.
      *
      * @return why a rival keeps the registration; empty while no rival is known
      */
@@ -116,13 +82,19 @@ final class DuplicateBrokerGuard {
         boolean mayTry =
                 rivalry == Rivalry.NONE || (rivalry == Rivalry.UNTIL_ACCEPTED && isAcceptedByKafka.getAsBoolean());
         if (mayTry) {
-            boolean isUnanswered = isAsking && registration.isAsked();
-            if (!registration.isRunning() || isOwn() || (isUnanswered && answerDeadline.passed())) {
+            BrokerRegistration found = registration.get();
+            boolean isFree = !found.isRunning() || found.process().equals(broker.process());
+            boolean isUnanswered = probe.isWaiting() && found.isAsked();
+            if (isFree || (isUnanswered && probe.isOverdue())) {
                 takeRegistration(directoryId);
             } else if (!isUnanswered) {
-                onRivalRegistered();
+                askRival(found);
             }
         }
+        return describeRival();
+    }
+
+    private Optional<String> describeRival() {
         String found = "another process works as broker " + broker.brokerId() + " of cluster " + broker.clusterId()
                 + ": " + rival + "; this one is " + broker.process() + ". ";
         String ofCopies =
@@ -137,116 +109,43 @@ final class DuplicateBrokerGuard {
         };
     }
 
-    private boolean isOwn() {
-        return registration.process().equals(broker.process());
-    }
-
+    /** The new registration has no question, so this also answers one. */
     private void takeRegistration(String directoryId) {
         BrokerRegistration own = BrokerRegistration.running(broker.process(), directoryId);
-        write(own.withRefusal(registration.refusal()));
-        isAsking = false;
-        answers = 0;
+        registration.write(own.withRefusal(registration.get().refusal()));
+        probe.reset();
         rivalry = Rivalry.NONE;
         isRegistered = true;
     }
 
-    private void onRivalRegistered() {
+    /** Counts the answer to the last question, if there was one. Then asks again, unless the answers prove a rival. */
+    private void askRival(BrokerRegistration found) {
         isRegistered = false;
-        rival = registration.process();
-        if (isAsking && serverId.equals(askedServerId)) {
-            answers++;
-        } else if (!isAsking && answers == 0) {
+        rival = found.process();
+        if (!probe.hasBegun()) {
             wasAcceptedAtFirstQuestion = isAcceptedByKafka.getAsBoolean();
         }
-        // If the write below fails, the missing question must not count as an answer.
-        isAsking = false;
-        if (answers >= ANSWERS_THAT_PROVE_A_RIVAL) {
+        probe.onNoQuestion(registration.serverId());
+        if (probe.provesLife()) {
             rivalry = wasAcceptedAtFirstQuestion ? Rivalry.PERMANENT : Rivalry.UNTIL_ACCEPTED;
-            answers = 0;
+            probe.reset();
             return;
         }
-        write(registration.withQuestion(broker.process()));
-        isAsking = true;
-        askedServerId = serverId;
-        restartWait();
+        registration.write(found.withQuestion(broker.process()));
+        // Only now: if the write fails, the missing question must not count as an answer.
+        probe.onAsked(registration.serverId());
     }
 
     /** Begins the wait for an answer again, for example because the other process may not have reached the store either. */
     void restartWait() {
-        answerDeadline = Deadline.in(broker.poll().multipliedBy(2), ticker);
-    }
-
-    /**
-     * Tells the command why this process stays closed. A heartbeat cannot say so, because it would overwrite the
-     * working process's heartbeat.
-     */
-    void publishRefusal(Refusal refusal, Observation now) {
-        ProcessRefusal notice = new ProcessRefusal(broker.process(), now.at(), refusal);
-        ProcessRefusal last = registration.refusal();
-        if (last != null
-                && last.process().equals(broker.process())
-                && last.refusal().kind() == Refusal.Kind.STRANGER) {
-            notice = notice.asOfUnregisteredProcess();
-        }
-        if (last == null || isDue(last, notice, now.at())) {
-            write(registration.withRefusal(notice));
-            hasPublishedRefusal = true;
-        }
-    }
-
-    private boolean isDue(ProcessRefusal last, ProcessRefusal next, Instant now) {
-        boolean isOtherNotice = !hasPublishedRefusal
-                || last.refusal().kind() != next.refusal().kind()
-                || !last.refusal().catalogueId().equals(next.refusal().catalogueId());
-        return isOtherNotice || last.at().plus(ProcessRefusal.RENEWAL).isBefore(now);
-    }
-
-    /**
-     * Withdraws this process's refusal, now that it uses the catalogue. If another process with its id refuses the
-     * catalogue, marks that refusal as coming from an unregistered process, so that the command does not close the
-     * cluster because of that refusal.
-     */
-    void onAdmitted() {
-        ProcessRefusal notice = registration.refusal();
-        if (notice == null || !isRegistered) {
-            return;
-        }
-        if (notice.process().equals(broker.process())) {
-            write(registration.withRefusal(null));
-            hasPublishedRefusal = false;
-        } else if (notice.refusal().kind().blamesCatalogue()) {
-            write(registration.withRefusal(notice.asOfUnregisteredProcess()));
-        }
-    }
-
-    /** Asks other brokers whether they use this database. Returns those that have not answered. */
-    List<Integer> ask(List<BrokerRecord> others) {
-        List<Integer> missing = new ArrayList<>();
-        for (BrokerRecord other : others) {
-            BrokerRegistration found = other.registration();
-            int id = other.brokerId();
-            if (!askedBrokers.contains(id) && !found.isAsked()) {
-                store.putRegistration(broker.clusterId(), id, found.withQuestion(broker.process()));
-            }
-            if (askedBrokers.add(id) || found.isAsked()) {
-                missing.add(id);
-            }
-        }
-        return missing;
+        probe.restartWait();
     }
 
     /** Releases the registration, so that the next process need not ask. */
     void leave() {
         if (isRegistered) {
             isRegistered = false;
-            write(BrokerRegistration.stopped(registration.directoryId()));
-        }
-    }
-
-    private void write(BrokerRegistration next) {
-        if (!next.equals(registration)) {
-            store.putRegistration(broker.clusterId(), broker.brokerId(), next);
-            registration = next;
+            registration.write(BrokerRegistration.stopped(registration.get().directoryId()));
         }
     }
 }

@@ -2,7 +2,6 @@ package dev.shelfmark.plugin.guard;
 
 import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.cluster.Refusal;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -20,15 +19,21 @@ final class IdentityCheck {
     private final BrokerIdentity broker;
     private final Checkpoints checkpoints;
     private final DuplicateBrokerGuard duplicates;
+    private final NewAddressCheck newAddress;
     private boolean hasCheckedDisks;
 
     /** The checkpoint that was found to be an older copy. It stays refused, even if a failover lowers the counter again. */
     private @Nullable CatalogueCheckpoint olderCheckpoint;
 
-    IdentityCheck(BrokerIdentity broker, Checkpoints checkpoints, DuplicateBrokerGuard duplicates) {
+    IdentityCheck(
+            BrokerIdentity broker,
+            Checkpoints checkpoints,
+            DuplicateBrokerGuard duplicates,
+            NewAddressCheck newAddress) {
         this.broker = broker;
         this.checkpoints = checkpoints;
         this.duplicates = duplicates;
+        this.newAddress = newAddress;
     }
 
     /**
@@ -75,22 +80,8 @@ final class IdentityCheck {
                 .map(reason -> refusal(Refusal.Kind.DUPLICATE_BROKER, now, reason));
     }
 
-    /** A new address may lead to a copy of the database, unless the other brokers answer there too. */
     private Optional<Refusal> aloneAtNewAddress(@Nullable CatalogueCheckpoint seen, Observation now) {
-        if (seen == null || !seen.isAbout(now.coordination()) || !AdmissionRules.hasOtherAddress(seen, now)) {
-            return Optional.empty();
-        }
-        List<Integer> missing =
-                duplicates.ask(AdmissionRules.brokersToAsk(broker.brokerId(), seen, now.coordination()));
-        if (missing.isEmpty()) {
-            return Optional.empty();
-        }
-        String reason = "this broker was given another database, " + now.address() + " instead of " + seen.address()
-                + ", and the brokers " + missing + " do not answer there. If they use the old database, one of the two"
-                + " is a copy: configure the same database on all brokers. This broker opens once all of them use it."
-                + " If they are gone permanently, run 'shelfmark state forget-broker'. See"
-                + " docs/lifecycle.md#move-the-catalogue";
-        return Optional.of(refusal(Refusal.Kind.MOVED_ALONE, now, reason));
+        return newAddress.objection(seen, now).map(reason -> refusal(Refusal.Kind.MOVED_ALONE, now, reason));
     }
 
     private static Refusal refusal(Refusal.Kind kind, Observation now, String reason) {

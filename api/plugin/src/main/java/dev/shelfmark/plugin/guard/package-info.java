@@ -1,7 +1,11 @@
 /**
- * Whether this broker may use the database that it has reached. {@code CatalogueGuard} is the state machine,
- * {@code AdmissionRules} compares the database with the broker's checkpoint, and {@code DuplicateBrokerGuard} makes sure
- * that one process works as the broker.
+ * Whether this broker may use the database that it has reached. docs/design/refusals.md numbers the rules, and gives the mistake
+ * that each protects against.
+ *
+ * <p>Begin with {@code CatalogueGuard}, which judges each poll. It asks {@code AdmissionRules} whether this is the catalogue in the
+ * broker's checkpoint, and {@code IdentityCheck} whether this process is the real broker. For example, if a staging broker is given
+ * production's URL, the first question fails if it has worked with a catalogue of its own, and the second if it was started from
+ * a copy of production's disks.
  */
 @NullMarked
 package dev.shelfmark.plugin.guard;

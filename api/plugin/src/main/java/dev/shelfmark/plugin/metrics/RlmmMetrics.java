@@ -141,6 +141,12 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
         return calls.computeIfAbsent(name, unused -> histogram("call", Map.of("operation", name)));
     }
 
+    /** Counts a call that has failed at once. */
+    public void recordRejection(String call) {
+        call(call).record(0);
+        recordFailure(call);
+    }
+
     /** Counts a failed call. */
     public void recordFailure(String call) {
         count("call-failures-total", "calls of the broker that failed", Map.of("operation", call), 1);

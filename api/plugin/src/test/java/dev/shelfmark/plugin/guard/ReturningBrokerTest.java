@@ -73,9 +73,9 @@ class ReturningBrokerTest {
                 logs,
                 reads,
                 () -> false,
-                PluginEnvironment.SYSTEM,
-                partitionGuard -> new SegmentCatalogue(
-                        reads, partitionGuard, CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run));
+                PluginEnvironment.SYSTEM);
+        failover.attach(new SegmentCatalogue(
+                reads, failover.guard(), CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run));
         return new CatalogueGuard(on, broker(1), trust, failover, state, logs, PluginEnvironment.SYSTEM);
     }
 
@@ -94,13 +94,14 @@ class ReturningBrokerTest {
     @Test
     void brokersStartingTogetherDoNotRespondForEachOthersPredecessors() {
         store.putRegistration("c", 1, BrokerRegistration.running("old-1", ""));
-        DuplicateBrokerGuard first = new DuplicateBrokerGuard(store, broker(1), () -> true, Ticker.SYSTEM);
-        DuplicateBrokerGuard second = new DuplicateBrokerGuard(store, broker(2), () -> true, Ticker.SYSTEM);
+        OwnRegistration registration = new OwnRegistration(store, broker(1));
+        DuplicateBrokerGuard first = new DuplicateBrokerGuard(broker(1), registration, () -> true, Ticker.SYSTEM);
+        NewAddressCheck second = new NewAddressCheck(store, broker(2));
 
-        first.observe(coordination());
+        registration.observe(coordination());
         assertThat(first.register("")).isEmpty();
         assertThat(second.ask(coordination().brokers())).containsExactly(1);
-        first.observe(coordination());
+        registration.observe(coordination());
         assertThat(first.register("")).isEmpty();
         assertThat(coordination().broker(1).registration().askedBy()).isEqualTo("new-1");
     }

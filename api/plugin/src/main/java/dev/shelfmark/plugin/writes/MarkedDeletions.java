@@ -1,11 +1,10 @@
-package dev.shelfmark.plugin;
+package dev.shelfmark.plugin.writes;
 
 import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.catalogue.rules.WriteOutcome;
 import dev.shelfmark.kafka.KafkaExceptions;
 import dev.shelfmark.plugin.broker.BrokerThread;
-import dev.shelfmark.plugin.writes.WriteRequest;
 import dev.shelfmark.store.SegmentState;
 import java.time.Clock;
 import java.util.ArrayList;

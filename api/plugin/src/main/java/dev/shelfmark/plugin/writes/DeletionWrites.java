@@ -1,17 +1,20 @@
-package dev.shelfmark.plugin;
+package dev.shelfmark.plugin.writes;
 
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.kafka.KafkaExceptions;
+import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.plugin.broker.BrokerThread;
 import dev.shelfmark.plugin.cluster.ClusterWatch;
-import dev.shelfmark.plugin.writes.WriteRequest;
-import dev.shelfmark.plugin.writes.WriteWindow;
+import dev.shelfmark.plugin.config.PluginEnvironment;
 import dev.shelfmark.retry.LogThrottle;
 import dev.shelfmark.retry.Ticker;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BiFunction;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,11 +43,40 @@ public final class DeletionWrites {
     private final WriteWindow window;
     private final MarkedDeletions marked;
 
-    DeletionWrites(ClusterWatch watch, int maxSegmentsPerCommit, MarkedDeletions marked, Ticker ticker) {
-        this.marked = marked;
+    /**
+     * Creates an instance without a deletion.
+     *
+     * @param timer ends the wait for reports that Kafka does not send
+     */
+    public DeletionWrites(
+            ClusterWatch watch,
+            int maxSegmentsPerCommit,
+            ScheduledExecutorService timer,
+            PluginEnvironment environment) {
+        this.marked = new MarkedDeletions(timer, environment.clock());
         this.watch = watch;
         this.window = new WriteWindow(maxSegmentsPerCommit);
-        this.ticker = ticker;
+        this.ticker = environment.ticker();
+    }
+
+    /** Expects the reports of the segments that the metadata thread has just listed. */
+    public void onListed(TopicIdPartition partition, List<RemoteLogSegmentMetadata> segments) {
+        marked.onListed(
+                partition,
+                segments.stream()
+                        .map(segment ->
+                                KafkaMapping.uuid(segment.remoteLogSegmentId().id()))
+                        .toList());
+    }
+
+    /** Expects no more reports, and writes those that still wait. */
+    public void onDeletionEnded() {
+        marked.onDeletionEnded();
+    }
+
+    /** Gathers no more reports, and passes on those that wait. */
+    public void close() {
+        marked.close();
     }
 
     /**

@@ -1,0 +1,92 @@
+package dev.shelfmark.plugin.cluster;
+
+import dev.shelfmark.catalogue.StoreTrust;
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.plugin.failover.Failover;
+import dev.shelfmark.plugin.guard.CatalogueGuard;
+import dev.shelfmark.store.PartitionKey;
+import java.util.Optional;
+import org.apache.kafka.common.TopicIdPartition;
+
+/**
+ * The one place that says whether a call may go ahead to the catalogue. It decides nothing by itself, but collects the
+ * conclusions of the polls, so it never waits for the store. docs/design/refusals.md explains each refusal.
+ *
+ * <table>
+ *   <caption>What a call needs</caption>
+ *   <tr><th>condition<th>decided by<th>reads<th>writes
+ *   <tr><td>a recent poll has accepted the database, and names the catalogue as the source of truth
+ *       <td>{@link CatalogueGuard}, {@link ClusterGate}<td>fail<td>fail
+ *   <tr><td>the server is still the one that this poll has examined<td>{@link StoreTrust}<td>fail<td>wait
+ *   <tr><td>no other process can be working as this broker<td>{@link CatalogueGuard}<td>go ahead<td>wait
+ * </table>
+ *
+ * <p>One more question can be answered only once a partition has been read: whether it has everything that this broker relies
+ * on, and is not being repaired. The catalogue puts that question to {@link Failover#guard} for every answer. Thread-safe.
+ */
+public final class CallGate {
+
+    private final String clusterId;
+    private final ClusterGate cluster;
+    private final StoreTrust trust;
+    private final CatalogueGuard guard;
+    private final ClusterWatch watch;
+    private final Failover failover;
+
+    /** Creates the gate from the parts that decide. */
+    public CallGate(
+            String clusterId,
+            ClusterGate cluster,
+            StoreTrust trust,
+            CatalogueGuard guard,
+            ClusterWatch watch,
+            Failover failover) {
+        this.clusterId = clusterId;
+        this.cluster = cluster;
+        this.trust = trust;
+        this.guard = guard;
+        this.watch = watch;
+        this.failover = failover;
+    }
+
+    /** Returns why a read must fail now; empty if it may go ahead. */
+    public Optional<String> readRefusal(long nowNanos) {
+        Optional<String> reason = cluster.closedBecause(nowNanos);
+        if (reason.isPresent() || trust.isGranted()) {
+            return reason;
+        }
+        watch.pollIfServerChanged();
+        return Optional.of("the database has changed, and this broker is examining it");
+    }
+
+    /** Returns why a write must fail now; empty if it may be queued until {@link #mayCommit}. */
+    public Optional<String> writeRefusal(long nowNanos) {
+        return readRefusal(nowNanos).filter(reason -> !guard.awaitsExamination());
+    }
+
+    /** Explains a call for which the last poll named no source of truth. The gate may have opened since then, and have no reason to give. */
+    public String whyThereIsNoSource(long nowNanos) {
+        return readRefusal(nowNanos).orElse("the cluster's state has just changed");
+    }
+
+    /** Whether a queued write, or a replay of the journal, may be committed now. */
+    public boolean mayCommit() {
+        watch.pollIfServerChanged();
+        return guard.mayWrite();
+    }
+
+    /** Whether Kafka's tasks should run for a partition. */
+    public boolean isReady(TopicIdPartition partition, long nowNanos) {
+        return readRefusal(nowNanos).isEmpty() && !failover.isQuarantined(KafkaMapping.key(clusterId, partition));
+    }
+
+    /**
+     * Returns the catalogue's key for a call that is not refused. The first call for a partition reads Kafka's files of it, so
+     * that its watermark covers the records that this broker has dropped.
+     */
+    public PartitionKey prepare(TopicIdPartition partition) {
+        PartitionKey key = KafkaMapping.key(clusterId, partition);
+        failover.compareWithLocalLog(key, partition.topic());
+        return key;
+    }
+}

@@ -1,0 +1,73 @@
+package dev.shelfmark.plugin.guard;
+
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.retry.Ticker;
+import java.time.Duration;
+
+/**
+ * Keeps track of the questions with which this process finds out whether another process is still running. The two cannot
+ * reach each other directly, so this process writes a <em>question</em> into the other's registration, and the other answers
+ * at its next poll by removing the question. Not thread-safe.
+ */
+final class LivenessProbe {
+
+    /** One answer proves little, because a question is also gone after a failover that the store does not report. */
+    private static final int ANSWERS_THAT_PROVE_LIFE = 2;
+
+    private final Duration patience;
+    private final Ticker ticker;
+
+    private boolean isWaiting;
+    private Deadline answerDeadline;
+    private int answers;
+
+    /** The server that got the last question. On any other server, a missing question may have been lost instead of answered. */
+    private String askedServerId = "";
+
+    /** @param patience how long a question must stay unanswered before the other process counts as dead */
+    LivenessProbe(Duration patience, Ticker ticker) {
+        this.patience = patience;
+        this.ticker = ticker;
+        this.answerDeadline = Deadline.in(Duration.ZERO, ticker);
+    }
+
+    boolean hasBegun() {
+        return isWaiting || answers > 0;
+    }
+
+    boolean isWaiting() {
+        return isWaiting;
+    }
+
+    boolean isOverdue() {
+        return answerDeadline.passed();
+    }
+
+    boolean provesLife() {
+        return answers >= ANSWERS_THAT_PROVE_LIFE;
+    }
+
+    /** Records that a question was written. */
+    void onAsked(String serverId) {
+        isWaiting = true;
+        askedServerId = serverId;
+        restartWait();
+    }
+
+    /** Records that a poll has found no question, which is an answer if one was asked on this server. */
+    void onNoQuestion(String serverId) {
+        if (isWaiting && serverId.equals(askedServerId)) {
+            answers++;
+        }
+        isWaiting = false;
+    }
+
+    void restartWait() {
+        answerDeadline = Deadline.in(patience, ticker);
+    }
+
+    void reset() {
+        isWaiting = false;
+        answers = 0;
+    }
+}

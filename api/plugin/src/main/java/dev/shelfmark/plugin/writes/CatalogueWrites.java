@@ -1,0 +1,95 @@
+package dev.shelfmark.plugin.writes;
+
+import dev.shelfmark.catalogue.rules.MetadataEvent;
+import dev.shelfmark.plugin.cluster.CallGate;
+import dev.shelfmark.plugin.guard.CatalogueGuard;
+import dev.shelfmark.plugin.metrics.RlmmMetrics;
+import dev.shelfmark.retry.Ticker;
+import dev.shelfmark.store.SegmentState;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** Takes Kafka's reports through the gate to the queues of the catalogue, and measures them. Thread-safe. */
+public final class CatalogueWrites {
+
+    private final CallGate gate;
+    private final WriteQueues queues;
+    private final DeletionWrites deletions;
+    private final CatalogueGuard guard;
+    private final RlmmMetrics metrics;
+    private final Duration timeout;
+    private final Ticker ticker;
+
+    /**
+     * Creates the path of a write.
+     *
+     * @param timeout how long a report may take, from the call to its commit
+     */
+    public CatalogueWrites(
+            CallGate gate,
+            WriteQueues queues,
+            DeletionWrites deletions,
+            CatalogueGuard guard,
+            RlmmMetrics metrics,
+            Duration timeout,
+            Ticker ticker) {
+        this.gate = gate;
+        this.queues = queues;
+        this.deletions = deletions;
+        this.guard = guard;
+        this.metrics = metrics;
+        this.timeout = timeout;
+        this.ticker = ticker;
+    }
+
+    /** Writes a report to the catalogue. Throws nothing; the future completes by a deadline. */
+    public CompletableFuture<Void> write(WriteRequest request) {
+        long began = ticker.nanoTime();
+        if (request.event() instanceof MetadataEvent.AddSegment) {
+            metrics.led().onUploadStarted(request.partition());
+        }
+        return start(request).whenComplete((done, failure) -> {
+            metrics.call(request.call()).record(ticker.nanoTime() - began);
+            if (failure == null) {
+                onCommitted(request);
+            } else {
+                metrics.recordFailure(request.call());
+            }
+        });
+    }
+
+    private CompletableFuture<Void> start(WriteRequest request) {
+        if (!request.deletesPartition()) {
+            return queue(request, timeout);
+        }
+        // These reports may wait for each other, so the gate is asked again when each has its turn.
+        return gate.writeRefusal(ticker.nanoTime())
+                .map(reason -> fail(request, reason))
+                .orElseGet(() -> deletions.submit(request, timeout, this::queue));
+    }
+
+    private CompletableFuture<Void> queue(WriteRequest request, Duration limit) {
+        return gate.writeRefusal(ticker.nanoTime())
+                .map(reason -> fail(request, reason))
+                .orElseGet(() -> queues.submit(gate.prepare(request.partition()), request, limit));
+    }
+
+    private void onCommitted(WriteRequest request) {
+        guard.onCommit();
+        if (request.event() instanceof MetadataEvent.UpdateSegment update
+                && update.state() == SegmentState.COPY_SEGMENT_FINISHED) {
+            metrics.led().onUploadFinished(request.partition());
+        }
+    }
+
+    /** Fails a write that came while the cluster had no source of truth. */
+    public CompletableFuture<Void> reject(WriteRequest request) {
+        metrics.recordRejection(request.call());
+        return fail(request, gate.whyThereIsNoSource(ticker.nanoTime()));
+    }
+
+    /** If the report is part of a deletion, this also tells the operator that Kafka has given that deletion up. */
+    private CompletableFuture<Void> fail(WriteRequest request, String reason) {
+        return deletions.reject(request, "the catalogue takes no writes now: " + reason);
+    }
+}
