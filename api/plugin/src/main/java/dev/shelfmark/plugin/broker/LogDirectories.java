@@ -44,6 +44,10 @@ public final class LogDirectories implements LocalLogs {
      * log directory for a partition, and does not start if it finds one with another name.
      */
     public Optional<Path> containing(Path path) {
+        if (path.equals(first)) {
+            // The default is always allowed, even below a former log directory whose files were left behind.
+            return Optional.empty();
+        }
         Path absolute = path.toAbsolutePath();
         if (upFrom(absolute.normalize()).skip(1).anyMatch(first.toAbsolutePath().normalize()::equals)) {
             return Optional.of(first);

@@ -254,7 +254,7 @@ public final class RetentionCycles {
 
         private final Set<Integer> listedEpochs = new HashSet<>();
 
-        /** Whether Kafka has listed an epoch twice. It does so only if {@code retention.bytes} may expire segments. */
+        /** Whether Kafka has listed an epoch twice. It does so whenever {@code retention.bytes} may expire segments. */
         private boolean hasAddedSizes;
 
         private @Nullable RemoteLogSegmentMetadata withHighestEnd;

@@ -19,7 +19,7 @@
  *       <td>{@code LogDirectories}<td>{@code KafkaVersionsBrokerTest}
  *   <tr><td>deletes all segments of a partition on the thread that announces leaderships
  *       <td>{@code MetadataThread}<td>{@code RenamedThreadsBrokerTest}
- *   <tr><td>lists an epoch twice in a cycle of retention only if it adds up sizes
+ *   <tr><td>lists an epoch twice in a cycle of retention whenever it adds up sizes
  *       <td>{@code RetentionCycles}<td>{@code KafkaVersionsBrokerTest}
  *   <tr><td>counts local and tiered segments twice until a new leader knows the highest tiered offset
  *       <td>{@code RetentionCycles}<td>{@code KafkaVersionsBrokerTest}

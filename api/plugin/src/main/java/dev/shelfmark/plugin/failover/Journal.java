@@ -58,7 +58,10 @@ final class Journal {
 
         private volatile Watermark watermark = Watermark.NONE;
 
-        /** The highest offset that the watermark has ever had. Only the end of the replica lowers it. */
+        /**
+         * The highest offset that the watermark has ever had. It outlasts a stop, because Kafka also stops a partition whose tiering
+         * is turned off, and its files may then still show offsets that were deleted on purpose.
+         */
         private EpochOffset highestRecorded = EpochOffset.NONE;
 
         /** False for a partition from a file of release 0.3.0, in which a new generation may have erased that offset. */
@@ -127,9 +130,14 @@ final class Journal {
      */
     synchronized void raiseToLocalLog(PartitionKey key, EpochOffset lastRemote) {
         Partition partition = partitions.get(key);
-        if (partition != null && !partition.knowsHighestRecorded) {
+        if (partition != null && partition.isStopped && lastRemote.equals(EpochOffset.NONE)) {
+            // A new replica, or one that has caught up with the end of its tiering, starts afresh.
+            append(key, new JournalEntry.Position(Watermark.NONE, Optional.of(EpochOffset.NONE)));
+        } else if (partition != null && !partition.knowsHighestRecorded) {
             // The journal of release 0.3.0 decides alone this one time.
-            append(key, new JournalEntry.Position(Watermark.NONE, Optional.of(lastRemote)));
+            append(
+                    key,
+                    new JournalEntry.Position(Watermark.NONE, Optional.of(lastRemote.max(partition.highestRecorded))));
         } else if (lastRemote.isAbove(partition == null ? EpochOffset.NONE : partition.highestRecorded)) {
             long version = watermark(key).minVersion();
             append(
@@ -187,7 +195,7 @@ final class Journal {
         partition.changedAtMs = line.timeMs();
         partition.isStopped = line.kind() == Kind.STOPPED;
         if (partition.isStopped) {
-            stop(key, partition);
+            stop(partition);
             return;
         }
         Watermark watermark = line.watermark();
@@ -195,10 +203,8 @@ final class Journal {
         partition.watermark = withdrawsOffsets ? watermark : partition.watermark.raisedTo(watermark);
         Optional<EpochOffset> recorded = line.highestRecorded();
         partition.knowsHighestRecorded |= recorded.isPresent();
-        partition.highestRecorded = partition
-                .highestRecorded
-                .max(recorded.orElse(EpochOffset.NONE))
-                .max(Watermark.latestOf(watermark.offsets()));
+        partition.highestRecorded =
+                recorded.orElse(partition.highestRecorded).max(Watermark.latestOf(watermark.offsets()));
         if (line.kind() != Kind.POSITION) {
             partition.lines.add(line);
             bytes += line.size();
@@ -209,15 +215,11 @@ final class Journal {
     }
 
     /** Deletions stay, and the generation that they have begun: tiering may be turned on again in a catalogue that lacks them. */
-    private void stop(PartitionKey key, Partition partition) {
+    private void stop(Partition partition) {
         removeLines(partition, line -> line.kind() == Kind.UPLOADS);
-        partition.watermark = Watermark.atVersion(partition.watermark.minVersion());
-        partition.highestRecorded = EpochOffset.NONE;
-        partition.knowsHighestRecorded = true;
+        partition.watermark =
+                partition.lines.isEmpty() ? Watermark.NONE : Watermark.atVersion(partition.watermark.minVersion());
         partition.isBehind = false;
-        if (partition.lines.isEmpty()) {
-            partitions.remove(key);
-        }
     }
 
     /** Drops a tenth at once, because finding the oldest lines visits all. */
@@ -279,8 +281,10 @@ final class Journal {
             boolean isLongGone =
                     now - partition.changedAtMs > UNASSIGNED_RETENTION.toMillis() && isUnassigned.test(key);
             removeLines(partition, line -> isLongGone || line.timeMs() < expiredBefore);
-            if (isLongGone || (partition.isStopped && partition.lines.isEmpty())) {
+            if (isLongGone) {
                 partitions.remove(key);
+            } else if (partition.isStopped && partition.lines.isEmpty()) {
+                partition.watermark = Watermark.NONE;
             }
         });
         if (expiredAtMs == 0 && bytes < bytesBefore) {

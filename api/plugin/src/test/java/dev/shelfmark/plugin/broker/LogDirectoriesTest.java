@@ -133,4 +133,12 @@ class LogDirectoriesTest {
 
         assertThat(directories.countTieredLogs()).isEqualTo(2);
     }
+
+    @Test
+    void theFirstLogDirectoryMayLieBelowAFormerOne(@TempDir Path former) throws IOException {
+        Files.createFile(former.resolve("recovery-point-offset-checkpoint"));
+        Path current = former.resolve("data");
+
+        assertThat(new LogDirectories(current, 1).containing(current)).isEmpty();
+    }
 }

@@ -228,6 +228,23 @@ class JournalTest {
         assertThat(start().watermark(ORDERS)).isEqualTo(at(19));
     }
 
+    /** A follower's files show the deleted offsets until it has fetched the leader's new log start offset. */
+    @Test
+    void offsetsThatWereDeletedWithTheTieringAreNotTakenForMissed() throws IOException {
+        Journal journal = start();
+        journal.append(ORDERS, upload(10));
+        EpochOffset dropped = Watermark.latestOf(journal.watermark(ORDERS).offsets());
+
+        journal.onStopped(ORDERS);
+        journal.expire(key -> true);
+        journal.awaitSync(ORDERS);
+
+        for (Journal turnedOnAgain : List.of(journal, start(), start())) {
+            turnedOnAgain.raiseToLocalLog(ORDERS, dropped);
+            assertThat(turnedOnAgain.watermark(ORDERS)).isEqualTo(Watermark.NONE);
+        }
+    }
+
     @Test
     void aPartitionIsForgottenWhenItIsStoppedOrLongUnassigned() throws IOException {
         PartitionKey gone = new PartitionKey("c", new UUID(1, 2), 1);
@@ -316,6 +333,10 @@ class JournalTest {
         journal.append(ORDERS, upload(90));
         journal.append(ORDERS, new JournalEntry.Deletions(Watermark.NONE, 0, 0, Map.of()));
         journal.onStopped(ORDERS);
+
+        // The new replica's first poll finds an empty log.
+        journal.raiseToLocalLog(ORDERS, EpochOffset.NONE);
+        journal.awaitSync(ORDERS);
 
         assertThat(offsetsAfterStart(4, 49)).isEqualTo(Map.of(4, 49L));
     }
