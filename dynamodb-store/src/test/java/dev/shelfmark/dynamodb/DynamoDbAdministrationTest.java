@@ -14,7 +14,7 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerRecord;
-import dev.shelfmark.store.cluster.BrokerRegistration;
+import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -322,12 +322,12 @@ final class DynamoDbAdministrationTest {
         for (Runnable use : List.<Runnable>of(administration::migrate, administration::schema, store::verify)) {
             assertThatThrownBy(use::run)
                     .isInstanceOf(StoreException.SchemaMismatch.class)
-                    .hasMessageContaining("with Shelfmark 0.2.0 first");
+                    .hasMessageContaining("first upgrade the brokers and the schema to Shelfmark 0.3.0");
         }
     }
 
     @Test
-    void legacyTextItemsKeepTheirMeaningAfterAnUpgrade() {
+    void itemsThatWereNeverRewrittenSinceVersion1CanBeRead() {
         String table = newTable();
         dynamoDb.administration(Map.of(DynamoDbStoreConfig.TABLE, table)).migrate();
         CatalogueStore store =
@@ -342,9 +342,9 @@ final class DynamoDbAdministrationTest {
                         .with("note", "replaced by cluster d"),
                 Item.of("progress#c", "0000000001")
                         .with("counter", 5)
-                        .with("regressedId", "first")
+                        .with("regressedId", "")
                         .with("seenIds", "")
-                        .with("reason", "why"),
+                        .with("reason", ""),
                 Item.of("progress#c", "PRESENCE#0000000001")
                         .with("process", "stopped")
                         .with("askedBy", ""));
@@ -352,8 +352,7 @@ final class DynamoDbAdministrationTest {
 
         assertThat(store.cluster("c").orElseThrow().condition()).isEqualTo(CatalogueCondition.REPLACED);
         BrokerRecord broker = store.coordination("c").orElseThrow().broker(1);
-        assertThat(broker.status().closedBecause()).isPresent();
-        assertThat(broker.registration()).isEqualTo(BrokerRegistration.stopped(""));
+        assertThat(broker).isEqualTo(new BrokerRecord(1, 5, BrokerStatus.NONE));
     }
 
     @Test

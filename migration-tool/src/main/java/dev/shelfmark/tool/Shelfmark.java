@@ -1,7 +1,6 @@
 package dev.shelfmark.tool;
 
 import com.google.common.base.Strings;
-import com.google.common.collect.Lists;
 import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.audit.ExplainCommand;
@@ -259,13 +258,6 @@ public final class Shelfmark implements Callable<Integer>, ToolContext.Root, Seg
     /** Runs before a command's arguments are parsed. The first argument is on the top of the stack. */
     private static boolean preprocess(
             Stack<String> arguments, CommandSpec command, @Nullable ArgSpec none, Map<String, Object> info) {
-        PrintWriter err = command.commandLine().getErr();
-        List<String> translated = ReleasedOptions.translate(
-                command.qualifiedName().substring("shelfmark ".length()),
-                Lists.reverse(arguments),
-                warning -> err.println("warning: " + warning));
-        arguments.clear();
-        arguments.addAll(Lists.reverse(translated));
         HyphenatedValues.prepare(arguments, command);
         return false;
     }

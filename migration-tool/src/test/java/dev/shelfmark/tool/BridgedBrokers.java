@@ -25,7 +25,7 @@ public final class BridgedBrokers implements AutoCloseable {
 
     static final Duration LEASE = Duration.ofSeconds(1);
 
-    /** The running brokers. {@code BRIDGE} follows the record; {@code CATALOGUE} is release 0.2 without bridge mode. */
+    /** The running brokers. {@code BRIDGE} follows the record; {@code CATALOGUE} keeps the long lease. */
     public final Map<Integer, Mode> modes = new ConcurrentHashMap<>();
 
     public final Set<Integer> deaf = ConcurrentHashMap.newKeySet();
@@ -129,7 +129,7 @@ public final class BridgedBrokers implements AutoCloseable {
     }
 
     private static String version(@Nullable Mode mode) {
-        return mode == Mode.CATALOGUE ? "0.2.0" : "1.0";
+        return mode == Mode.CATALOGUE ? "0.9" : "1.0";
     }
 
     private TopicManagerStatus topicManager(int id, ClusterState state) {

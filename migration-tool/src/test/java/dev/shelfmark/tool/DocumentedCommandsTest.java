@@ -63,7 +63,6 @@ class DocumentedCommandsTest {
     void aWrongOptionIsFound() {
         assertThat(wrong("check --no-such-option", false)).isPresent();
         assertThat(wrong("chekc", true)).isPresent();
-        assertThat(wrong("migrate --check", true)).as("the last release's name").isPresent();
         assertThat(wrong("check --output yaml", true)).isPresent();
     }
 

@@ -241,7 +241,8 @@ public final class MemoryStoreProvider implements StoreProvider {
             return new SchemaStatus(
                     schemaVersion,
                     supportedVersion,
-                    List.of("V1 segments", "V2 audit views", "V3 more").subList(schemaVersion, supportedVersion));
+                    List.of("V1 segments", "V2 audit views", "V3 more", "V4 fewer")
+                            .subList(schemaVersion, supportedVersion));
         }
 
         @Override

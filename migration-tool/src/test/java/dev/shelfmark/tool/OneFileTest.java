@@ -221,14 +221,6 @@ class OneFileTest extends TieredCluster {
     }
 
     @Test
-    void aRemovedSettingIsIgnoredWithAWarning() throws IOException {
-        add("cache.follower.max.staleness.ms=500");
-
-        assertThat(shell.run("upgrade-schema").exits(0).err())
-                .containsOnlyOnce("warning: the setting cache.follower.max.staleness.ms is ignored");
-    }
-
-    @Test
     void aDescriptionWithoutItsBucketIsRefused() throws IOException {
         Files.writeString(file, "store=memory\nmemory.url=here\nbucket.endpoint=http://minio:9000");
 

@@ -13,7 +13,6 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.ProcessRefusal;
 import dev.shelfmark.store.cluster.Refusal;
-import dev.shelfmark.store.cluster.UpgradedRows;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.console.Keyboard;
@@ -117,7 +116,7 @@ public final class Shell {
         provider.schemaVersion = MemoryStoreProvider.SUPPORTED;
         long revision = provider.database.clusters().size() + 1L;
         provider.database.putCluster(new ClusterRecord(
-                CLUSTER, state, revision, NOW, "bob", "", UpgradedRows.condition(state, revision, "")));
+                CLUSTER, state, revision, NOW, "bob", "", CatalogueCondition.infer(state, revision, "")));
     }
 
     /** Registers another cluster. */

@@ -29,8 +29,6 @@ import java.util.TreeSet;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The settings of the plugin and of its store. The broker has already removed the prefix {@code rlmm.config.}. Unknown
@@ -54,8 +52,6 @@ public final class RlmmConfig {
 
     public static final String PURGE_INTERVAL_MS = "purge.interval.ms";
     public static final String CLOSE_TIMEOUT_MS = "close.timeout.ms";
-
-    private static final Logger LOG = LoggerFactory.getLogger(RlmmConfig.class);
 
     /** Settings that the broker adds by itself. */
     private static final Set<String> FROM_BROKER = Set.of("broker.id", "node.id", "log.dir", "cluster.id");
@@ -95,8 +91,7 @@ public final class RlmmConfig {
     }
 
     /** Reads and checks the settings for one of these stores. */
-    public RlmmConfig(Map<String, ?> settings, Iterable<StoreProvider> stores) {
-        Map<String, ?> given = RemovedSettings.leaveOut(settings, LOG::warn);
+    public RlmmConfig(Map<String, ?> given, Iterable<StoreProvider> stores) {
         values = new AbstractConfig(configDef(), given, false);
         provider = provider(values.getString(STORE), stores);
         rejectUnknownKeys(given.keySet());

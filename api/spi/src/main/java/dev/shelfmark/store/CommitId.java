@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
  */
 public record CommitId(long version, long stamp) {
 
-    /** The stamp of a commit that was imported, written by release 0.2, or stored in a schema without stamps. */
+    /** The stamp of a commit that was imported, or written before the catalogue had stamps. */
     public static final long NO_STAMP = 0;
 
     /** The commit id of a partition that was never written. */

@@ -13,7 +13,6 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.Safeguard;
 import dev.shelfmark.store.cluster.TopicManagerStatus;
-import dev.shelfmark.store.cluster.UpgradedRows;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -31,7 +30,7 @@ import java.util.Optional;
  * changedAt  "2026-01-01T00:00:00Z"
  * changedBy  "anna@example.org"
  * note       ""
- * condition  "ORDINARY", may be missing: see {@link UpgradedRows}
+ * condition  "ORDINARY", may be missing: see {@link CatalogueCondition#infer}
  *
  * pk                    "brokers#lkc-1"
  * sk                    "0000000003", the broker's id
@@ -110,7 +109,7 @@ public final class ClusterTable {
             String note = item.text("note");
             CatalogueCondition condition = item.has("condition")
                     ? item.constant("condition", CatalogueCondition.class)
-                    : UpgradedRows.condition(state, revision, note);
+                    : CatalogueCondition.infer(state, revision, note);
             return new ClusterRecord(item.sortKey(), state, revision, changedAt, changedBy, note, condition);
         });
     }

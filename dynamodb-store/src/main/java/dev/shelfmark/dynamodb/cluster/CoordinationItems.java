@@ -10,7 +10,6 @@ import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
 import dev.shelfmark.store.cluster.Refusal;
-import dev.shelfmark.store.cluster.UpgradedRows;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -21,22 +20,21 @@ import java.util.Set;
  * <pre>
  * status                                                     registration
  * catalogueId  "xtzWWN4bTjitpL3kfd9s5g"                      state        "RUNNING"
- * mark         {number}: the beat                             process      "4711@kafka-1/..."
+ * mark         {number}: the beat                            process      "4711@kafka-1/..."
  * closure      {kind, catalogueId, seenIds, reason}, if any  directoryId  "..."
- * report       constant, for release 0.2                 asking       "", or the process that asks
- * doubt        likewise                                      refusal      as closure, with process and at, if any
- * quarantine   {partitions, omitted, acknowledgedFence}
- *
- * instead, in the items that {@link UpgradedRows} reads:
- * regressedId, seenIds, reason                               process, askedBy
+ * quarantine   {partitions, omitted, acknowledgedFence}      asking       "", or the process that asks
+ *                                                            refusal      as closure, with process and at, if any
  * </pre>
+ *
+ * <p>Only a broker rewrites its own items, so those of a broker that was removed long ago may still have the attributes of
+ * schema version 1. They count as empty, as they do in PostgreSQL, where an upgrade has dropped those columns.
  *
  * <p>A quarantined partition takes at most 370 bytes, so {@link QuarantineNotice#MAX_NAMED} fit into an item of 400 KB.
  */
 final class CoordinationItems {
 
-    private static final String REGRESSED_ID = "regressedId";
-    private static final String ASKED_BY = "askedBy";
+    private static final String ONLY_IN_STATUS_OF_VERSION_1 = "regressedId";
+    private static final String ONLY_IN_REGISTRATION_OF_VERSION_1 = "askedBy";
 
     private CoordinationItems() {}
 
@@ -44,15 +42,8 @@ final class CoordinationItems {
     static Item withStatus(Item item, BrokerStatus status) {
 
         QuarantineNotice notice = status.quarantine();
-        return withoutRounds(item)
-                .with("catalogueId", status.catalogueId())
-                .with(
-                        "mark",
-                        Item.nested()
-                                .with("number", status.beat())
-                                .with("process", "")
-                                .with("serverId", "")
-                                .with("serverSynchronous", true))
+        return item.with("catalogueId", status.catalogueId())
+                .with("mark", Item.nested().with("number", status.beat()))
                 .with(
                         "closure",
                         status.closedBecause().map(CoordinationItems::encode).orElse(null))
@@ -62,20 +53,6 @@ final class CoordinationItems {
                                 .with("partitions", encode(notice.partitions()))
                                 .with("omitted", notice.omitted())
                                 .with("acknowledgedFence", notice.acknowledgedLock()));
-    }
-
-    /** Brokers of release 0.2 share the table during an upgrade. They require these attributes, and all of {@code mark}. */
-    private static Item withoutRounds(Item item) {
-        Item report = Item.nested()
-                .with("round", 0)
-                .with("serverId", "")
-                .with("suspicion", "NONE")
-                .with("awaitedBrokers", Set.of())
-                .with("memoryComplete", false)
-                .with("pendingCommits", 0)
-                .with("concluded", true);
-        return item.with("report", report)
-                .with("doubt", Item.nested().with("round", 0).with("missingBrokers", Set.of()));
     }
 
     /** Adds a registration to an item. */
@@ -114,18 +91,14 @@ final class CoordinationItems {
                         .with("number", partition.key().partition())
                         .with("name", partition.topicName())
                         .with("cause", partition.quarantine().cause())
-                        .with("required", partition.quarantine().requiredVersion())
-
-                        // Only release 0.2 reads these.
-                        .with("seen", 0)
-                        .with("found", 0))
+                        .with("required", partition.quarantine().requiredVersion()))
                 .toList();
     }
 
     /** Reads a status. */
     static BrokerStatus readStatus(String clusterId, Item item) {
-        if (item.has(REGRESSED_ID)) {
-            return UpgradedRows.status(clusterId, item.text(REGRESSED_ID), item.text("seenIds"), item.text("reason"));
+        if (item.has(ONLY_IN_STATUS_OF_VERSION_1)) {
+            return BrokerStatus.NONE;
         }
 
         Item notice = item.item("quarantine");
@@ -141,8 +114,8 @@ final class CoordinationItems {
 
     /** Reads a registration. */
     static BrokerRegistration readRegistration(Item item) {
-        if (item.has(ASKED_BY)) {
-            return UpgradedRows.registration(item.text("process"));
+        if (item.has(ONLY_IN_REGISTRATION_OF_VERSION_1)) {
+            return BrokerRegistration.NONE;
         }
         return new BrokerRegistration(
                 item.constant("state", BrokerRegistration.State.class),

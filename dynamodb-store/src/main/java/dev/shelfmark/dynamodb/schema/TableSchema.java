@@ -82,8 +82,9 @@ public record TableSchema(int version, int oldestBuild) {
 
     static void requireUpgradable(int version, DynamoDbTable table) {
         if (version == 1) {
-            throw table.mismatch("is of schema version 1, which this build no longer supports: upgrade the brokers and"
-                    + " the schema with Shelfmark 0.2.0 first");
+            throw table.mismatch(
+                    "is at schema version 1, which is too old for this release: first upgrade the brokers and"
+                            + " the schema to Shelfmark 0.3.0, one release at a time");
         }
     }
 

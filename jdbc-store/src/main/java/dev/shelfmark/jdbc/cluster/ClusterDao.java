@@ -11,7 +11,6 @@ import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.Safeguard;
-import dev.shelfmark.store.cluster.UpgradedRows;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Clock;
@@ -251,7 +250,7 @@ public final class ClusterDao {
                 row.getString("changed_by"),
                 note,
                 condition == null
-                        ? UpgradedRows.condition(state, revision, note)
+                        ? CatalogueCondition.infer(state, revision, note)
                         : StateCodes.constant(CatalogueCondition.class, "condition of a catalogue", condition));
     }
 

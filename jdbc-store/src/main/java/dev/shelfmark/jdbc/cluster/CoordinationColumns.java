@@ -12,7 +12,6 @@ import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
 import dev.shelfmark.store.cluster.Refusal;
 import dev.shelfmark.store.cluster.RepairLock;
-import dev.shelfmark.store.cluster.UpgradedRows;
 import java.sql.Array;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -42,29 +41,21 @@ final class CoordinationColumns {
 
     private CoordinationColumns() {}
 
-    /** Returns the values of a status by column. They replace the texts that {@link UpgradedRows} reads. */
+    /** Returns the values of a status by column. */
     static Map<String, @Nullable Object> of(BrokerStatus status) {
         Map<String, @Nullable Object> columns = new LinkedHashMap<>();
-        columns.put("v1_regressed_id", null);
-        columns.put("v1_seen_ids", null);
-        columns.put("v1_reason", null);
         columns.put("status_catalogue_id", status.catalogueId());
         columns.put("mark_number", status.beat());
         putRefusal(columns, CLOSURE, status.closure());
-        // Brokers of release 0.2 may still read these, and must not find what this broker wrote before its upgrade.
-        columns.put("round_concluded", true);
-        columns.put("doubt_round", 0L);
         putPartitions(columns, QUARANTINE, status.quarantine().partitions());
         columns.put("quarantine_omitted", status.quarantine().omitted());
         columns.put("acknowledged_fence", status.quarantine().acknowledgedLock());
         return columns;
     }
 
-    /** Returns the values of a registration by column. They replace the texts that {@link UpgradedRows} reads. */
+    /** Returns the values of a registration by column. */
     static Map<String, @Nullable Object> of(BrokerRegistration registration) {
         Map<String, @Nullable Object> columns = new LinkedHashMap<>();
-        columns.put("v1_process", null);
-        columns.put("v1_asked_by", null);
         columns.put("registration_state", StateCodes.word(registration.state()));
         columns.put("registered_process", registration.process());
         columns.put("directory_id", registration.directoryId());
@@ -101,9 +92,6 @@ final class CoordinationColumns {
         columns.put(prefix + "topic_names", array(partitions, QuarantinedPartition::topicName, String[]::new));
         columns.put(prefix + "causes", array(quarantines, each -> StateCodes.word(each.cause()), String[]::new));
         columns.put(prefix + "required_versions", array(quarantines, Quarantine::requiredVersion, Long[]::new));
-        // Only release 0.2 reads these.
-        columns.put(prefix + "seen_versions", array(quarantines, unused -> 0L, Long[]::new));
-        columns.put(prefix + "found_versions", array(quarantines, unused -> 0L, Long[]::new));
     }
 
     private static <T, E> @Nullable Object array(Collection<T> values, Function<T, E> element, IntFunction<E[]> type) {
@@ -112,11 +100,6 @@ final class CoordinationColumns {
 
     /** Reads a status. */
     static BrokerStatus readStatus(String clusterId, ResultSet row) throws SQLException {
-        String regressedId = row.getString("v1_regressed_id");
-        if (regressedId != null) {
-            return UpgradedRows.status(
-                    clusterId, regressedId, row.getString("v1_seen_ids"), row.getString("v1_reason"));
-        }
         return new BrokerStatus(
                 row.getString("status_catalogue_id"),
                 row.getLong("mark_number"),
@@ -129,10 +112,6 @@ final class CoordinationColumns {
 
     /** Reads a registration. */
     static BrokerRegistration readRegistration(ResultSet row) throws SQLException {
-        String process = row.getString("v1_process");
-        if (process != null) {
-            return UpgradedRows.registration(process);
-        }
         Refusal refusal = readRefusal(row, REFUSAL);
         return new BrokerRegistration(
                 StateCodes.constant(

@@ -36,7 +36,6 @@ public final class Database implements AutoCloseable {
     private final JdbcStoreConfig config;
     private final StoreContext context;
     private final Jdbi jdbi;
-    private final StampColumn stampColumn = new StampColumn();
     private @Nullable Database longTimeouts;
 
     /** The number of changes that the standby has not confirmed. Reading them back does not prove replication. */
@@ -87,11 +86,6 @@ public final class Database implements AutoCloseable {
     /** Returns the tracker of the server that the connections lead to. */
     public ServerWatch servers() {
         return pool.servers();
-    }
-
-    /** Returns the tracker of whether the schema has the column for commit stamps. */
-    public StampColumn stampColumn() {
-        return stampColumn;
     }
 
     /** Opens connections outside the pool. */

@@ -41,8 +41,6 @@ public final class SqlErrors {
 
     private static final String NO_SUCH_OBJECT = "42704";
 
-    private static final String NO_SUCH_COLUMN = "42703";
-
     private static final Set<String> SESSION_ENDED = Set.of("25P03", "25P04");
 
     private static final Set<String> CONFLICTS = Set.of("40001", "40P01");
@@ -63,12 +61,6 @@ public final class SqlErrors {
     public static boolean isTimeout(Exception failure) {
         SQLException cause = Causes.first(failure, SQLException.class);
         return cause != null && Set.of(STATEMENT_TIMED_OUT, LOCK_TIMED_OUT).contains(state(cause));
-    }
-
-    /** Whether the server refused a statement because it names a column that does not exist. */
-    static boolean missesColumn(Exception failure) {
-        SQLException cause = Causes.first(failure, SQLException.class);
-        return cause != null && NO_SUCH_COLUMN.equals(state(cause));
     }
 
     /**
@@ -147,7 +139,7 @@ public final class SqlErrors {
                                 + "; run 'shelfmark upgrade-schema', or correct " + JdbcStoreConfig.URL + " or "
                                 + JdbcStoreConfig.SCHEMA + "; if it worked before, see " + DROPPED_TABLE,
                         cause);
-            case NO_SUCH_COLUMN, "42883", "42804", "42P10" ->
+            case "42703", "42883", "42804", "42P10" ->
                 new StoreException.SchemaMismatch(
                         what + "; the schema does not match this build: run 'shelfmark upgrade-schema'", cause);
             default ->

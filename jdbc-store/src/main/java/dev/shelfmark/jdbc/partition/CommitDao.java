@@ -167,13 +167,6 @@ public final class CommitDao {
             )
             select exists (select from head)""";
 
-    private static final Statements WITH_STAMP = new Statements(COMMIT_ONE, COMMIT);
-
-    /** For schema version 2. */
-    private static final Statements WITHOUT_STAMP = new Statements(withoutStamp(COMMIT_ONE), withoutStamp(COMMIT));
-
-    private record Statements(String forOneChange, String forAnyCommit) {}
-
     private final Database database;
     private final long historyMillis;
 
@@ -194,12 +187,7 @@ public final class CommitDao {
         int history = commit.changes().isEmpty() || historyMillis == 0 ? 0 : 1;
         long rows = 1L + segments + commit.head().storedOffsets().size() + history;
         return database.run(Request.change("commit", key), session -> {
-            boolean applied = database.stampColumn()
-                    .run(
-                            session,
-                            same -> run(same, WITH_STAMP, key, commit),
-                            same -> run(same, WITHOUT_STAMP, key, commit));
-            if (!applied) {
+            if (!run(session, key, commit)) {
                 return new CommitResult.VersionConflict();
             }
             session.countRows(rows);
@@ -207,17 +195,9 @@ public final class CommitDao {
         });
     }
 
-    private static String withoutStamp(String statement) {
-        return statement
-                .replace("and (:expectedStamp = 0 or stamp in (0, :expectedStamp))", "")
-                .replace(" stamp = :stamp,", "")
-                .replace(" :stamp,", "")
-                .replace(" stamp,", "");
-    }
-
     /** Returns whether the commit was applied. */
-    private boolean run(Session session, Statements statements, PartitionKey key, PartitionCommit commit) {
-        Query statement = statementWithRows(session, statements, key, commit).bind("historyMillis", historyMillis);
+    private boolean run(Session session, PartitionKey key, PartitionCommit commit) {
+        Query statement = statementWithRows(session, key, commit).bind("historyMillis", historyMillis);
         bindHead(statement, commit);
         return statement
                 .addCustomizer(Replication.CHECK)
@@ -226,15 +206,14 @@ public final class CommitDao {
     }
 
     /** Chooses the statement, and binds the segments and their changes. */
-    private static Query statementWithRows(
-            Session session, Statements statements, PartitionKey key, PartitionCommit commit) {
+    private static Query statementWithRows(Session session, PartitionKey key, PartitionCommit commit) {
         if (isSingleChange(commit)) {
-            Query statement = session.query(statements.forOneChange(), key);
+            Query statement = session.query(COMMIT_ONE, key);
             bindSegments(Columns.values(statement, commit.segments().get(0)));
             bindChanges(Columns.values(statement, commit.changes().get(0)));
             return statement;
         }
-        Query statement = session.query(statements.forAnyCommit(), key);
+        Query statement = session.query(COMMIT, key);
         bindSegments(Columns.arrays(statement, commit.segments()));
         bindChanges(Columns.arrays(statement, commit.changes()));
         return statement;

@@ -4,7 +4,6 @@ import dev.shelfmark.jdbc.connection.Database;
 import dev.shelfmark.jdbc.connection.Request;
 import dev.shelfmark.jdbc.connection.RowReader;
 import dev.shelfmark.jdbc.connection.Session;
-import dev.shelfmark.jdbc.connection.StampColumn;
 import dev.shelfmark.store.CommitId;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
@@ -34,9 +33,7 @@ public final class PartitionDao {
     public static final String HEAD = """
             with head as materialized (
               select p.partition_id as id, p.version, p.topic_name, p.live_segments, p.max_offset_span, p.deletion,
-                     highest.epochs, highest.offsets,
-            """ + StampColumn.SELECTED + """
-
+                     highest.epochs, highest.offsets, p.stamp
               from <schema>.topic_partition p
               cross join lateral (
                 select array_agg(e.leader_epoch) as epochs, array_agg(e.highest_offset) as offsets
@@ -111,9 +108,7 @@ public final class PartitionDao {
             select wanted.ordinal, found.version, found.stamp
             from unnest(:topicIds, :partitions) with ordinality as wanted (topic_id, partition, ordinal)
             cross join lateral (
-              select p.version,
-            """ + StampColumn.SELECTED + """
-
+              select p.version, p.stamp
               from <schema>.topic_partition p
               where p.cluster_id = :clusterId and p.topic_id = wanted.topic_id and p.partition = wanted.partition
               limit 1
@@ -125,16 +120,13 @@ public final class PartitionDao {
      * unfinished segments. {@code limit 1} and {@code offset 0} keep the planner from joining in another way than by a
      * probe for each partition.
      */
-    public static final String SET =
-            """
+    public static final String SET = """
             with head as materialized (
                 select wanted.ordinal, wanted.first_offset, wanted.last_offset, wanted.with_unfinished, found.*, highest.*
                 from unnest(:topicIds, :partitions, :firstOffsets, :lastOffsets, :withUnfinished)
                     with ordinality as wanted (topic_id, partition, first_offset, last_offset, with_unfinished, ordinal)
                 cross join lateral (
-                    select p.partition_id as id, p.version, p.topic_name, p.live_segments, p.max_offset_span, p.deletion,
-            """ + StampColumn.SELECTED + """
-
+                    select p.partition_id as id, p.version, p.topic_name, p.live_segments, p.max_offset_span, p.deletion, p.stamp
                     from <schema>.topic_partition p
                     where p.cluster_id = :clusterId and p.topic_id = wanted.topic_id and p.partition = wanted.partition
                     limit 1
@@ -228,7 +220,7 @@ public final class PartitionDao {
                 .reduceResultSet(PartitionHead.NEW, (head, row, context) -> {
                     session.countRows(1);
                     if (isHead(row)) {
-                        return checked(row, this::head);
+                        return checked(row, PartitionDao::head);
                     }
                     segments.accept(checked(row, SegmentColumns::read));
                     return head;
@@ -241,8 +233,8 @@ public final class PartitionDao {
         return row.getObject("head_version") != null;
     }
 
-    private PartitionHead head(ResultSet row) throws SQLException {
-        return Rows.head(row).withStamp(database.stampColumn().read(row));
+    private static PartitionHead head(ResultSet row) throws SQLException {
+        return Rows.head(row).withStamp(row.getLong("stamp"));
     }
 
     /** Reads a set of partitions with one statement. See {@link dev.shelfmark.store.CatalogueStore#readSet}. */
@@ -270,7 +262,7 @@ public final class PartitionDao {
                 PartitionKey key = keys.get(row.getInt("ordinal") - 1);
                 try {
                     if (isHead(row)) {
-                        intact.replace(key, checked(row, this::head));
+                        intact.replace(key, checked(row, PartitionDao::head));
                     } else {
                         segments.accept(key, checked(row, SegmentColumns::read));
                     }
@@ -306,9 +298,8 @@ public final class PartitionDao {
             Columns.arrays(query, keys)
                     .ids("topicIds", PartitionKey::topicId)
                     .ints("partitions", PartitionKey::partition);
-            return query.map(session.counting(row -> Map.entry(
-                            keys.get(row.getInt(1) - 1),
-                            new CommitId(row.getLong(2), database.stampColumn().read(row)))))
+            return query.map(session.counting(row ->
+                            Map.entry(keys.get(row.getInt(1) - 1), new CommitId(row.getLong(2), row.getLong("stamp")))))
                     .collectToMap(Map.Entry::getKey, Map.Entry::getValue);
         });
     }

@@ -174,7 +174,7 @@ public final class SchemaMigrator {
                 ownership.requireMovable(session);
             }
             int found = StartupChecks.version(session);
-            SchemaVersion.requireUpgradable(found, schema);
+            version.requireUpgradable(found, schema);
             if (found >= version.oldest() && found <= version.supported()) {
                 requireAll(tables);
             }

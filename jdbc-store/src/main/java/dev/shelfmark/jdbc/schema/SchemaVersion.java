@@ -12,7 +12,10 @@ import dev.shelfmark.store.StoreException;
  */
 public record SchemaVersion(int oldest, int supported) {
 
-    public static final SchemaVersion CURRENT = new SchemaVersion(2, 3);
+    public static final SchemaVersion CURRENT = new SchemaVersion(3, 4);
+
+    /** The release that brings a schema to the oldest version that this build can work with. */
+    private static final String PREVIOUS_RELEASE = "0.3.0";
 
     /** Throws {@link StoreException.SchemaMismatch} unless this build can work with the version found. */
     public void require(int found, SchemaName schema) {
@@ -20,21 +23,19 @@ public record SchemaVersion(int oldest, int supported) {
             throw newer(found, schema);
         }
         requireUpgradable(found, schema);
-        if (found < oldest) {
+        if (found == 0) {
             throw new StoreException.SchemaMismatch(
-                    "the schema " + schema.name() + " is at version " + found + ", but this build needs "
-                            + (oldest == supported ? "" : oldest + " to ") + supported
-                            + ": run 'shelfmark upgrade-schema'",
-                    null);
+                    "the schema " + schema.name() + " has no catalogue yet: run 'shelfmark upgrade-schema'", null);
         }
     }
 
     /** Throws {@link StoreException.SchemaMismatch} for a schema that only an earlier release can upgrade. */
-    static void requireUpgradable(int found, SchemaName schema) {
-        if (found == 1) {
+    void requireUpgradable(int found, SchemaName schema) {
+        if (found > 0 && found < oldest) {
             throw new StoreException.SchemaMismatch(
-                    "the schema " + schema.name() + " is at version 1, which this build no longer supports: upgrade the"
-                            + " brokers and the schema with Shelfmark 0.2.0 first",
+                    "the schema " + schema.name() + " is at version " + found + ", which is too old for this release:"
+                            + " first upgrade the brokers and the schema to Shelfmark " + PREVIOUS_RELEASE
+                            + ", one release at a time",
                     null);
         }
     }

@@ -79,14 +79,12 @@ public final class StartupChecks {
 
     /** Throws unless this build can work with the schema's version. */
     public void requireVersion() {
-        int found = database.run(VERIFY, StartupChecks::version);
-        SchemaVersion.CURRENT.require(found, schema);
-        database.stampColumn().onSchemaVersion(found);
+        SchemaVersion.CURRENT.require(database.run(VERIFY, StartupChecks::version), schema);
     }
 
     /** Throws if only an earlier release can upgrade the schema. */
     public void requireUpgradable() {
-        SchemaVersion.requireUpgradable(database.run(VERIFY, StartupChecks::version), schema);
+        SchemaVersion.CURRENT.requireUpgradable(database.run(VERIFY, StartupChecks::version), schema);
     }
 
     /** Throws unless the schema's version fits, and this role sees every row. */

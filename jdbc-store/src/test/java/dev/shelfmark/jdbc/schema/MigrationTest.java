@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -39,6 +40,8 @@ import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Creating and upgrading the schema, and refusing a schema that is not Shelfmark's. */
 final class MigrationTest {
@@ -47,6 +50,7 @@ final class MigrationTest {
             "schema version 1: catalogue",
             "schema version 2: typed reports",
             "schema version 3: commit stamps",
+            "schema version 4: drop unused columns",
             "audit views");
 
     @Test
@@ -75,7 +79,7 @@ final class MigrationTest {
         }
     }
 
-    private static TestDatabase databaseOfVersion1() {
+    private static TestDatabase databaseOfVersion(int version) {
         TestDatabase database = TestServer.shared().emptyDatabase();
         Flyway.configure()
                 .dataSource(database.url(), "owner", "owner")
@@ -83,7 +87,7 @@ final class MigrationTest {
                 .schemas("shelfmark")
                 .table(SchemaMigrator.HISTORY)
                 .repeatableSqlMigrationPrefix("none")
-                .target("1")
+                .target(Integer.toString(version))
                 .load()
                 .migrate();
         database.execute("grant usage on schema shelfmark to broker");
@@ -92,41 +96,44 @@ final class MigrationTest {
         return database;
     }
 
-    @Test
-    void version1IsRefusedAndNotUpgraded() {
-        TestDatabase database = databaseOfVersion1();
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void anOlderSchemaIsRefusedAndNotUpgraded(int version) {
+        TestDatabase database = databaseOfVersion(version);
         try (CatalogueStore store = database.store();
                 StoreAdministration administration = database.administration()) {
             for (Runnable use : List.<Runnable>of(administration::migrate, administration::schema, store::verify)) {
                 assertThatThrownBy(use::run)
                         .isInstanceOf(StoreException.SchemaMismatch.class)
-                        .hasMessageContaining("with Shelfmark 0.2.0 first");
+                        .hasMessageContaining("first upgrade the brokers and the schema to Shelfmark 0.3.0");
             }
         }
     }
 
+    /** Broker 1 was removed while the schema had version 1, and the cluster's state has not changed since. */
     @Test
-    void legacyTextRowsKeepTheirMeaningUntilTheyAreRewritten() {
-        TestDatabase database = TestServer.shared().emptyDatabase();
-        database.migrate();
+    void aBrokerWorksBeforeAndAfterTheUpgradeWithRowsThatWereNeverRewritten() {
+        TestDatabase database = databaseOfVersion(3);
         database.execute("""
                 insert into shelfmark.cluster (cluster_id, state, revision, changed_at, changed_by, note)
                 values ('c', 'restoring', 2, now(), 'ada', 'replaced by cluster d');
                 insert into shelfmark.broker_progress
                   (cluster_id, broker_id, counter, v1_regressed_id, v1_seen_ids, v1_reason, v1_process, v1_asked_by)
-                values ('c', 1, 5, 'first', '', 'why', 'stopped', '')""");
+                values ('c', 1, 5, '', '', '', 'stopped', '')""");
         try (CatalogueStore store = database.store()) {
+            store.verify();
             store.initCatalogueId("c", "first");
+            BrokerRecord running =
+                    new BrokerRecord(2, 6, BrokerStatus.of("first"), BrokerRegistration.running("p", "d"));
+            store.putBrokerRecord("c", running);
+            store.putRegistration("c", 2, running.registration());
+            List<BrokerRecord> brokers = List.of(new BrokerRecord(1, 5, BrokerStatus.NONE), running);
+            assertThat(store.coordination("c").orElseThrow().brokers()).isEqualTo(brokers);
 
+            assertThat(database.migrate()).contains("schema version 4: drop unused columns");
+
+            assertThat(store.coordination("c").orElseThrow().brokers()).isEqualTo(brokers);
             assertThat(store.cluster("c").orElseThrow().condition()).isEqualTo(CatalogueCondition.REPLACED);
-            BrokerRecord broker = store.coordination("c").orElseThrow().broker(1);
-            assertThat(broker.status().closedBecause()).isPresent();
-            assertThat(broker.registration()).isEqualTo(BrokerRegistration.stopped(""));
-
-            BrokerRecord next = new BrokerRecord(1, 6, BrokerStatus.of("first"), BrokerRegistration.running("p", "d"));
-            store.putBrokerRecord("c", next);
-            store.putRegistration("c", 1, next.registration());
-            assertThat(store.coordination("c").orElseThrow().broker(1)).isEqualTo(next);
         }
     }
 
@@ -223,20 +230,15 @@ final class MigrationTest {
         for (int right : new int[] {2, 3, 4}) {
             new SchemaVersion(2, 4).require(right, schema);
         }
-        for (int wrong : new int[] {0, 1, 5}) {
-            assertThatThrownBy(() -> new SchemaVersion(2, 4).require(wrong, schema))
-                    .isInstanceOf(StoreException.SchemaMismatch.class)
-                    .hasMessageContaining("version " + wrong);
-        }
-        assertThatThrownBy(() -> new SchemaVersion(2, 4).require(0, schema)).hasMessageContaining("needs 2 to 4");
-        assertThatThrownBy(() -> new SchemaVersion(1, 1).require(0, schema))
-                .isInstanceOf(StoreException.SchemaMismatch.class)
-                .hasMessageContaining("needs 1: run 'shelfmark upgrade-schema'");
+        Map.of(0, "run 'shelfmark upgrade-schema'", 1, "version 1, which is too old", 5, "version 5, newer")
+                .forEach((wrong, message) -> assertThatThrownBy(() -> new SchemaVersion(2, 4).require(wrong, schema))
+                        .isInstanceOf(StoreException.SchemaMismatch.class)
+                        .hasMessageContaining(message));
     }
 
     @Test
     void aBuildWorksWithTheVersionBeforeItsOwn() {
-        assertThat(SchemaVersion.CURRENT.oldest()).isBetween(2, Math.max(2, SchemaVersion.CURRENT.supported() - 1));
+        assertThat(SchemaVersion.CURRENT.oldest()).isLessThan(SchemaVersion.CURRENT.supported());
     }
 
     @Test

@@ -422,6 +422,7 @@ final class PrivilegesTest {
                             "schema version 1: catalogue",
                             "schema version 2: typed reports",
                             "schema version 3: commit stamps",
+                            "schema version 4: drop unused columns",
                             "audit views",
                             "privileges of a broker: shelfmark_broker",
                             "privileges of an auditor: shelfmark_auditor");

@@ -15,24 +15,12 @@ final class CheckMetrics {
     private static final String SUFFIX = ".prom";
 
     private final ResultFile file;
-    private final Samples findings = new Samples();
 
-    /** The same findings under the metrics and kinds of 0.2.0, so that its alert rules fire until 0.4.0. */
-    private final Samples anomalies = new Samples();
+    /** The number of findings for each set of labels. */
+    private final Map<String, Long> counts = new TreeMap<>();
 
-    /** The number of findings and the time of the oldest, in seconds since 1970, for each set of labels. */
-    private static final class Samples {
-        final Map<String, Long> counts = new TreeMap<>();
-        final Map<String, Long> oldest = new TreeMap<>();
-
-        void add(String labels, Finding finding) {
-            counts.merge(labels, 1L, Long::sum);
-            Instant since = finding.since();
-            if (since != null) {
-                oldest.merge(labels, since.getEpochSecond(), Math::min);
-            }
-        }
-    }
+    /** When the oldest finding began, in seconds since 1970, for each set of labels. */
+    private final Map<String, Long> oldest = new TreeMap<>();
 
     /**
      * Creates metrics that go to a file.
@@ -50,12 +38,12 @@ final class CheckMetrics {
     void add(Finding finding) {
         String cluster = escaped(finding.place().clusterId());
         String severity = finding.cause().severity().name().toLowerCase(Locale.ROOT);
-        findings.add(
-                "{cluster=\"%s\",kind=\"%s\",severity=\"%s\"}".formatted(cluster, finding.kind(), severity), finding);
-        anomalies.add(
-                "{cluster=\"%s\",kind=\"%s\"}"
-                        .formatted(cluster, finding.cause().releasedKind()),
-                finding);
+        String labels = "{cluster=\"%s\",kind=\"%s\",severity=\"%s\"}".formatted(cluster, finding.kind(), severity);
+        counts.merge(labels, 1L, Long::sum);
+        Instant since = finding.since();
+        if (since != null) {
+            oldest.merge(labels, since.getEpochSecond(), Math::min);
+        }
     }
 
     /**
@@ -65,19 +53,11 @@ final class CheckMetrics {
      */
     void write(Instant completed) {
         Map<String, Long> ended = Map.of("", completed.getEpochSecond());
-        Map<String, Long> total = Map.of("", findings.counts.values().stream().reduce(0L, Long::sum));
+        Map<String, Long> total = Map.of("", counts.values().stream().reduce(0L, Long::sum));
         String text = gauge("shelfmark_check_completed_timestamp_seconds", "When the last complete check ended.", ended)
                 + gauge("shelfmark_check_findings", "Findings of the last check.", total)
-                + gauge("shelfmark_findings", "Findings of the last check, by kind; absent: none.", findings.counts)
-                + gauge(
-                        "shelfmark_oldest_finding_timestamp_seconds",
-                        "When the oldest of a kind began.",
-                        findings.oldest)
-                + gauge("shelfmark_anomalies", "Deprecated: use shelfmark_findings.", anomalies.counts)
-                + gauge(
-                        "shelfmark_oldest_anomaly_timestamp_seconds",
-                        "Deprecated: use shelfmark_oldest_finding_timestamp_seconds.",
-                        anomalies.oldest);
+                + gauge("shelfmark_findings", "Findings of the last check, by kind; absent: none.", counts)
+                + gauge("shelfmark_oldest_finding_timestamp_seconds", "When the oldest of a kind began.", oldest);
         file.write(out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
     }
 

@@ -240,13 +240,4 @@ public enum FindingCause {
     public String command() {
         return remedy.command.replace("KIND", kind.name());
     }
-
-    /** The kind under which release 0.2.0 reported this cause. Its options and metrics work until 0.4.0. */
-    public String releasedKind() {
-        return switch (this) {
-            case DAMAGED_RECORDS -> "DAMAGED_SEGMENT";
-            case DELETED_TOPIC -> "UNKNOWN_TOPIC";
-            default -> name();
-        };
-    }
 }

@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.check;
 
-import com.fasterxml.jackson.annotation.JsonAlias;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -43,8 +42,6 @@ public enum FindingType {
             "An object of a finished segment is missing. Consumers get stuck at the segment's first offset.",
             "Check the bucket and the prefix, and restore the objects if you can. Retiring the row leaves"
                     + " a gap, or moves the log start offset permanently."),
-    // The alias is for the plans that 'clean' of 0.2.0 wrote.
-    @JsonAlias("UNREADABLE_SEGMENT")
     DAMAGED_SEGMENT(
             "The objects of a segment are damaged, or cannot be read.",
             "Restore the objects from the archive, an earlier version or a copy, and run the command"

@@ -144,8 +144,8 @@ final class BrokerAcknowledgements {
             return "broker " + id
                     + " has never written a heartbeat: it runs Kafka's own manager without the plugin, or cannot write to the store";
         } else if (record.migrating() && beat.mode() != Mode.BRIDGE && acknowledges(beat, record)) {
-            return "broker " + id + " runs release " + beat.version()
-                    + " without bridge mode: restart it with this release's plugin";
+            return "broker " + id + " has not switched to the short lease that this step needs; it runs release "
+                    + beat.version();
         } else if (blocks(beat.topicManager(), record.state())
                 && (beat.topicManager().isFailure() || acknowledges(beat, record))) {
             return silent

@@ -41,7 +41,6 @@ public record Obstacle(Kind kind, Severity severity, String problem, String cure
         BROKER_SETTING,
         BROKER_LOGIN,
         NOT_TRIED,
-        OLD_PLUGIN,
         STORE_UNUSABLE,
         SCHEMA_OUTDATED,
         CATALOGUE_REFUSED,

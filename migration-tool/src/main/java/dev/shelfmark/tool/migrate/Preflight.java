@@ -7,7 +7,6 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
 import dev.shelfmark.tool.migrate.Obstacle.Kind;
-import dev.shelfmark.tool.support.cluster.SchemaUpgrade;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
@@ -215,19 +214,8 @@ final class Preflight {
                 : Optional.of(Obstacle.error(Kind.WRONG_STATE, Migration.describe(record), STATE));
     }
 
-    /** Brokers try Kafka's own manager only once a rollback has begun, and one of release 0.2 cannot read that record. */
+    /** Brokers try Kafka's own manager only once a rollback has begun. */
     private void checkBrokersForRollback() {
-        List<Integer> outdated = run.administration.heartbeats(run.clusterId).stream()
-                .filter(SchemaUpgrade::isOfPreviousRelease)
-                .map(BrokerHeartbeat::brokerId)
-                .filter(id -> !run.options.absent.contains(id))
-                .toList();
-        if (!outdated.isEmpty()) {
-            found.add(Obstacle.error(
-                    Kind.OLD_PLUGIN,
-                    "broker " + Obstacles.some(outdated) + " runs the plugin of the previous release",
-                    "Upgrade its plugin first (docs/lifecycle.md#upgrade-the-plugin)"));
-        }
         found.add(Obstacle.warning(
                 Kind.NOT_IN_BRIDGE_MODE,
                 "brokers try the settings and the heap for Kafka's own manager only when a rollback begins",

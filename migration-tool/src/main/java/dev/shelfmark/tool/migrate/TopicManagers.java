@@ -57,8 +57,7 @@ final class TopicManagers {
     private String cure(TopicManagerStatus status) {
         String restart = ", and restart the broker";
         return switch (status) {
-            case NOT_REPORTED -> "Upgrade its plugin to this version";
-            case CHECKING, STARTABLE, LOADING, RUNNING -> "If this lasts, read the broker's log";
+            case NOT_REPORTED, CHECKING, STARTABLE, LOADING, RUNNING -> "If this lasts, read the broker's log";
             case NO_CONNECTION, LOGIN_FAILED, START_FAILED ->
                 "Check remote.log.metadata.manager.listener.name and the security settings in " + SETTINGS
                         + "common.client.*" + restart;

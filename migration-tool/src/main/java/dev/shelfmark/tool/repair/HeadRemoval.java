@@ -9,7 +9,6 @@ import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.tool.check.CheckSession;
 import dev.shelfmark.tool.check.ConsistencyChecker;
 import dev.shelfmark.tool.check.Topics;
-import dev.shelfmark.tool.support.cluster.SchemaUpgrade;
 import dev.shelfmark.tool.support.console.Formats;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  *   <li>The brokers say that no topic has this topic's id.
  *   <li>None of its partitions has a row, live or deleted, an entry in the history, a quarantine or a listed object.
  *   <li>None of its partitions has begun a new generation lately, which the topic's deletion does.
- *   <li>No broker runs the previous release, which treats every missing head that it has seen before as a loss.
  * </ul>
  */
 record HeadRemoval(CheckSession session, ConsistencyChecker checker) {
@@ -75,14 +73,6 @@ record HeadRemoval(CheckSession session, ConsistencyChecker checker) {
         byTopic.values()
                 .removeIf(topic -> !topic.stream()
                         .allMatch(partition -> topics.isSelected(partition.key()) && isBeyondHorizon(partition)));
-        if (byTopic.isEmpty()) {
-            return List.of();
-        }
-        if (checker.sources().administration().heartbeats(checker.sources().clusterId()).stream()
-                .anyMatch(SchemaUpgrade::isOfPreviousRelease)) {
-            session.print("note: the heads of deleted topics stay until every broker is upgraded or forgotten");
-            return List.of();
-        }
         byTopic.values().removeIf(topic -> topic.stream().anyMatch(partition -> hasRecords(partition.key())));
         return byTopic.values();
     }

@@ -326,21 +326,18 @@ final class CheckCommandTest {
         assertThat(file)
                 .content()
                 .contains(
-                        "# TYPE shelfmark_anomalies gauge\n",
+                        "# TYPE shelfmark_findings gauge\n",
                         "shelfmark_check_completed_timestamp_seconds " + Shell.NOW.getEpochSecond() + "\n",
                         "shelfmark_check_findings 3\n",
                         "shelfmark_findings" + cluster + "\"INCOMPLETE_ROW\",severity=\"warning\"} 2\n",
                         "shelfmark_oldest_finding_timestamp_seconds" + cluster
-                                + "\"INCOMPLETE_ROW\",severity=\"warning\"} " + since + "\n",
-                        "shelfmark_anomalies" + cluster + "\"DANGLING_COPY\"} 2\n",
-                        "shelfmark_anomalies" + cluster + "\"GAP\"} 1\n",
-                        "shelfmark_oldest_anomaly_timestamp_seconds" + cluster + "\"DANGLING_COPY\"} " + since + "\n");
+                                + "\"INCOMPLETE_ROW\",severity=\"warning\"} " + since + "\n");
         assertThat(collected).isDirectoryContaining("glob:**/shelfmark.prom");
         assertThat(collected.toFile().list()).hasSize(1);
         assertThat(Files.getPosixFilePermissions(file)).contains(PosixFilePermission.OTHERS_READ);
 
         check("--metrics", file.toString(), "--only", "ORPHAN").exits(0);
-        assertThat(file).content().contains("shelfmark_check_findings 0\n").doesNotContain("shelfmark_anomalies{");
+        assertThat(file).content().contains("shelfmark_check_findings 0\n").doesNotContain("shelfmark_findings{");
     }
 
     @Test

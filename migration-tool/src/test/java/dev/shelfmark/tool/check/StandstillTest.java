@@ -91,10 +91,8 @@ final class StandstillTest extends TieredCluster {
             test.heartbeat(1, 2);
         };
         return switch (state) {
-            case READY -> Stream.empty();
+            case READY, IMPORTING, BRIDGED -> Stream.empty();
             case RESTORING -> Stream.of(new Way(state.name(), FindingCause.CLOSED, "restoring", trace));
-            case IMPORTING, BRIDGED ->
-                Stream.of(new Way(state.name(), FindingCause.CLOSED_BROKER, "without bridge mode", trace));
             case DRAINING_TO_READY, DRAINING_TO_BRIDGED ->
                 Stream.of(new Way(state.name(), FindingCause.CLOSED_BROKER, "uploads pause", trace));
         };

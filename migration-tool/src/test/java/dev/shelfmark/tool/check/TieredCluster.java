@@ -204,7 +204,7 @@ public abstract class TieredCluster {
                         "a start",
                         1,
                         BrokerHeartbeat.Mode.CATALOGUE,
-                        "0.1.0",
+                        "1.0",
                         state(),
                         revision,
                         Duration.ofSeconds(30),

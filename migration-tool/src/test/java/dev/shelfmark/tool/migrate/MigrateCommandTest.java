@@ -216,7 +216,7 @@ class MigrateCommandTest extends MigratingCluster {
 
         assertThat(migrate().exits(1).err())
                 .contains("broker 1 cannot start Kafka's own manager", "topic.num.partitions")
-                .contains("broker 2 runs release 0.2.0 without bridge mode")
+                .contains("broker 2 has not switched to the short lease")
                 .contains("broker 3 ran the plugin, but it has stopped sending heartbeats")
                 .contains("broker 4 has never written a heartbeat")
                 .contains("broker 5 is down", "--absent 5");

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.shelfmark.store.StoreException;
-import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.support.console.Json;
 import java.io.IOException;
@@ -99,11 +98,9 @@ class PreflightTest extends MigratingCluster {
         shell.provider.readOnly = true;
         shell.brokers.denied.add(AclOperation.DELETE);
         shell.localStart(UUID.randomUUID(), "orders", 0, 208);
-        brokers.modes.put(2, BrokerHeartbeat.Mode.CATALOGUE);
-        brokers.beat();
 
         assertThat(kinds(rollback(CHECK).exits(1), "ERROR"))
-                .containsExactly("STORE_UNUSABLE", "NO_DELETE_ACL", "MISSING_OFFSETS", "OLD_PLUGIN");
+                .containsExactly("STORE_UNUSABLE", "NO_DELETE_ACL", "MISSING_OFFSETS");
         assertThat(now().revision()).isEqualTo(4);
         assertThat(shell.brokers.size()).isEqualTo(records);
     }

@@ -8,7 +8,6 @@ import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.StateChange;
-import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.check.TieredCluster;
@@ -94,28 +93,6 @@ class HeadRemovalTest extends TieredCluster {
         upload(gone, segment(0, 99));
 
         assertHeadStays(repair(" --yes"));
-    }
-
-    @Test
-    void aBrokerOfThePreviousReleaseKeepsTheHeads() {
-        shell.store()
-                .heartbeat(new BrokerHeartbeat(
-                        Shell.CLUSTER,
-                        1,
-                        "a start",
-                        1,
-                        BrokerHeartbeat.Mode.CATALOGUE,
-                        "0.2.0",
-                        state(),
-                        1,
-                        Duration.ofSeconds(30),
-                        Shell.NOW,
-                        ""));
-
-        Shell.Result result = repair(" --yes");
-
-        assertHeadStays(result);
-        assertThat(result.err()).contains("stay until every broker is upgraded");
     }
 
     private static void beginGeneration(AuditFixture partition, Instant when) {

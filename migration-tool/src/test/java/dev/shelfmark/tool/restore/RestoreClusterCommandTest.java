@@ -215,7 +215,7 @@ class RestoreClusterCommandTest {
         assertThat(run(backup, "--partitions=paymnets=4").exits(2).err()).contains("paymnets");
     }
 
-    /** Two partitions, in the format of 0.2.0, saved after the last upload. */
+    /** Two partitions, in the released format, saved after the last upload. */
     private String releasedBackupOfPayments() throws IOException {
         String json = """
                 {"version": 2, "clusterId": "%s", "bootstrapServers": "", "takenAtMs": 1000, "acls": [], "quotas": [],

@@ -177,16 +177,15 @@ final class AdmissionRules {
 
     /**
      * Whether a starting broker's disks are an older copy: that of a staging cluster, or a snapshot. Only the broker
-     * raises its counter, so the stored counter is never above the checkpoint's, except by one after release 0.2 was
-     * killed. If the last process used another state directory, this directory is not a copy: it was only unused for a
-     * while.
+     * raises its counter, so the stored counter is never above the checkpoint's. If the last process used another
+     * state directory, this directory is not a copy: it was only unused for a while.
      */
     static boolean hasOlderDisks(int brokerId, CatalogueCheckpoint seen, CoordinationState coordination) {
         BrokerRecord stored = coordination.broker(brokerId);
         String lastDirectory = stored.registration().directoryId();
         boolean ranFromOtherDirectory =
                 !lastDirectory.isEmpty() && !seen.directoryId().isEmpty() && !lastDirectory.equals(seen.directoryId());
-        return seen.isAbout(coordination) && stored.counter() > seen.counter() + 1 && !ranFromOtherDirectory;
+        return seen.isAbout(coordination) && stored.counter() > seen.counter() && !ranFromOtherDirectory;
     }
 
     /** Returns why a broker that knows a catalogue refuses a database that does not know its cluster. */

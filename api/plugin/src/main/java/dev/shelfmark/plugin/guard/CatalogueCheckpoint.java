@@ -47,7 +47,7 @@ record CatalogueCheckpoint(
     private static final Set<String> SINGLE_KEYS =
             Set.of("catalogue", "source-of-truth", "revision", "address", "directory", "server");
 
-    /** Release 0.2 has these lines too, and the counters of the other brokers. Nothing needs them any more. */
+    /** Release 0.3.0 ignored these lines, but left them in the file of a broker that never committed anything. */
     private static final Set<String> OBSOLETE_KEYS =
             Set.of("process", "synchronous", "joined-round", "concluded-round", "suspicion", "doubt", "missing");
 

@@ -64,13 +64,14 @@ final class Checkpoints {
             try {
                 Optional<List<String>> lines = file.read();
                 seen = lines.isPresent() ? CatalogueCheckpoint.parse(lines.get(), brokerId) : null;
+                // A file with obsolete lines is replaced at the next poll.
+                written = seen != null && lines.equals(Optional.of(seen.lines(brokerId))) ? seen : null;
             } catch (IOException | RuntimeException e) {
                 throw new UnusableFileException(file.path(), e);
             }
             if (seen != null && !seen.directoryId().isEmpty()) {
                 directoryId = seen.directoryId();
             }
-            written = seen;
 
             isNewcomer = seen == null;
             isLoaded = true;

@@ -30,11 +30,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class RlmmMetrics implements StoreListener, CatalogueListener, AutoCloseable {
 
-    /** The names that release 0.2 has for some gauges. They stay for one release. */
-    private static final Map<String, String> DEPRECATED_NAMES = Map.of(
-            "replayed-changes-total", "changes-written-again-total",
-            "server-changes-total", "healing-rounds-total");
-
     private static final Logger LOG = LoggerFactory.getLogger(RlmmMetrics.class);
     private static final String GROUP = "catalogue";
 
@@ -117,13 +112,9 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
         }
     }
 
-    /** Publishes a value, also under its deprecated name if it has one. */
+    /** Publishes a value. */
     public void gauge(String name, String description, Supplier<? extends Number> value) {
         publish(name, description, Map.of(), value);
-        String deprecated = DEPRECATED_NAMES.get(name);
-        if (deprecated != null) {
-            publish(deprecated, "deprecated: use " + name, Map.of(), value);
-        }
     }
 
     private synchronized void publish(

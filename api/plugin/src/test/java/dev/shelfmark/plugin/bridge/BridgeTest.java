@@ -816,14 +816,6 @@ final class BridgeTest {
     }
 
     @Test
-    void theSettingsOfTheLastReleaseChangeNothing() {
-        start(ClusterState.READY, "migration.mode", "bridge", "migration.write.wait.ms", "1000");
-
-        assertThat(beat().map(BrokerHeartbeat::mode)).contains(Mode.CATALOGUE);
-        assertThat(probes).hasValue(0);
-    }
-
-    @Test
     void theShortLeaseIsAcknowledgedOnlyWhenNoWriteOfTheLongOneIsUnderWay() throws Exception {
         start(ClusterState.READY);
         server.sleep = new CountDownLatch(1);

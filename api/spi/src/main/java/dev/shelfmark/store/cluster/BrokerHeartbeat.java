@@ -81,7 +81,7 @@ public record BrokerHeartbeat(
                 Map.of());
     }
 
-    /** Which lease a broker holds. It follows {@link ClusterRecord#migrating}; in release 0.2 it was a setting. */
+    /** Which lease a broker holds. It follows {@link ClusterRecord#migrating}. */
     public enum Mode {
         /** The long lease. The broker answers from the catalogue only. */
         CATALOGUE,

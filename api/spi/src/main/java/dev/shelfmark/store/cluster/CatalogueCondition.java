@@ -26,6 +26,31 @@ public enum CatalogueCondition {
     /** The cluster is ready, and {@code shelfmark rollback} needs the brokers on the short lease. Any other change ends this. */
     PREPARING_ROLLBACK;
 
+    /**
+     * Infers the condition of a cluster's record that was stored without one. Records written for schema version 1 are
+     * like that, and a record is only rewritten when the cluster's state changes, which may never happen.
+     */
+    public static CatalogueCondition infer(ClusterState state, long revision, String note) {
+        for (CatalogueCondition condition : values()) {
+            if (note.startsWith("[" + condition + "] ")) {
+                return condition;
+            }
+        }
+        if (state == ClusterState.READY && revision == 1) {
+            return REGISTERED_AS_NEW;
+        }
+        if (note.equals("'shelfmark repair' has not finished")) {
+            return REPAIR_UNFINISHED;
+        }
+        if (note.startsWith("reconciled with the remote storage")) {
+            return RECONCILED;
+        }
+        if (note.startsWith("replaced by cluster ")) {
+            return REPLACED;
+        }
+        return state == ClusterState.RESTORING && revision == 1 ? RESTORE_UNFINISHED : ORDINARY;
+    }
+
     /** Returns the condition after a change of the record that neither repairs nor restores anything. */
     public CatalogueCondition afterOtherChange() {
         return this == REPAIR_UNFINISHED ? this : ORDINARY;

@@ -20,7 +20,7 @@ public record Quarantine(Cause cause, long requiredVersion) {
         ROLLED_BACK,
 
         /**
-         * Only release 0.2 writes this cause: a failover may have lost changes of a broker that has not answered since.
+         * A failover may have lost changes. No longer written, but the record of a broker that was removed may have it.
          */
         UNPROVED,
 

@@ -25,7 +25,7 @@ public record Refusal(Kind kind, String catalogueId, Set<String> seenIds, String
         OTHER_CATALOGUE,
 
         /**
-         * Only release 0.2 writes this kind: after a failover, too few brokers answer, or none remembers what was lost.
+         * Changes were lost in a failover. No longer written, but the record of a broker that was removed may have it.
          */
         CANNOT_HEAL,
 

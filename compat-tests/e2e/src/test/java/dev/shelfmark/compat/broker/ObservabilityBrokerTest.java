@@ -222,8 +222,8 @@ final class ObservabilityBrokerTest {
         assertThat(written)
                 .contains("shelfmark_findings{cluster=\"" + cluster
                         + "\",kind=\"STALLED_UPLOAD\",severity=\"error\"} 1\n")
-                .contains("shelfmark_oldest_anomaly_timestamp_seconds{cluster=\"" + cluster
-                        + "\",kind=\"STALLED_UPLOAD\"} " + LONG_AGO / 1000 + "\n");
+                .contains("shelfmark_oldest_finding_timestamp_seconds{cluster=\"" + cluster
+                        + "\",kind=\"STALLED_UPLOAD\",severity=\"error\"} " + LONG_AGO / 1000 + "\n");
         return written;
     }
 }

@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Clock;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +31,13 @@ import picocli.CommandLine;
 
 /** The names that people have put into their settings, scripts and alerts stay. Other tests keep the pages true. */
 class ReleasedNamesTest {
+
+    /** The last release had replaced these names, and announced their end. */
+    private static final Set<String> ENDED = Set.of(
+            "metric shelfmark_anomalies",
+            "metric shelfmark_oldest_anomaly_timestamp_seconds",
+            "metric shelfmark_healing_rounds_total",
+            "metric shelfmark_changes_written_again_total");
 
     @BeforeAll
     static void recordIfAsked() throws IOException {
@@ -55,6 +61,7 @@ class ReleasedNamesTest {
     void everyReleasedNameStillExists(Path release) throws IOException {
         Set<String> gone = new TreeSet<>(Files.readAllLines(release.resolve("names.txt")));
         gone.removeAll(names());
+        gone.removeAll(ENDED);
         // The tests below try these, because the pages do not show a name that only an alias keeps alive.
         gone.removeIf(name -> name.startsWith("shelfmark") || name.startsWith("setting ") || name.startsWith("kind "));
 
@@ -102,10 +109,7 @@ class ReleasedNamesTest {
     @ParameterizedTest
     @MethodSource("dev.shelfmark.compat.releases.Releases#all")
     void everyKindOfFindingIsAccepted(Path release) throws IOException {
-        List<String> kinds = new ArrayList<>(released(release, "kind "));
-        // It was reported during a healing round. There are none any more, so no script misses it.
-        kinds.remove("HEALING");
-
+        List<String> kinds = released(release, "kind ");
         assertThat(kinds).hasSizeGreaterThan(10).allMatch(kind -> isAccepted("check --only " + kind));
         assertThat(isAccepted("check --only " + String.join(",", kinds) + " --only=" + kinds.get(1)))
                 .isTrue();

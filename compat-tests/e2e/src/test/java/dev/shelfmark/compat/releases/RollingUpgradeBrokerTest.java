@@ -43,14 +43,13 @@ final class RollingUpgradeBrokerTest {
             try (Traffic traffic = new Traffic(topic, true)) {
                 awaitMoreTiered(topic);
                 for (Broker broker : cluster.brokers()) {
-                    assertThat(broker.journal())
-                            .as("the previous release keeps no journal")
-                            .doesNotExist();
+                    assertThat(shelfmark.ask("upgrade-schema").exits(1).output())
+                            .as("an upgrade of the schema that comes too early")
+                            .contains("still run release 0.3", "broker " + broker.id());
                     broker.configure(CLASS_PATH, catalogue.pluginDirectory() + "/*");
                     cluster.restart(broker);
                     topic.awaitInSync(0, Set.of(1, 2));
                     awaitMoreTiered(topic);
-                    assertThat(broker.journal()).isNotEmptyFile();
                     traffic.check();
                 }
 
@@ -59,6 +58,7 @@ final class RollingUpgradeBrokerTest {
                 awaitMoreTiered(topic);
                 traffic.stop().verify();
                 assertThat(traffic.readings()).isPositive();
+                shelfmark.ask("check").exits(0);
             }
             assertThat(cluster.brokers())
                     .flatMap(broker -> broker.logLines("quarantined"))

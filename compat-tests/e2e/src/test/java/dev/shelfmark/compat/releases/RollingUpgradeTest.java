@@ -11,7 +11,6 @@ import dev.shelfmark.compat.broker.ShelfmarkCommand;
 import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.kafka.KafkaMapping;
-import dev.shelfmark.store.CommitId;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
@@ -19,6 +18,9 @@ import dev.shelfmark.store.cluster.BrokerHeartbeat.Mode;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.cluster.Quarantine;
+import dev.shelfmark.store.cluster.QuarantinedPartition;
+import dev.shelfmark.store.cluster.RepairLock;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,12 +28,10 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -91,8 +91,8 @@ class RollingUpgradeTest {
         Callable<RemoteLogMetadataManager> old = () -> PreviousRelease.plugin(release);
         CatalogueServer catalogue = releasedCatalogue(store);
         StoreAdministration administration = closeLater(catalogue.administration());
-        RemoteLogMetadataManager first = restart(1, old, catalogue);
-        TopicIdPartition writtenByOld = uploadTo(restart(2, old, catalogue));
+        restart(1, old, catalogue);
+        restart(2, old, catalogue);
         startLoad();
         awaitOldBrokers(administration, 2);
 
@@ -101,33 +101,20 @@ class RollingUpgradeTest {
         // A downgrade, which is allowed until the schema is upgraded.
         restart(2, old, catalogue);
         awaitOldBrokers(administration, 2);
-        RemoteLogMetadataManager second = restart(2, THIS_BUILD, catalogue);
+        restart(2, THIS_BUILD, catalogue);
         awaitOldBrokers(administration, 1);
-
-        TopicIdPartition foundByOld = uploadTo(first);
-        loseHead(catalogue, foundByOld);
-        awaitRefused(first, foundByOld, "rolled back");
-
-        // The old release has left a version, and no rows to replay. It follows the new leader's quarantine.
-        loseHead(catalogue, writtenByOld);
-        second.onPartitionLeadershipChanges(Set.of(writtenByOld), Set.of());
-        awaitRefused(second, writtenByOld, "has lost commits");
-        awaitRefused(first, writtenByOld, "rolled back");
 
         if (catalogue instanceof JdbcCatalogue) {
             assertThat(shelfmark("upgrade-schema").exits(1).output())
-                    .contains("still run release 0.2: broker 1 of cluster " + CLUSTER + ".");
-            assertThat(administration.schema().current()).isEqualTo(2);
+                    .contains("still run release 0.3: broker 1 of cluster " + CLUSTER + ".");
+            assertThat(administration.schema().current()).isEqualTo(3);
         }
 
-        awaitRefused(restart(1, THIS_BUILD, catalogue), foundByOld, "has lost commits");
+        restart(1, THIS_BUILD, catalogue);
         awaitOldBrokers(administration, 0);
         shelfmark("upgrade-schema").exits(0);
         awaitUploads();
         assertThat(administration.schema().pending()).isEmpty();
-        assertThat(betweenSteps(() -> stampsOfEachBroker(catalogue)))
-                .doesNotHaveDuplicates()
-                .doesNotContain(CommitId.NO_STAMP);
 
         stopLoad();
         RemoteLogMetadataManager added = ready(start(THIS_BUILD, catalogue, 3));
@@ -136,18 +123,63 @@ class RollingUpgradeTest {
                         .toIterable()
                         .hasSize(uploads.get())
                         .allMatch(segment -> segment.state() == COPY_SEGMENT_FINISHED));
-        awaitRefused(second, writtenByOld, "has lost commits");
+        assertThat(administration.coordination(CLUSTER).orElseThrow().brokers())
+                .allSatisfy(broker ->
+                        assertThat(broker.status().quarantine().partitions()).isEmpty());
     }
 
-    /** Broker 1 is in bridge mode with the previous release. Broker 2 was upgraded, and has kept that setting. */
+    @ParameterizedTest
+    @ValueSource(strings = {"jdbc", "dynamodb"})
+    void bothBuildsFollowTheRepairLockOfThisBuildsCommand(String store) throws Exception {
+        URLClassLoader release = closeLater(PreviousRelease.load(store));
+        CatalogueServer catalogue = releasedCatalogue(store);
+        StoreAdministration administration = closeLater(catalogue.administration());
+        RemoteLogMetadataManager old = ready(start(() -> PreviousRelease.plugin(release), catalogue, 1));
+        RemoteLogMetadataManager upgraded = ready(start(THIS_BUILD, catalogue, 2));
+        PartitionKey key = KafkaMapping.key(CLUSTER, orders);
+        QuarantinedPartition locked = new QuarantinedPartition(key, "orders", Quarantine.underRepair(Long.MAX_VALUE));
+
+        assertThat(administration.putRepairLock(CLUSTER, new RepairLock(1, List.of(locked))))
+                .isTrue();
+
+        awaitRefused(old, orders, "repair");
+        awaitRefused(upgraded, orders, "repair");
+        SOON.untilAsserted(() -> assertThat(
+                        administration.coordination(CLUSTER).orElseThrow().brokers())
+                .map(broker -> broker.status().quarantine().acknowledgedLock())
+                .containsExactly(1L, 1L));
+    }
+
+    /** The command only warns of a broker that has shut down, so the broker itself must notice the new schema. */
+    @Test
+    void aBrokerOfThePreviousReleaseThatReturnsAfterTheUpgradeIsRefused() throws Exception {
+        URLClassLoader release = closeLater(PreviousRelease.load("jdbc"));
+        Callable<RemoteLogMetadataManager> old = () -> PreviousRelease.plugin(release);
+        CatalogueServer catalogue = releasedCatalogue("jdbc");
+        StoreAdministration administration = closeLater(catalogue.administration());
+        try (RemoteLogMetadataManager broker = ready(start(old, catalogue, 1))) {
+            UpgradeTest.upload(broker, orders, 0, COPY_SEGMENT_FINISHED);
+            SOON.until(() -> !administration.heartbeats(CLUSTER).isEmpty());
+        }
+        assertThat(shelfmark("upgrade-schema").exits(0).output())
+                .contains("stay closed", "broker 1 of cluster " + CLUSTER);
+
+        try (RemoteLogMetadataManager returned = start(old, catalogue, 1)) {
+            awaitRefused(returned, orders, "use the newer Shelfmark");
+        }
+
+        assertThat(ready(start(THIS_BUILD, catalogue, 1)).remoteLogSegmentMetadata(orders, 0, 0))
+                .isPresent();
+    }
+
+    /** Broker 1 runs the previous release, and broker 2 has been upgraded. */
     @Test
     void aMigrationThatWasBegunWithThePreviousReleaseIsFinishedByBothBuilds() throws Exception {
         URLClassLoader release = closeLater(PreviousRelease.load("jdbc"));
         CatalogueServer catalogue = releasedCatalogue("jdbc");
         StoreAdministration administration = closeLater(catalogue.administration());
         put(administration, ClusterState.IMPORTING, CatalogueCondition.ORDINARY);
-        moreSettings = Map.of(
-                "migration.mode", "bridge", "remote.log.metadata.common.client.bootstrap.servers", "localhost:1");
+        moreSettings = Map.of("remote.log.metadata.common.client.bootstrap.servers", "localhost:1");
         RemoteLogMetadataManager old = start(() -> PreviousRelease.plugin(release), catalogue, 1);
         RemoteLogMetadataManager upgraded = start(THIS_BUILD, catalogue, 2);
         awaitRefused(upgraded, orders, "metadata topic is the source of truth");
@@ -161,15 +193,11 @@ class RollingUpgradeTest {
         long ready = put(administration, ClusterState.READY, CatalogueCondition.ORDINARY);
         working.putAll(Map.of(1, ready(old), 2, ready(upgraded)));
         SOON.untilAsserted(() -> assertThat(administration.heartbeats(CLUSTER))
-                .as("the previous release's rollback drains only if every broker reports bridge mode")
                 .extracting(BrokerHeartbeat::mode, BrokerHeartbeat::acknowledgedRevision)
-                .containsExactly(tuple(Mode.BRIDGE, ready), tuple(Mode.CATALOGUE, ready)));
+                .containsExactly(tuple(Mode.CATALOGUE, ready), tuple(Mode.CATALOGUE, ready)));
         startLoad();
         awaitUploads();
         stopLoad();
-
-        put(administration, ClusterState.READY, CatalogueCondition.PREPARING_ROLLBACK);
-        awaitRefused(old, orders, "preparing_rollback");
     }
 
     /** Writes the next revision of the cluster's record, and returns it. */
@@ -179,18 +207,6 @@ class RollingUpgradeTest {
                         new ClusterRecord(CLUSTER, state, revision, Instant.EPOCH, "test", "", condition)))
                 .isTrue();
         return revision;
-    }
-
-    /** Returns the partition's stamp now, and after an upload of each broker. */
-    private List<Long> stampsOfEachBroker(CatalogueServer catalogue) throws Exception {
-        PartitionKey key = KafkaMapping.key(CLUSTER, orders);
-        List<Long> stamps =
-                new ArrayList<>(List.of(catalogue.head(key).lastCommit().stamp()));
-        for (int i = 0; i < working.size(); i++) {
-            assertThat(uploadAndRead()).isTrue();
-            stamps.add(catalogue.head(key).lastCommit().stamp());
-        }
-        return stamps;
     }
 
     /** Stops a broker if it runs, and starts it with a build. The other one works on. */
@@ -260,18 +276,6 @@ class RollingUpgradeTest {
         CatalogueServer catalogue = closeLater(PreviousRelease.catalogue(store, CLUSTER, scratch));
         ShelfmarkCommand unused = ShelfmarkCommand.in(scratch, catalogue.ownerSettings(), "");
         return catalogue;
-    }
-
-    /** Returns a new partition, in which this broker has begun an upload. */
-    private static TopicIdPartition uploadTo(RemoteLogMetadataManager broker) throws Exception {
-        TopicIdPartition partition = partition("lost");
-        broker.onPartitionLeadershipChanges(Set.of(), Set.of(partition));
-        UpgradeTest.upload(broker, partition, 0);
-        return partition;
-    }
-
-    private static void loseHead(CatalogueServer catalogue, TopicIdPartition partition) {
-        catalogue.loseHead(KafkaMapping.key(CLUSTER, partition));
     }
 
     private RemoteLogMetadataManager start(Callable<RemoteLogMetadataManager> build, CatalogueServer catalogue, int id)

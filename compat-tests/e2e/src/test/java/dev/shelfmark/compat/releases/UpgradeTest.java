@@ -121,7 +121,7 @@ class UpgradeTest {
             catalogue.migrate(catalogue.ownerSettings());
             Dumps.claimVersion1(catalogue);
             ShelfmarkCommand unused = ShelfmarkCommand.in(scratch, catalogue.ownerSettings(), "");
-            String advice = "upgrade the brokers and the schema with Shelfmark 0.2.0 first";
+            String advice = "first upgrade the brokers and the schema to Shelfmark 0.3.0";
 
             for (String command : List.of(
                     "upgrade-schema",

@@ -255,8 +255,7 @@ public abstract class DeletionContract extends PluginContract {
 
     /** Returns the broker that has uploaded a segment for each offset. It neither leads nor answers from memory. */
     private CatalogueRemoteLogMetadataManager upload(int segments) throws Exception {
-        CatalogueRemoteLogMetadataManager uploader =
-                broker(2, Map.of("write.timeout.ms", "600000", "cache.follower.max.staleness.ms", "0"));
+        CatalogueRemoteLogMetadataManager uploader = broker(2, Map.of("write.timeout.ms", "600000"));
         List<CompletableFuture<Void>> reports = new ArrayList<>();
         for (int offset = 0; offset < segments; offset++) {
             RemoteLogSegmentMetadata segment = started(orders, offset, offset);

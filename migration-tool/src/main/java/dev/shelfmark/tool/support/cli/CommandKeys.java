@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.support.cli;
 
-import dev.shelfmark.config.RemovedSettings;
 import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -94,7 +93,6 @@ public final class CommandKeys {
     private static boolean isPluginSetting(String key, Set<String> stores) {
         return stores.stream().anyMatch(store -> key.startsWith(store + "."))
                 || RlmmConfig.configDef().names().contains(key)
-                || RemovedSettings.contains(key)
                 || key.startsWith("remote.log.");
     }
 

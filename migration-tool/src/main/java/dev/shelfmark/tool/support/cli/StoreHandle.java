@@ -9,6 +9,7 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
 import dev.shelfmark.tool.support.cluster.Refusals;
+import dev.shelfmark.tool.support.cluster.SchemaUpgrade;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.io.PrintWriter;
 import java.util.Map;
@@ -59,10 +60,11 @@ public final class StoreHandle {
         return schemaAdministration();
     }
 
-    /** Says once in a command which catalogues their brokers refuse. */
+    /** Says once in a command which catalogues their brokers refuse, and fails if a broker is too old for the command. */
     public void warnOfRefusals() {
         if (!warned) {
             warned = true;
+            SchemaUpgrade.requireNoOlderBrokers(schemaAdministration(), context.now());
             Refusals.warn(schemaAdministration(), context.now(), err);
         }
     }

@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.support.cli;
 
-import dev.shelfmark.config.RemovedSettings;
 import dev.shelfmark.kafka.NearestName;
 import dev.shelfmark.kafka.Placeholders;
 import dev.shelfmark.store.Retention;
@@ -51,9 +50,7 @@ final class StoreOptions {
                 .orElseThrow(() -> CommandException.usage("no configuration file is named: give --config FILE, or set "
                         + ConfigOption.VARIABLE + ". It names the store; a broker's server.properties serves"));
         StoreProvider provider = provider(file, context.providers());
-        Map<String, String> current =
-                RemovedSettings.leaveOut(file.pluginSettings(), warning -> err.println("warning: " + warning));
-        Map<String, String> fromFile = storeSettings(file, current, provider);
+        Map<String, String> fromFile = storeSettings(file, file.pluginSettings(), provider);
         Map<String, String> login = login(provider, context);
         // What is overridden is not resolved, because its config provider may exist only on the brokers.
         fromFile.keySet().removeAll(login.keySet());

@@ -100,7 +100,7 @@ public final class BrokerProblems {
         return switch (cluster.state()) {
             case READY -> silence(id, beat).or(() -> waiting(beat));
             // A silent broker may rightly run Kafka's own manager.
-            case IMPORTING, BRIDGED -> withoutBridge(beat).or(() -> waiting(beat));
+            case IMPORTING, BRIDGED -> waiting(beat);
             // These states stop all brokers.
             case DRAINING_TO_READY, DRAINING_TO_BRIDGED, RESTORING -> Optional.empty();
         };
@@ -129,20 +129,6 @@ public final class BrokerProblems {
             return Optional.empty();
         }
         return problem(beat.brokerId(), Kind.CLOSED, "waits for " + beat.waitingFor());
-    }
-
-    private Optional<Problem> withoutBridge(@Nullable BrokerHeartbeat beat) {
-        if (beat == null
-                || !isRecent(beat)
-                || beat.mode() == BrokerHeartbeat.Mode.BRIDGE
-                || beat.acknowledgedRevision() != cluster.revision()) {
-            return Optional.empty();
-        }
-        return problem(
-                beat.brokerId(),
-                Kind.CLOSED,
-                "runs release " + beat.version() + " without bridge mode, and stays closed while the cluster is "
-                        + StateMeaning.name(cluster.state()));
     }
 
     private boolean isRecent(BrokerHeartbeat beat) {

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.support.cluster;
 
+import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.admin.StoreAdministration.SchemaStatus;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
@@ -11,6 +12,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -23,10 +25,12 @@ import java.util.stream.Collectors;
  */
 public record SchemaUpgrade(List<BrokerHeartbeat> running, List<BrokerHeartbeat> stopped) {
 
-    private static final String PREVIOUS_RELEASE = "0.2";
+    private static final String PREVIOUS_RELEASE = "0.3";
+
+    private static final Pattern OLDER_RELEASES = Pattern.compile("0\\.[12]\\..*");
 
     /** The latest schema that the previous release works with. */
-    private static final int PREVIOUS_SCHEMA = 2;
+    private static final int PREVIOUS_SCHEMA = 3;
 
     private static final String STEPS = "docs/lifecycle.md#upgrade-the-plugin";
 
@@ -53,9 +57,41 @@ public record SchemaUpgrade(List<BrokerHeartbeat> running, List<BrokerHeartbeat>
         return new SchemaUpgrade(running, stopped);
     }
 
-    /** Whether a broker ran the previous release when it was last heard of. */
-    public static boolean isOfPreviousRelease(BrokerHeartbeat beat) {
+    /**
+     * Fails if a running broker is older than the previous release, because this command could write records that such
+     * a broker misreads. PostgreSQL's schema version rules that out, but DynamoDB's is the same for both releases.
+     */
+    public static void requireNoOlderBrokers(StoreAdministration administration, Instant now) {
+        List<BrokerHeartbeat> older = new ArrayList<>();
+        for (ClusterRecord cluster : administration.clusters()) {
+            readableHeartbeats(administration, cluster).stream()
+                    .filter(beat -> OLDER_RELEASES.matcher(beat.version()).matches())
+                    .filter(beat -> !isSilent(beat, Heartbeats.storeTime(administration, now)))
+                    .forEach(older::add);
+        }
+        if (!older.isEmpty()) {
+            throw CommandException.refused(
+                    "this release cannot work with Shelfmark " + older.get(0).version()
+                            + ", which runs on " + describe(older) + ": first upgrade the brokers to Shelfmark "
+                            + PREVIOUS_RELEASE + ".0 (" + STEPS + ")");
+        }
+    }
+
+    /** A damaged heartbeat must not stop the commands that report or repair it. */
+    private static List<BrokerHeartbeat> readableHeartbeats(StoreAdministration administration, ClusterRecord cluster) {
+        try {
+            return administration.heartbeats(cluster.clusterId());
+        } catch (StoreException.Corrupt e) {
+            return List.of();
+        }
+    }
+
+    private static boolean isOfPreviousRelease(BrokerHeartbeat beat) {
         return beat.version().startsWith(PREVIOUS_RELEASE + ".");
+    }
+
+    private static boolean isSilent(BrokerHeartbeat beat, Instant now) {
+        return beat.at().plus(Heartbeats.SILENT).isBefore(now);
     }
 
     private static boolean hasStopped(BrokerHeartbeat beat, Optional<CoordinationState> coordination, Instant now) {
@@ -65,7 +101,7 @@ public record SchemaUpgrade(List<BrokerHeartbeat> running, List<BrokerHeartbeat>
                         .map(found ->
                                 found.broker(beat.brokerId()).registration().state())
                         .equals(Optional.of(BrokerRegistration.State.STOPPED));
-        return hasShutDown || beat.at().plus(Heartbeats.SILENT).isBefore(now);
+        return hasShutDown || isSilent(beat, now);
     }
 
     /** Returns why the schema must not be upgraded yet. */

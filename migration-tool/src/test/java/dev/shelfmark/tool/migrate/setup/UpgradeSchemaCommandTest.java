@@ -8,6 +8,7 @@ import dev.shelfmark.tool.Shell;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,28 +46,45 @@ class UpgradeSchemaCommandTest {
     @Test
     void theUpgradeWaitsForRunningBrokersOfThePreviousReleaseAndWarnsOfStoppedOnes() {
         shell.registered();
-        shell.provider.supportedVersion = 3;
+        shell.provider.schemaVersion = 3;
+        shell.provider.supportedVersion = 4;
         shell.store().initCatalogueId(Shell.CLUSTER, "id");
-        heartbeat(1, "0.2.0", Duration.ofMinutes(1));
-        heartbeat(2, "0.20.0", Duration.ZERO);
-        heartbeat(3, "0.2.0", Duration.ofMinutes(6));
-        heartbeat(4, "0.2.0", Duration.ZERO);
+        heartbeat(1, "0.3.0", Duration.ofMinutes(1));
+        heartbeat(2, "0.30.0", Duration.ZERO);
+        heartbeat(3, "0.3.0", Duration.ofMinutes(6));
+        heartbeat(4, "0.3.0", Duration.ZERO);
         shell.store().putRegistration(Shell.CLUSTER, 4, BrokerRegistration.stopped(""));
         String onlyTheFirst = "broker 1 of cluster " + Shell.CLUSTER + ". Upgrade";
 
-        assertThat(shell.runConfigured("upgrade-schema").exits(1).err()).contains("release 0.2: " + onlyTheFirst);
+        assertThat(shell.runConfigured("upgrade-schema").exits(1).err()).contains("release 0.3: " + onlyTheFirst);
         assertThat(shell.runConfigured("init", "--cluster", "new", "--no-broker-check")
                         .exits(1)
                         .err())
                 .contains(onlyTheFirst);
         assertThat(shell.runConfigured("upgrade-schema", "--dry-run").exits(0).err())
                 .contains(onlyTheFirst);
-        assertThat(shell.provider.schemaVersion).isEqualTo(2);
+        assertThat(shell.provider.schemaVersion).isEqualTo(3);
 
-        heartbeat(1, "0.3.0", Duration.ZERO);
+        heartbeat(1, "0.4.0", Duration.ZERO);
         assertThat(shell.runConfigured("upgrade-schema").exits(0).err())
                 .contains("stay closed", "broker 3", "broker 4");
-        assertThat(shell.provider.schemaVersion).isEqualTo(3);
+        assertThat(shell.provider.schemaVersion).isEqualTo(4);
+    }
+
+    @Test
+    void commandsRefuseWhileABrokerOfAnOlderReleaseRuns() {
+        shell.registered();
+        heartbeat(1, "0.2.0", Duration.ofMinutes(1));
+
+        for (String command : List.of("upgrade-schema", "state", "check", "repair --yes")) {
+            assertThat(shell.runConfigured(command).exits(1).err())
+                    .as(command)
+                    .hasLineCount(1)
+                    .contains("0.2.0, which runs on broker 1", "first upgrade the brokers to Shelfmark 0.3.0");
+        }
+
+        heartbeat(1, "0.2.0", Duration.ofMinutes(6));
+        shell.runConfigured("state").exits(0);
     }
 
     @Test
