@@ -1,15 +1,20 @@
 package dev.shelfmark.soak;
 
+import dev.shelfmark.compat.broker.KafkaDistribution;
 import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
 import dev.shelfmark.compat.broker.catalogue.DynamoDbCatalogue;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.soak.FailoverScenario.Casualties;
 import dev.shelfmark.soak.FailoverScenario.Route;
+import dev.shelfmark.soak.differential.Differential;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -63,6 +68,26 @@ public final class Soak implements Callable<Integer> {
             description = "With --failovers: brokers connect through the installed PgBouncer, in transaction mode.")
     private boolean pgbouncer;
 
+    @Option(
+            names = "--differential",
+            paramLabel = "N",
+            description = "Instead of the other faults, applies the same random operations to a cluster with Kafka's"
+                    + " default manager and to one with Shelfmark, and compares what they keep. Runs N seeds, from"
+                    + " --seed upwards, each with " + Differential.HISTORIES + " topics. Ignores --minutes.")
+    private int differential;
+
+    @Option(
+            names = "--kafka",
+            paramLabel = "VERSION",
+            description = "With --differential: the release of Kafka, such as 3.9.2. Default: the newest supported.")
+    private @Nullable String kafka;
+
+    @Option(
+            names = "--plugin",
+            paramLabel = "DIRECTORY",
+            description = "With --differential: the jars of another build of the plugin, such as an earlier release.")
+    private @Nullable Path plugin;
+
     private Soak() {}
 
     /** Runs the command and ends the JVM with its exit code. */
@@ -74,6 +99,19 @@ public final class Soak implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        rejectContradictions();
+        System.out.println("Seed " + seed);
+        List<String> faults = run();
+        System.out.println(faults.isEmpty() ? "No fault found." : "Found " + faults.size() + " faults.");
+        return faults.isEmpty() ? 0 : 1;
+    }
+
+    private void rejectContradictions() {
+        if (differential > 0 ? failovers > 0 || plant : kafka != null || plugin != null) {
+            throw new CommandLine.ParameterException(
+                    new CommandLine(this),
+                    "--kafka and --plugin need --differential, which excludes --failovers and --plant");
+        }
         if (failovers > 0 && (store != Store.POSTGRES || plant)) {
             throw new CommandLine.ParameterException(
                     new CommandLine(this), "--failovers needs --store postgres, and excludes --plant");
@@ -82,10 +120,24 @@ public final class Soak implements Callable<Integer> {
             throw new CommandLine.ParameterException(
                     new CommandLine(this), "--kill-broker and --pgbouncer need --failovers");
         }
-        System.out.println("Seed " + seed);
-        List<String> faults = failovers > 0 ? runFailovers() : runOutages();
-        System.out.println(faults.isEmpty() ? "No fault found." : "Found " + faults.size() + " faults.");
-        return faults.isEmpty() ? 0 : 1;
+    }
+
+    private List<String> run() {
+        if (differential > 0) {
+            return LongStream.range(seed, seed + differential)
+                    .mapToObj(this::runDifferential)
+                    .flatMap(List::stream)
+                    .toList();
+        }
+        return failovers > 0 ? runFailovers() : runOutages();
+    }
+
+    private List<String> runDifferential(long oneSeed) {
+        KafkaDistribution release = kafka == null ? KafkaDistribution.locate() : KafkaDistribution.release(kafka);
+        try (CatalogueServer catalogue = store == Store.POSTGRES ? JdbcCatalogue.start() : DynamoDbCatalogue.start()) {
+            Path jars = plugin == null ? catalogue.pluginDirectory() : plugin.toAbsolutePath();
+            return new Differential(release, catalogue, jars).findDifferences(oneSeed);
+        }
     }
 
     private List<String> runFailovers() {

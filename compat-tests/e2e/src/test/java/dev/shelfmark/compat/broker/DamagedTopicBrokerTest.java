@@ -29,7 +29,7 @@ class DamagedTopicBrokerTest {
         SkippedBackEnds.abortIfNamed("postgres");
         try (CatalogueServer catalogue = JdbcCatalogue.start();
                 TestCluster cluster = TestCluster.builder()
-                        .kafka(KafkaVersionsBrokerTest.release("3.9.2"))
+                        .kafka(KafkaDistribution.release("3.9.2"))
                         .brokers(2)
                         .users(Map.of("ada", "secret"))
                         .brokerConfig(TestCluster.KAFKAS_CATALOGUE)

@@ -9,13 +9,10 @@ import dev.shelfmark.compat.remote.StoragePoint;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.plugin.broker.BrokerThread;
 import dev.shelfmark.plugin.broker.LogDirectories;
-import dev.shelfmark.servers.ChildProcess;
 import dev.shelfmark.store.PartitionKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -47,12 +44,12 @@ final class KafkaVersionsBrokerTest {
     void readsBackWhatItTieredAfterAKillAndARestart(String version) throws IOException {
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
                 TestCluster cluster = TestCluster.builder()
-                        .kafka(release(version))
+                        .kafka(KafkaDistribution.release(version))
                         .catalogue(catalogue.brokerProperties())
                         .brokerConfig(Map.of("rlmm.config.write.timeout.ms", "2000"))
                         .startAfter(catalogue::register)) {
             Broker broker = cluster.broker(1);
-            TopicSpec spec = suiting(version, TopicSpec.named("history", 1));
+            TopicSpec spec = KafkaDistribution.release(version).suiting(TopicSpec.named("history", 1));
             TieredTopic topic = cluster.create(spec);
             try (Ledger ledger = new Ledger(topic, 0)) {
                 tierMore(topic, ledger);
@@ -144,31 +141,6 @@ final class KafkaVersionsBrokerTest {
         topic.await(0, "shortened", now -> now.start() > 0);
         SingleBroker.stays(
                 "the log start", () -> assertThat(topic.offsets(0).start()).isLessThan(200));
-    }
-
-    static TopicSpec suiting(String version, TopicSpec spec) {
-        return version.matches("3\\..*|4\\.0\\..*") ? spec.before41() : spec;
-    }
-
-    /** Downloads the release's jars with Maven, if they are missing. */
-    static KafkaDistribution release(String version) {
-        Path module = Checkout.root().resolve("compat-tests/kafka-broker");
-        Path release = module.resolve("target").resolve("kafka-" + version);
-        if (Files.isDirectory(release.resolve("libs"))) {
-            return new KafkaDistribution(release);
-        }
-        Path log = module.resolve("target").resolve("fetching-" + version + ".log");
-        List<String> command = List.of(
-                "mvn",
-                "-B",
-                "-ntp",
-                "-f",
-                module.resolve("pom.xml").toString(),
-                "-Dkafka.broker.version=" + version,
-                "generate-resources");
-        int exit = ChildProcess.start("Maven", command, log, false).awaitExit(Duration.ofMinutes(5));
-        assertThat(exit).as("Maven's exit code, see %s", log).isZero();
-        return new KafkaDistribution(release);
     }
 
     private static void tierMore(TieredTopic topic, Ledger ledger) {

@@ -52,7 +52,7 @@ class MigrationBrokerTest {
         SkippedBackEnds.abortIfNamed("dynamodb");
         try (CatalogueServer catalogue = DynamoDbCatalogue.start()) {
             thereAndBack(
-                    KafkaVersionsBrokerTest.release("3.9.2"),
+                    KafkaDistribution.release("3.9.2"),
                     TopicSpec.named("history", 1).before41(),
                     cluster -> {
                         ShelfmarkCommand shelfmark = command(cluster, catalogue.ownerSettings());

@@ -37,7 +37,7 @@ final class RetentionBySizeBrokerTest {
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
                 TestCluster cluster = TestCluster.builder()
                         .brokers(2)
-                        .kafka(KafkaVersionsBrokerTest.release(version))
+                        .kafka(KafkaDistribution.release(version))
                         .catalogue(catalogue.brokerProperties())
                         .startAfter(catalogue::register)) {
             assertAll(
@@ -48,7 +48,7 @@ final class RetentionBySizeBrokerTest {
     }
 
     private static TieredTopic tiered(TestCluster cluster, TopicSpec spec, String version) {
-        TieredTopic topic = cluster.create(KafkaVersionsBrokerTest.suiting(version, spec));
+        TieredTopic topic = cluster.create(KafkaDistribution.release(version).suiting(spec));
         try (Ledger ledger = new Ledger(topic, 0)) {
             ledger.write(600);
         }

@@ -1,0 +1,136 @@
+package dev.shelfmark.soak.differential;
+
+import dev.shelfmark.soak.differential.Settings.Limits;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+
+/**
+ * Compares what the two clusters have left of one topic. Shelfmark must serve every protected record that Kafka's default
+ * serves, and must have deleted every expired object whose records Kafka's default has deleted. So the default's own
+ * mistakes, in either direction, are neither demanded nor held against Shelfmark.
+ */
+final class Comparison {
+
+    private final TopicModel model;
+    private final LiveTopic ours;
+    private final LiveTopic theirs;
+    private final List<String> differences = new ArrayList<>();
+    private Tally tally = Tally.NONE;
+
+    /**
+     * Shows how much a run has put to the test.
+     *
+     * @param protectedRecords the committed records that the settings protect
+     * @param lostByUs how many of those Shelfmark's cluster does not serve
+     * @param lostByDefault how many of those the cluster with Kafka's manager does not serve
+     */
+    record Tally(int protectedRecords, int lostByUs, int lostByDefault) {
+        static final Tally NONE = new Tally(0, 0, 0);
+
+        Tally plus(Tally other) {
+            return new Tally(
+                    protectedRecords + other.protectedRecords,
+                    lostByUs + other.lostByUs,
+                    lostByDefault + other.lostByDefault);
+        }
+    }
+
+    /** Reads the topic in both clusters. */
+    Comparison(TopicModel model, LiveTopic ours, LiveTopic theirs) {
+        this.model = model;
+        this.ours = ours;
+        this.theirs = theirs;
+        int last = model.incarnations().size() - 1;
+        for (int incarnation = 0; incarnation <= last; incarnation++) {
+            int partitions = model.incarnations().get(incarnation).partitions.size();
+            for (int partition = 0; partition < partitions; partition++) {
+                if (incarnation == last) {
+                    compareLog(model.incarnations().get(last), partition);
+                }
+                if (incarnation < last || !model.settings().tiered()) {
+                    compareFullDeletion(incarnation, partition);
+                }
+            }
+        }
+    }
+
+    List<String> differences() {
+        return differences;
+    }
+
+    Tally tally() {
+        return tally;
+    }
+
+    private void compareLog(TopicModel.Incarnation topic, int partition) {
+        TopicModel.Partition written = topic.partitions.get(partition);
+        int firstProtected = written.firstProtected();
+        Outcome our = Outcome.of(ours, partition, firstProtected);
+        Outcome their = Outcome.of(theirs, partition, firstProtected);
+        LivePartition log = ours.partition(partition);
+        BitSet expected = new BitSet();
+        expected.set(firstProtected, log.records());
+        expected.andNot(log.aborted());
+        expected.andNot(written.doubtful());
+        BitSet lostByUs = without(expected, our.served());
+        BitSet lostByDefault = without(expected, their.served());
+        tally = tally.plus(new Tally(expected.cardinality(), lostByUs.cardinality(), lostByDefault.cardinality()));
+
+        String outcomes = "\n    Shelfmark: " + our + "\n    default:   " + their;
+        BitSet lost = without(lostByUs, lostByDefault);
+        if (!lost.isEmpty()) {
+            differences.add(log.id() + " has LOST the records " + Outcome.ranges(lost) + outcomes);
+        } else if (!lostByUs.isEmpty()) {
+            System.out.println("Both clusters have lost records of " + log.id() + outcomes);
+        }
+        BitSet aborted = without(our.served(), their.served());
+        aborted.and(without(log.aborted(), written.doubtful()));
+        if (!aborted.isEmpty() && !written.mayForgetTransactions()) {
+            differences.add(log.id() + " serves the ABORTED records " + Outcome.ranges(aborted) + outcomes);
+        }
+        List<StoredSegment> overdue = overdue(model.settings(), log.records(), our, their);
+        if (overdue.size() > topic.fullDeletions) {
+            differences.add(log.id() + " KEEPS " + overdue.size() + " expired objects, from " + overdue.get(0) + " to "
+                    + overdue.get(overdue.size() - 1) + outcomes);
+        }
+    }
+
+    /**
+     * Returns our objects that should be gone. Like Kafka's retention, the search ends at the first object that has not expired,
+     * for example because a transaction's marker in it has a recent timestamp.
+     */
+    static List<StoredSegment> overdue(Settings settings, int records, Outcome our, Outcome their) {
+        if (!settings.tiered()) {
+            return List.of();
+        }
+        Limits limits = settings.retention();
+        // A known difference: without a copy task, a leader may not know which segments it would count twice.
+        int bytes = settings.copyDisabled() ? Limits.UNLIMITED : limits.bytes();
+        long now = System.currentTimeMillis();
+        return our.objects().stream()
+                .takeWhile(object -> object.endOffset() < our.logStartOffset()
+                        || now - object.maxTimestampMs() > limits.millis()
+                        || (records - our.recordsThrough(object)) * TopicOperations.RECORD_BYTES >= bytes)
+                .filter(object -> our.recordsThrough(object) <= their.firstKept())
+                .toList();
+    }
+
+    /** Each deletion of all objects may miss the one upload that was under way. */
+    private void compareFullDeletion(int incarnation, int partition) {
+        TopicModel.Incarnation topic = model.incarnations().get(incarnation);
+        List<StoredSegment> left = StoredSegment.in(ours.objects(incarnation, partition));
+        if (!topic.interrupted
+                && left.size() > topic.fullDeletions
+                && StoredSegment.in(theirs.objects(incarnation, partition)).size() <= topic.fullDeletions) {
+            differences.add("partition " + partition + " of the topic's creation number " + (incarnation + 1)
+                    + " KEEPS " + left.size() + " objects after the topic was deleted or its tiering turned off");
+        }
+    }
+
+    private static BitSet without(BitSet these, BitSet those) {
+        BitSet rest = (BitSet) these.clone();
+        rest.andNot(those);
+        return rest;
+    }
+}

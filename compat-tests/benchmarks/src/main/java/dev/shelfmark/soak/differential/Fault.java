@@ -1,0 +1,65 @@
+package dev.shelfmark.soak.differential;
+
+import java.time.Duration;
+import java.util.Locale;
+
+/**
+ * Something that happens to the whole cluster during a round.
+ *
+ * @param broker the broker that is restarted or killed, unless the fault waits for a deletion and so hits its leader
+ * @param length how long the fault lasts, not counting the time that brokers need to start
+ */
+record Fault(Kind kind, int broker, Moment moment, Duration length) {
+
+    /** What happens. An outage of the database has no counterpart in the cluster with Kafka's manager. */
+    enum Kind {
+        RESTART,
+        KILL,
+        KILL_ALL,
+        DATABASE_OUTAGE,
+        REFUSED_UPLOADS,
+        UNACKNOWLEDGED_UPLOADS,
+        REFUSED_DELETIONS,
+        SLOW_STORAGE;
+
+        /** Whether Kafka may give up a deletion of all objects, which it never repeats. */
+        boolean interruptsDeletions() {
+            return this != REFUSED_UPLOADS && this != UNACKNOWLEDGED_UPLOADS && this != SLOW_STORAGE;
+        }
+
+        /** Whether records may be uploaded twice, by two leaders or after an answer was lost. */
+        boolean repeatsUploads() {
+            return stopsBrokers() || this == DATABASE_OUTAGE;
+        }
+
+        boolean stopsBrokers() {
+            return this == RESTART || this == KILL || this == KILL_ALL;
+        }
+    }
+
+    /** When a fault begins. */
+    sealed interface Moment {}
+
+    /** Some time after the round has begun. */
+    record After(Duration delay) implements Moment {
+        @Override
+        public String toString() {
+            return "after " + delay.toMillis() + " ms";
+        }
+    }
+
+    /** While all objects of a topic are being deleted, as soon as this share of those of partition 0 is left. */
+    record AmidDeletion(int topic, int percentLeft) implements Moment {
+        @Override
+        public String toString() {
+            return "when " + percentLeft + "% of the objects of " + Script.topicName(topic) + " are left";
+        }
+    }
+
+    @Override
+    public String toString() {
+        boolean hitsOneBroker = (kind == Kind.RESTART || kind == Kind.KILL) && moment instanceof After;
+        return kind.name().toLowerCase(Locale.ROOT).replace('_', ' ') + (hitsOneBroker ? " of broker " + broker : "")
+                + " " + moment + ", for " + length.toSeconds() + " s";
+    }
+}

@@ -1,0 +1,184 @@
+package dev.shelfmark.soak.differential;
+
+import dev.shelfmark.compat.broker.TestCluster;
+import dev.shelfmark.compat.harness.Concurrently;
+import dev.shelfmark.soak.differential.TopicOperations.Delivery;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Future;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
+/** Writes numbered records to a partition of a real cluster, and finds out which of them a consumer still gets. */
+final class LivePartition {
+
+    /** A batch of one record without a key is 70 bytes larger than the record's value. */
+    private static final int VALUE_BYTES = TopicOperations.RECORD_BYTES - 70;
+
+    private static final Duration STUCK = Duration.ofSeconds(20);
+
+    private final TestCluster cluster;
+    private final TopicPartition partition;
+
+    /** The offset of each record. */
+    private final List<Long> offsets = new ArrayList<>();
+
+    private final BitSet aborted = new BitSet();
+
+    LivePartition(TestCluster cluster, TopicPartition partition) {
+        this.cluster = cluster;
+        this.partition = partition;
+    }
+
+    TopicPartition id() {
+        return partition;
+    }
+
+    long offsetOf(int record) {
+        return offsets.get(record);
+    }
+
+    /** Returns the number of records below an offset, which is also the number of the first record from there on. */
+    int recordsBelow(long offset) {
+        return (int) offsets.stream().filter(each -> each < offset).count();
+    }
+
+    int records() {
+        return offsets.size();
+    }
+
+    /** Returns the numbers of the records in aborted transactions. */
+    BitSet aborted() {
+        return (BitSet) aborted.clone();
+    }
+
+    long logStartOffset() {
+        return offset(OffsetSpec.earliest());
+    }
+
+    long localStartOffset() {
+        return offset(OffsetSpec.earliestLocal());
+    }
+
+    private long offset(OffsetSpec spec) {
+        return Patience.answer(
+                        "listing the offsets of " + partition,
+                        () -> cluster.admin()
+                                .listOffsets(Map.of(partition, spec))
+                                .partitionResult(partition))
+                .offset();
+    }
+
+    void produce(int count, int ageDays, Delivery delivery) {
+        long timestamp = System.currentTimeMillis() - Duration.ofDays(ageDays).toMillis();
+        int first = offsets.size();
+        KafkaProducer<byte[], byte[]> producer = producer(delivery);
+        try {
+            if (delivery != Delivery.PLAIN) {
+                producer.initTransactions();
+                producer.beginTransaction();
+            }
+            List<Future<RecordMetadata>> sent = new ArrayList<>();
+            for (int record = first; record < first + count; record++) {
+                byte[] value = ByteBuffer.allocate(VALUE_BYTES).putInt(record).array();
+                sent.add(producer.send(
+                        new ProducerRecord<>(partition.topic(), partition.partition(), timestamp, null, value)));
+            }
+            for (Future<RecordMetadata> each : sent) {
+                offsets.add(Concurrently.result(each, "producing to " + partition, Patience.LIMIT)
+                        .offset());
+            }
+            if (delivery == Delivery.COMMITTED) {
+                producer.commitTransaction();
+            } else if (delivery == Delivery.ABORTED) {
+                producer.abortTransaction();
+                aborted.set(first, first + count);
+            }
+        } finally {
+            producer.close(Duration.ZERO);
+        }
+    }
+
+    private KafkaProducer<byte[], byte[]> producer(Delivery delivery) {
+        int limit = (int) Patience.LIMIT.toMillis();
+        Map<String, Object> config = new HashMap<>();
+        config.put(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG, cluster.bootstrapServers());
+        // Each record is a batch of its own, so that the size of the log is known.
+        config.put(ProducerConfig.BATCH_SIZE_CONFIG, 0);
+        config.put(ProducerConfig.LINGER_MS_CONFIG, 0);
+        // A broker accepts any sequence number from a producer that it does not know, so retries could overtake.
+        config.put(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, 1);
+        config.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, limit);
+        config.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, limit);
+        config.put(ProducerConfig.ENABLE_METRICS_PUSH_CONFIG, false);
+        if (delivery != Delivery.PLAIN) {
+            config.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, partition.toString());
+            config.put(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, 2 * limit);
+        }
+        return new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
+    }
+
+    /**
+     * Returns the numbers of the records that a consumer of committed records gets, from this record on. The consumer skips
+     * offsets that are out of range, and continues on the broker's disk if it is stuck in the remote tier.
+     */
+    BitSet served(int firstRecord) {
+        BitSet served = new BitSet();
+        if (firstRecord >= offsets.size()) {
+            return served;
+        }
+        long last = offsets.get(offsets.size() - 1);
+        try (KafkaConsumer<byte[], byte[]> consumer = consumer()) {
+            consumer.assign(List.of(partition));
+            consumer.seek(partition, Math.max(offsets.get(firstRecord), logStartOffset()));
+            while (consumer.position(partition) <= last) {
+                long position = consumer.position(partition);
+                if (!Patience.until(STUCK, Duration.ZERO, () -> advances(consumer, served))) {
+                    long localStart = localStartOffset();
+                    consumer.seek(partition, localStart > position ? localStart : last + 1);
+                }
+            }
+        }
+        return served;
+    }
+
+    private boolean advances(KafkaConsumer<byte[], byte[]> consumer, BitSet served) {
+        long position = consumer.position(partition);
+        try {
+            for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(500))) {
+                served.set(ByteBuffer.wrap(record.value()).getInt());
+            }
+        } catch (OffsetOutOfRangeException e) {
+            consumer.seek(partition, consumer.position(partition) + 1);
+        }
+        return consumer.position(partition) > position;
+    }
+
+    private KafkaConsumer<byte[], byte[]> consumer() {
+        Map<String, Object> config = Map.of(
+                ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG,
+                cluster.bootstrapServers(),
+                ConsumerConfig.ISOLATION_LEVEL_CONFIG,
+                "read_committed",
+                ConsumerConfig.AUTO_OFFSET_RESET_CONFIG,
+                "none",
+                ConsumerConfig.ENABLE_METRICS_PUSH_CONFIG,
+                false);
+        return new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    }
+}

@@ -1,0 +1,204 @@
+package dev.shelfmark.soak.differential;
+
+import dev.shelfmark.compat.broker.Kafka;
+import dev.shelfmark.compat.broker.TopicSpec;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.DeleteRecordsOptions;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.InvalidPartitionsException;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+
+/** Applies a history to a topic of a real cluster. Each operation is repeated until the cluster has accepted it. */
+final class LiveTopic implements TopicOperations {
+
+    private static final Duration POLL = Duration.ofMillis(500);
+    private static final Duration ELECTION_LIMIT = Duration.ofSeconds(5);
+
+    /** Longer than the interval of Kafka's tasks. */
+    private static final Duration QUIET = Duration.ofMillis(2500);
+
+    private final Side side;
+    private final Admin admin;
+    private final String name;
+    private final List<Uuid> ids = new CopyOnWriteArrayList<>();
+    private final List<LivePartition> partitions = new ArrayList<>();
+
+    LiveTopic(Side side, String name) {
+        this.side = side;
+        this.admin = side.cluster().admin();
+        this.name = name;
+    }
+
+    LivePartition partition(int number) {
+        return partitions.get(number);
+    }
+
+    /** Returns the directory with a partition's objects. The incarnation counts the topic's creations, from 0. */
+    Path objects(int incarnation, int partition) {
+        return side.cluster().remoteTier().resolve(name + "-" + ids.get(incarnation) + "/" + partition);
+    }
+
+    /** Returns the directory with the objects of a partition of the topic that exists now. */
+    Path objects(int partition) {
+        return objects(ids.size() - 1, partition);
+    }
+
+    /** Returns the names of the objects that the topic has now. */
+    List<List<String>> objectNames() {
+        return IntStream.range(0, partitions.size())
+                .mapToObj(partition -> StoredSegment.manifests(objects(partition)))
+                .toList();
+    }
+
+    /** Returns the id of a partition's leader, or -1. */
+    int leader(int partition) {
+        Node leader = description().partitions().get(partition).leader();
+        return leader == null ? -1 : leader.id();
+    }
+
+    private TopicDescription description() {
+        return Patience.answer(
+                "describing " + name,
+                () -> admin.describeTopics(List.of(name)).allTopicNames().thenApply(topics -> topics.get(name)));
+    }
+
+    @Override
+    public void create(List<Integer> replicas, Settings settings) {
+        TopicSpec spec = new TopicSpec(name, List.of(replicas), settings.config())
+                .with("internal.segment.bytes", Integer.toString(SEGMENT_BYTES))
+                .with("segment.index.bytes", "1024")
+                .with("file.delete.delay.ms", "1000");
+        NewTopic topic = new NewTopic(name, Map.of(0, replicas))
+                .configs(side.kafka().suiting(spec).config());
+        Patience.answer(
+                "creating " + name,
+                () -> unlessRepeated(admin.createTopics(List.of(topic)).all(), TopicExistsException.class));
+        if (!ids.isEmpty()) {
+            // A broker that lags behind would put new records into the deleted topic.
+            side.awaitMetadata();
+        }
+        ids.add(description().topicId());
+        partitions.clear();
+        partitions.add(new LivePartition(side.cluster(), new TopicPartition(name, 0)));
+    }
+
+    @Override
+    public void delete() {
+        Patience.answer(
+                "deleting " + name,
+                () -> unlessRepeated(admin.deleteTopics(List.of(name)).all(), UnknownTopicOrPartitionException.class));
+    }
+
+    @Override
+    public void addPartition(int leader) {
+        Patience.answer("adding a partition to " + name, () -> {
+            int count = description().partitions().get(0).replicas().size();
+            List<Integer> replicas = List.of(leader, leader == 1 ? 2 : 1).subList(0, count);
+            var increase = Map.of(name, NewPartitions.increaseTo(partitions.size() + 1, List.of(replicas)));
+            return unlessRepeated(admin.createPartitions(increase).all(), InvalidPartitionsException.class);
+        });
+        partitions.add(new LivePartition(side.cluster(), new TopicPartition(name, partitions.size())));
+    }
+
+    /** Takes an error for a success if it means that an earlier attempt, whose answer was lost, has succeeded. */
+    private static Future<Boolean> unlessRepeated(KafkaFuture<Void> request, Class<? extends Exception> repeated) {
+        CompletableFuture<Boolean> outcome = new CompletableFuture<>();
+        KafkaFuture<Void> unused = request.whenComplete((done, failure) -> {
+            if (failure == null || repeated.isInstance(failure) || repeated.isInstance(failure.getCause())) {
+                outcome.complete(true);
+            } else {
+                outcome.completeExceptionally(failure);
+            }
+        });
+        return outcome;
+    }
+
+    @Override
+    public void produce(int partition, int records, int ageDays, Delivery delivery) {
+        partitions.get(partition).produce(records, ageDays, delivery);
+    }
+
+    /** Asks for the log start offset instead of trusting the answer, which waits for followers that may be stuck. */
+    @Override
+    public void deleteRecords(int partition, int lastRecord) {
+        LivePartition log = partitions.get(partition);
+        long offset = log.offsetOf(lastRecord) + 1;
+        var request = Map.of(log.id(), RecordsToDelete.beforeOffset(offset));
+        boolean deleted = Patience.until(Patience.LIMIT, POLL, () -> {
+            var options = new DeleteRecordsOptions().timeoutMs(5000);
+            return succeeds(admin.deleteRecords(request, options).all()) || log.logStartOffset() >= offset;
+        });
+        if (!deleted) {
+            throw new IllegalStateException("the log start offset of " + log.id() + " does not move to " + offset);
+        }
+    }
+
+    @Override
+    public void configure(Settings settings) {
+        List<AlterConfigOp> changes = settings.config().entrySet().stream()
+                .map(each ->
+                        new AlterConfigOp(new ConfigEntry(each.getKey(), each.getValue()), AlterConfigOp.OpType.SET))
+                .toList();
+        ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, name);
+        Patience.answer(
+                "configuring " + name,
+                () -> admin.incrementalAlterConfigs(Map.of(topic, changes)).all());
+    }
+
+    @Override
+    public void move(int partition, List<Integer> replicas) {
+        TopicPartition id = partitions.get(partition).id();
+        var move = Map.of(id, Optional.of(new NewPartitionReassignment(replicas)));
+        Patience.answer(
+                "moving " + id, () -> admin.alterPartitionReassignments(move).all());
+        Patience.until(
+                ELECTION_LIMIT,
+                POLL,
+                () -> succeeds(admin.electLeaders(ElectionType.PREFERRED, Set.of(id))
+                                .all())
+                        || leader(partition) == replicas.get(0));
+    }
+
+    private static boolean succeeds(Future<?> request) {
+        try {
+            Kafka.answer(request, "a request that is repeated");
+            return true;
+        } catch (IllegalStateException notYet) {
+            return false;
+        }
+    }
+
+    @Override
+    public void pause(Duration length) {
+        Patience.sleep(length);
+    }
+
+    @Override
+    public void settle(Duration limit) {
+        Patience.untilSteady(limit, QUIET, this::objectNames);
+    }
+}

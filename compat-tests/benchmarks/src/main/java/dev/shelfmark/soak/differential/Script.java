@@ -1,0 +1,94 @@
+package dev.shelfmark.soak.differential;
+
+import dev.shelfmark.soak.differential.Fault.Kind;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Everything that one seed does to a cluster: the independent histories of several topics, and the faults that hit them all.
+ * Sharing the brokers makes a history cheap, because most of a run's work is starting them.
+ *
+ * <p>Within a round, the topics' operations and the faults run side by side. Between two rounds, all faults have ended and
+ * every broker has seen the new settings, but uploads and retention continue.
+ */
+record Script(List<Round> rounds) {
+
+    private static final int ROUNDS = 8;
+
+    /** How many segments of large partitions a run can afford, as Kafka's manager uploads about ten per second. */
+    private static final int LARGE_SEGMENTS = 1000;
+
+    private static final List<Kind> OUTAGES =
+            List.of(Kind.RESTART, Kind.KILL, Kind.KILL, Kind.KILL_ALL, Kind.DATABASE_OUTAGE, Kind.DATABASE_OUTAGE);
+    private static final List<Kind> STORAGE_FAULTS = List.of(
+            Kind.SLOW_STORAGE,
+            Kind.SLOW_STORAGE,
+            Kind.REFUSED_DELETIONS,
+            Kind.REFUSED_UPLOADS,
+            Kind.UNACKNOWLEDGED_UPLOADS);
+
+    /** The steps of each topic, and the faults meanwhile. */
+    record Round(List<List<Step>> steps, List<Fault> faults) {}
+
+    /** Draws a script in which the first topics have more segments than fit into one commit of the store. */
+    static Script generate(long seed, int topics, int segmentsPerCommit) {
+        SplittableRandom random = new SplittableRandom(seed);
+        List<HistoryGenerator> histories = Stream.generate(() -> new HistoryGenerator(random.split()))
+                .limit(topics)
+                .toList();
+        int large = Math.max(1, Math.min(topics / 4, LARGE_SEGMENTS / segmentsPerCommit));
+        List<List<Step>> first = new ArrayList<>();
+        for (HistoryGenerator history : histories) {
+            int segments = first.size() < large ? segmentsPerCommit + random.nextInt(10, 150) : random.nextInt(5, 30);
+            first.add(history.begin(segments));
+        }
+        List<Round> rounds = new ArrayList<>(List.of(new Round(first, List.of())));
+        while (rounds.size() <= ROUNDS) {
+            List<List<Step>> steps =
+                    histories.stream().map(HistoryGenerator::next).toList();
+            Optional<Integer> largestDeletion = IntStream.range(0, topics)
+                    .filter(topic -> steps.get(topic).stream().anyMatch(Step::deletesAll))
+                    .boxed()
+                    .max(Comparator.comparing(topic -> histories.get(topic).size()));
+            rounds.add(new Round(steps, faults(random, largestDeletion)));
+        }
+        return new Script(rounds);
+    }
+
+    private static List<Fault> faults(SplittableRandom random, Optional<Integer> deletedTopic) {
+        List<Fault> faults = new ArrayList<>();
+        for (List<Kind> kinds : List.of(STORAGE_FAULTS, OUTAGES)) {
+            if (random.nextInt(3) < 2) {
+                Kind kind = kinds.get(random.nextInt(kinds.size()));
+                Fault.Moment moment = deletedTopic.isPresent() && kind.interruptsDeletions() && random.nextInt(3) > 0
+                        ? new Fault.AmidDeletion(deletedTopic.get(), 50 * random.nextInt(3))
+                        : new Fault.After(Duration.ofMillis(kind == Kind.SLOW_STORAGE ? 0 : random.nextInt(4000)));
+                int seconds = random.nextInt(12) == 0 ? random.nextInt(60, 90) : random.nextInt(2, 16);
+                faults.add(new Fault(kind, random.nextInt(1, 3), moment, Duration.ofSeconds(seconds)));
+            }
+        }
+        return faults;
+    }
+
+    static String topicName(int topic) {
+        return "history" + topic;
+    }
+
+    /** Returns one topic's operations and the faults, a line for each. */
+    String history(int topic) {
+        StringBuilder text = new StringBuilder();
+        for (int number = 0; number < rounds.size(); number++) {
+            Round round = rounds.get(number);
+            text.append("  round ").append(number).append('\n');
+            round.faults().forEach(fault -> text.append("    meanwhile: " + fault + "\n"));
+            round.steps().get(topic).forEach(step -> text.append("    " + step + "\n"));
+        }
+        return text.toString();
+    }
+}

@@ -1,0 +1,47 @@
+package dev.shelfmark.soak.differential;
+
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * What a history can do to its topic. Records are named by their number within the partition, from 0, because the same
+ * record may have different offsets in the two clusters.
+ */
+interface TopicOperations {
+
+    /** The size of a segment, which holds three records. */
+    int SEGMENT_BYTES = 1024;
+
+    /** The size of a record in the log, where each is a batch of its own. */
+    int RECORD_BYTES = 320;
+
+    /** How records are written. */
+    enum Delivery {
+        PLAIN,
+        COMMITTED,
+        ABORTED
+    }
+
+    /** Creates the topic with one partition. */
+    void create(List<Integer> replicas, Settings settings);
+
+    void delete();
+
+    /** Adds a partition, which Kafka requires to have as many replicas as partition 0. */
+    void addPartition(int leader);
+
+    void produce(int partition, int records, int ageDays, Delivery delivery);
+
+    /** Deletes the records up to and including this one. */
+    void deleteRecords(int partition, int lastRecord);
+
+    void configure(Settings settings);
+
+    /** Reassigns a partition, and elects the first of the replicas if it is in sync soon. */
+    void move(int partition, List<Integer> replicas);
+
+    void pause(Duration length);
+
+    /** Waits, at most for this long, until the brokers have stopped uploading and deleting the topic's objects. */
+    void settle(Duration limit);
+}
