@@ -101,17 +101,17 @@ final class Comparison {
      * for example because a transaction's marker in it has a recent timestamp.
      */
     static List<StoredSegment> overdue(Settings settings, int records, Outcome our, Outcome their) {
-        if (!settings.tiered()) {
-            return List.of();
-        }
         Limits limits = settings.retention();
         // A known difference: without a copy task, a leader may not know which segments it would count twice.
-        int bytes = settings.copyDisabled() ? Limits.UNLIMITED : limits.bytes();
+        boolean mayWait = settings.copyDisabled() && limits.bytes() != Limits.UNLIMITED;
+        if (!settings.tiered() || mayWait) {
+            return List.of();
+        }
         long now = System.currentTimeMillis();
         return our.objects().stream()
                 .takeWhile(object -> object.endOffset() < our.logStartOffset()
                         || now - object.maxTimestampMs() > limits.millis()
-                        || (records - our.recordsThrough(object)) * TopicOperations.RECORD_BYTES >= bytes)
+                        || (records - our.recordsThrough(object)) * TopicOperations.RECORD_BYTES >= limits.bytes())
                 .filter(object -> our.recordsThrough(object) <= their.firstKept())
                 .toList();
     }

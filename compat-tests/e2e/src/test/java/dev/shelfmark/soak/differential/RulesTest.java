@@ -57,6 +57,12 @@ final class RulesTest {
         assertThat(Comparison.overdue(unlimited, 30, ours, keeping(30))).isEmpty();
     }
 
+    @Test
+    void retentionByTimeMustContinueWhileCopyingIsDisabled() {
+        Settings readOnly = new Settings(true, true, new Limits(1, UNLIMITED), NONE);
+        assertThat(Comparison.overdue(readOnly, 30, keeping(0), keeping(30))).hasSize(3);
+    }
+
     /** Returns a log of 30 records in objects of ten. */
     private static Outcome keeping(int from) {
         List<StoredSegment> objects = IntStream.iterate(from, start -> start < 30, start -> start + 10)
