@@ -5,7 +5,6 @@ import dev.shelfmark.tool.check.data.DataCheck;
 import dev.shelfmark.tool.check.data.ReadDataOptions;
 import dev.shelfmark.tool.storage.reader.PluginOptions;
 import dev.shelfmark.tool.support.cli.ToolCommand;
-import dev.shelfmark.tool.support.cluster.BrokerSafeguards;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.ExitCode;
 import java.nio.file.Path;
@@ -83,7 +82,7 @@ public final class CheckCommand extends ToolCommand {
             if (data != null) {
                 err().println(data.summary());
             }
-            checkers.forEach(checker -> printNotesOfBrokers(checker.sources()));
+            printNotes(checkers);
             printVerdict(table, summaries);
         }
     }
@@ -119,18 +118,25 @@ public final class CheckCommand extends ToolCommand {
         metrics.ifPresent(file -> shown.forEach(file::add));
     }
 
-    private void printNotesOfBrokers(ConsistencyChecker.Sources sources) {
-        BrokerSafeguards.read(
-                        sources.administration(), sources.clusterId(), context().now())
-                .stream()
-                .filter(report -> report.level() == BrokerSafeguards.Level.NOTE)
-                .forEach(report -> err().println("note: cluster " + sources.clusterId() + ", " + report.text()));
+    /** Names what is off or was left out by the operator's choice, so that "no findings" promises no more than it can. */
+    private void printNotes(List<ConsistencyChecker> checkers) {
+        for (ConsistencyChecker checker : checkers) {
+            checker.notes()
+                    .forEach(note -> err().println("note: " + checker.sources().clusterId() + ": " + note));
+        }
+        if (!options.bucket.given()) {
+            err().println("note: no bucket is named (--bucket), so missing and orphaned objects were not looked for");
+        }
+        if (options.brokers.connection().isEmpty()) {
+            err().println(
+                            "note: no brokers are named (--bootstrap-server), so the rows were not compared with their logs"
+                                    + (options.bucket.given()
+                                            ? ", and objects before a partition's first row count as expired"
+                                            : ""));
+        }
     }
 
     private void printVerdict(FindingsTable table, List<CheckSummary> summaries) {
-        if (options.bucket.given() && options.brokers.connection().isEmpty()) {
-            err().println("note: without --bootstrap-server, objects before a partition's first row count as expired");
-        }
         long partitions = summaries.stream().mapToLong(CheckSummary::partitions).sum();
         long segments = summaries.stream().mapToLong(CheckSummary::segments).sum();
         String totals = Formats.count(partitions, "partition") + ", " + Formats.count(segments, "segment");

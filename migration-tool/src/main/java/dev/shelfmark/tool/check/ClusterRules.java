@@ -9,6 +9,7 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.support.cluster.BrokerProblems;
 import dev.shelfmark.tool.support.cluster.BrokerSafeguards;
 import dev.shelfmark.tool.support.cluster.Heartbeats;
+import dev.shelfmark.tool.support.cluster.MarkerStatus;
 import dev.shelfmark.tool.support.cluster.QuarantineStatus;
 import dev.shelfmark.tool.support.cluster.Refusals;
 import dev.shelfmark.tool.support.cluster.StateMeaning;
@@ -17,10 +18,10 @@ import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Finds what is wrong with a cluster as a whole: its state, its brokers, and the settings of its topics. */
@@ -28,7 +29,13 @@ final class ClusterRules {
 
     private ClusterRules() {}
 
-    static List<Finding> evaluate(ConsistencyChecker.Sources sources, Topics topics, Instant now) {
+    /**
+     * Returns the findings.
+     *
+     * @param notes receives what the operator should know, but may well have chosen
+     */
+    static List<Finding> evaluate(
+            ConsistencyChecker.Sources sources, Topics topics, Instant now, Consumer<String> notes) {
         StoreAdministration store = sources.administration();
         String id = sources.clusterId();
         Finding.Place place = new Finding.Place(id, "", "", null);
@@ -56,8 +63,8 @@ final class ClusterRules {
                             Finding.of(FindingCause.CLOSED_BROKER, place, why).withSince(cluster.changedAt())));
             BrokerProblems.read(store, cluster, refusals, running(brokers), now)
                     .forEach(problem -> found.accept(findingOf(problem), problem.text()));
-            BrokerSafeguards.read(store, id, now)
-                    .forEach(report -> findingOf(report).ifPresent(cause -> found.accept(cause, report.text())));
+            BrokerSafeguards.read(store, id, now).forEach(report -> judge(report, found, notes));
+            judge(MarkerStatus.read(store, cluster, brokers), found, notes);
         }
         topics.quarantineStatus()
                 .describeUnlisted()
@@ -89,12 +96,22 @@ final class ClusterRules {
         };
     }
 
-    private static Optional<FindingCause> findingOf(BrokerSafeguards.Report report) {
-        return switch (report.level()) {
-            case ERROR -> Optional.of(FindingCause.UNPROTECTED_BROKER);
-            case WARNING -> Optional.of(FindingCause.DEGRADED_BROKER);
-            case NOTE -> Optional.empty();
-        };
+    private static void judge(
+            BrokerSafeguards.Report report, BiConsumer<FindingCause, String> found, Consumer<String> notes) {
+        switch (report.level()) {
+            case ERROR -> found.accept(FindingCause.UNPROTECTED_BROKER, report.text());
+            case WARNING -> found.accept(FindingCause.DEGRADED_BROKER, report.text());
+            case NOTE -> notes.accept(report.text());
+        }
+    }
+
+    private static void judge(MarkerStatus marker, BiConsumer<FindingCause, String> found, Consumer<String> notes) {
+        switch (marker.kind()) {
+            case MISSING -> found.accept(FindingCause.MISSING_CUTOVER_MARKER, marker.text());
+            case UNREADABLE -> found.accept(FindingCause.NOT_EXAMINED, marker.text());
+            case NOT_CONFIGURED -> notes.accept(marker.text());
+            case FINE -> {}
+        }
     }
 
     private static void checkCleanupPolicy(

@@ -16,6 +16,7 @@ import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -59,6 +60,7 @@ public final class ConsistencyChecker {
     private final CheckOptions options;
     private final ToolContext context;
     private final ProgressDisplay progress;
+    private final Set<String> notes = new LinkedHashSet<>();
 
     private Topics topics;
     private @Nullable BucketIndex index;
@@ -175,7 +177,12 @@ public final class ConsistencyChecker {
 
     /** Finds what is wrong with the cluster as a whole, and with the settings of its topics. */
     public List<Finding> clusterFindings() {
-        return ClusterRules.evaluate(sources, topics, context.now());
+        return ClusterRules.evaluate(sources, topics, context.now(), notes::add);
+    }
+
+    /** What {@link #clusterFindings} has noticed besides its findings, such as an untested version of Kafka. */
+    Set<String> notes() {
+        return notes;
     }
 
     /**

@@ -24,6 +24,12 @@ public enum FindingCause {
             Severity.ERROR,
             Remedy.BY_HAND,
             "The broker has not shut down, but writes no heartbeats."),
+    MISSING_CUTOVER_MARKER(
+            FindingType.SAFEGUARD_OFF,
+            Severity.ERROR,
+            Remedy.REPAIR,
+            "Nothing keeps Kafka's own manager from using the outdated metadata topic. A broker that starts with its"
+                    + " old settings would delete tiered data."),
     UNPROTECTED_BROKER(
             FindingType.SAFEGUARD_OFF,
             Severity.ERROR,
@@ -161,7 +167,7 @@ public enum FindingCause {
             FindingType.NOT_EXAMINED,
             Severity.WARNING,
             Remedy.BY_HAND,
-            "A partition, a topic or the sizes of objects could not be examined.");
+            "A partition, a topic, the cutover marker or the sizes of objects could not be examined.");
 
     /** How bad a finding is. */
     public enum Severity {

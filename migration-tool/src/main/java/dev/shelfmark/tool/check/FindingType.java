@@ -23,7 +23,8 @@ public enum FindingType {
                     + " the plugin. If it is down, start it."),
     SAFEGUARD_OFF(
             "A safeguard is off. Tiering works, but a further fault or mistake could lose records.",
-            "Do what the detail says. The finding ends by itself once the safeguard works again."),
+            "For a broker, do what the detail says; the finding ends by itself once the safeguard works again. A"
+                    + " missing cutover marker is written again."),
     UNFINISHED_ROLLBACK(
             "A rollback is being prepared, so brokers outlast only seconds without the database.",
             "Unless 'shelfmark rollback' is running, run it again, or run 'shelfmark migrate' to stay with the catalogue."),

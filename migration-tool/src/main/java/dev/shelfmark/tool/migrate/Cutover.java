@@ -4,6 +4,7 @@ import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.support.cluster.CutoverMarker;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.MetadataRecord;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
@@ -44,8 +45,7 @@ final class Cutover implements Switchover.Work {
             return garbage.contains(unreadable.partition() + ":" + unreadable.offset());
         }
         if (run.record().state() != ClusterState.DRAINING_TO_READY) {
-            throw CommandException.refused(
-                    CutoverMarker.outdatedTopic(run.clusterId).text());
+            throw CommandException.refused(run.outdatedTopic().text());
         }
         isMarked = true;
         return true;
@@ -94,7 +94,7 @@ final class Cutover implements Switchover.Work {
         boolean before = isMarked;
         isMarked = true;
         try {
-            CutoverMarker.put(run);
+            run.putMarkers();
         } catch (CommandException e) {
             // After any other failure, some partitions may have the record.
             isMarked = before || !(e.getCause() instanceof AuthorizationException);
@@ -127,7 +127,7 @@ final class Cutover implements Switchover.Work {
 
     @Override
     public boolean reversible() {
-        return !isMarked && !(resumed && CutoverMarker.count(run) > 0);
+        return !isMarked && !(resumed && run.countMarkers() > 0);
     }
 
     @Override

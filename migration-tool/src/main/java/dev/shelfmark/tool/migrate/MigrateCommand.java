@@ -8,6 +8,7 @@ import dev.shelfmark.tool.migrate.setup.BrokerInstructions;
 import dev.shelfmark.tool.migrate.setup.RoleOptions;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cli.ToolCommand;
+import dev.shelfmark.tool.support.cluster.CutoverMarker;
 import dev.shelfmark.tool.support.cluster.Heartbeats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
@@ -104,6 +105,7 @@ public final class MigrateCommand extends ToolCommand {
         boolean storeAnswers = found.stream().noneMatch(obstacle -> obstacle.kind() == Obstacle.Kind.STORE_UNUSABLE);
         if (storeAnswers) {
             Preflight.checkLogin(run, roles.given()).ifPresent(found::add);
+            run.administration.pendingGrants().forEach(grant -> progress().line("pending: " + grant));
         }
         // With --create-roles the broker's role may not exist yet. The run itself tries it.
         brokerFile.ifPresent(file -> found.addAll(BrokerFileCheck.check(run, file, storeAnswers && !roles.given())));
@@ -211,9 +213,9 @@ public final class MigrateCommand extends ToolCommand {
 
     private void checkMarker(Migration run) {
         run.createTopicIfAsked();
-        if (CutoverMarker.count(run) < run.topic().partitions().size()) {
+        if (run.countMarkers() < run.topic().partitions().size()) {
             run.move(ClusterState.READY, "shelfmark migrate: marking the topic as out of date");
-            CutoverMarker.put(run);
+            run.putMarkers();
         }
         progress().line(CutoverMarker.IN_PLACE);
     }

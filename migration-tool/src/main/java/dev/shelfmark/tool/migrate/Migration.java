@@ -14,6 +14,7 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
 import dev.shelfmark.tool.support.cluster.Coverage;
+import dev.shelfmark.tool.support.cluster.CutoverMarker;
 import dev.shelfmark.tool.support.cluster.QuarantineStatus;
 import dev.shelfmark.tool.support.cluster.Refusals;
 import dev.shelfmark.tool.support.cluster.StateMeaning;
@@ -45,9 +46,6 @@ final class Migration {
 
     /** The pause between two polls. */
     static final Duration POLL = Duration.ofMillis(200);
-
-    private static final Duration FOR_A_NEW_TOPIC = Duration.ofSeconds(30);
-    private static final int MOST_REPLICAS = 3;
 
     final Brokers kafka;
     final CatalogueStore store;
@@ -255,14 +253,28 @@ final class Migration {
         if (partitions == null || kafka.hasMetadataTopic()) {
             return;
         }
-        long running = kafka.registeredBrokers().values().stream()
-                .filter(Boolean::booleanValue)
-                .count();
-        kafka.createMetadataTopic(partitions, (short) Math.min(MOST_REPLICAS, running));
-        Deadline known = Deadline.in(FOR_A_NEW_TOPIC);
-        while (kafka.metadataTopic().isEmpty() && !known.passed()) {
-            pause(POLL);
-        }
+        CutoverMarker.createTopic(kafka, partitions, this::checkCancelled);
+    }
+
+    /** Counts the partitions that end with a cutover marker. */
+    int countMarkers() {
+        return CutoverMarker.count(kafka, topic());
+    }
+
+    /** Appends a cutover marker to each partition, and returns the offset after it by partition. */
+    Map<Integer, Long> putMarkers() {
+        CutoverMarker.put(kafka, topic(), this::requireUnchangedRecord);
+        return topic().ends();
+    }
+
+    /** Returns the obstacle that a cutover marker is for an import. */
+    Obstacle outdatedTopic() {
+        return Obstacle.error(
+                Obstacle.Kind.TOPIC_FENCED,
+                "cluster " + clusterId + " was migrated before: " + MetadataTopic.NAME
+                        + " is marked as out of date, and lacks what was tiered since",
+                "If this database is another one or an older copy, check --config. If the catalogue is gone, "
+                        + RECOVERY);
     }
 
     /** Claims the right to import in the present state. */

@@ -164,8 +164,8 @@ final class Preflight {
             found.add(wrongState.get());
         } else if (goal == Goal.ROLLBACK) {
             run.missingOffsets(() -> {}).ifPresent(found::add);
-        } else if (goal != Goal.MARKER && !isCuttingOver(record) && CutoverMarker.count(run) > 0) {
-            found.add(CutoverMarker.outdatedTopic(run.clusterId));
+        } else if (goal != Goal.MARKER && !isCuttingOver(record) && run.countMarkers() > 0) {
+            found.add(run.outdatedTopic());
         }
     }
 

@@ -55,7 +55,7 @@ final class Rollback implements Switchover.Work {
 
     /** Writes the catalogue to the topic while brokers change it. Takes as long as it needs. */
     static Rollback prepare(Migration run) {
-        Rollback work = new Rollback(run, CutoverMarker.put(run));
+        Rollback work = new Rollback(run, run.putMarkers());
         run.progress.line("writing the catalogue to the topic");
         work.exportAndCompare(work.verification());
         // The second pass writes what came during the first, and shows differences early.
@@ -73,7 +73,7 @@ final class Rollback implements Switchover.Work {
     /** Commands look for the cutover marker at the end of each partition, where the export now is. */
     @Override
     public void postpone() {
-        CutoverMarker.put(run);
+        run.putMarkers();
     }
 
     @Override

@@ -74,7 +74,7 @@ public final class RollbackCommand extends ToolCommand {
     private void prepareAndMove(Migration run) {
         if (run.topic().records() == 0) {
             // A broker that is started with Kafka's manager by mistake would find nothing tiered.
-            CutoverMarker.put(run);
+            run.putMarkers();
         }
         if (options.createTopic != null) {
             Preflight.requireAclsOnNewTopic(run);
@@ -111,13 +111,13 @@ public final class RollbackCommand extends ToolCommand {
     private void undo(Migration run) {
         progress().line(Migration.describe(run.record()) + ": undoing that rollback, and starting again");
         run.move(ClusterState.DRAINING_TO_BRIDGED, "shelfmark rollback: undoing an interrupted run");
-        CutoverMarker.put(run);
+        run.putMarkers();
         run.move(ClusterState.READY, "shelfmark rollback: an interrupted run was undone");
     }
 
     private void confirmTopic(Migration run) {
         String state = Migration.describe(run.record());
-        if (CutoverMarker.count(run) > 0) {
+        if (run.countMarkers() > 0) {
             throw CommandException.refused(
                     state + ", but its topic is marked as out of date: this database is an older copy. "
                             + Migration.RECOVERY);

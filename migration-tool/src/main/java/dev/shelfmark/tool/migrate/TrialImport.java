@@ -4,6 +4,7 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.cluster.CutoverMarker;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
@@ -82,7 +83,7 @@ public final class TrialImport {
         if (!fatal.isEmpty()) {
             throw fatal.get(0).toFailure(fatal.stream().map(Obstacle::text).collect(Collectors.joining(". Also, ")));
         }
-        if (CutoverMarker.count(run) > 0) {
+        if (run.countMarkers() > 0) {
             throw alreadyMigrated();
         }
         return found;

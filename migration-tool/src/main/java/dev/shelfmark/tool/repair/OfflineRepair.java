@@ -86,9 +86,6 @@ record OfflineRepair(
                     new PartitionLocker(checker.sources().administration(), brokers, brokerWait));
         }
         session.print("cluster " + clusterId() + " is ready: brokers use the catalogue within seconds");
-        if (brokers.hasMetadataTopic()) {
-            session.print("next: 'shelfmark migrate' makes sure that no broker can return to Kafka's metadata topic");
-        }
         return report(unproved);
     }
 

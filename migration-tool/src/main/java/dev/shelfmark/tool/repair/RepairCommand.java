@@ -10,7 +10,6 @@ import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import dev.shelfmark.tool.support.cli.Confirmation;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.failure.CommandException;
-import dev.shelfmark.tool.support.failure.ExitCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -26,7 +25,8 @@ import picocli.CommandLine.Option;
         name = "repair",
         description = {
             "Repairs the rows that 'check' finds wrong. Without --yes, this is a dry run. It deletes no object."
-                    + " It also removes the heads of deleted topics of which nothing else is left.",
+                    + " It also removes the heads of deleted topics of which nothing else is left, and puts a missing"
+                    + " cutover marker back.",
             "A partition that is quarantined or has lost rows is repaired while brokers use all others: the"
                     + " command adds the missing rows from the bucket, verifies that they cover the leader's log, and ends"
                     + " the quarantine. A catalogue that is lost, or refused by brokers, is closed and recovered as a whole"
@@ -104,8 +104,14 @@ public final class RepairCommand extends ToolCommand {
             session.listBucket(checker, depth);
             warnIfObjectsMayBeForeign(session, checker);
             Repair repair = new RepairPlanner(session, checker, policy, brokerWait).choose();
-            ExitCode result = confirmation.isGiven() ? repair.apply() : repair.preview();
-            exitWith(result.code());
+            MarkerRepair marker = new MarkerRepair(session, checker, brokerWait);
+            if (confirmation.isGiven()) {
+                exitWith(repair.apply().code());
+                marker.apply();
+            } else {
+                exitWith(repair.preview().code());
+                marker.preview();
+            }
         }
     }
 

@@ -2,21 +2,28 @@ package dev.shelfmark.tool.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerRegistration;
+import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.Safeguard;
 import dev.shelfmark.store.cluster.TopicManagerStatus;
 import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.support.cluster.ClusterRecords;
+import dev.shelfmark.tool.support.cluster.CutoverMarker;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +37,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class SafeguardsTest extends TieredCluster {
 
     private static final String REASON = "the cause and the cure";
+
+    private String brokers = BROKERS;
 
     /**
      * A safeguard, and how the commands show that it is off.
@@ -51,15 +60,99 @@ final class SafeguardsTest extends TieredCluster {
 
     SafeguardsTest(@TempDir Path directory) throws IOException {
         super(directory);
-        shell.cluster(new ClusterRecord(Shell.CLUSTER, ClusterState.READY, 1, MONTH_AGO, "bob", ""));
+        cutOver();
         shell.store().initCatalogueId(Shell.CLUSTER, "catalogue");
         whole(segment(0, 99));
         localStart(100);
         report(1, Shell.NOW, Map.of());
     }
 
+    /** Leaves what a cutover leaves: a marker and a checkpoint for each metadata partition. */
+    private void cutOver() {
+        shell.cluster(new ClusterRecord(Shell.CLUSTER, ClusterState.IMPORTING, 1, MONTH_AGO, "bob", ""));
+        CutoverMarker.put(shell.brokers, shell.brokers.upTo(0), () -> {});
+        try (BulkLoader loader = new ClusterRecords(shell.provider.administration(), Clock.systemUTC(), "bob")
+                .claim(Shell.CLUSTER, ClusterState.IMPORTING, line -> {}, () -> {})) {
+            for (int partition = 0; partition < 3; partition++) {
+                assertThat(loader.checkpoint(partition, new BulkLoader.Checkpoint("topic", 1)))
+                        .isEqualTo(BulkLoader.LoadResult.LOADED);
+            }
+        }
+        shell.cluster(new ClusterRecord(Shell.CLUSTER, ClusterState.READY, 2, MONTH_AGO, "bob", ""));
+    }
+
+    /** A rollback writes the catalogue behind the markers, and then deletes them. */
+    private void rollBackTheTopic() {
+        for (int partition = 0; partition < 3; partition++) {
+            shell.brokers.write(partition, new byte[] {1});
+            shell.brokers.truncate(partition, 1);
+        }
+    }
+
+    private ClusterRecord record() {
+        return shell.store().cluster(Shell.CLUSTER).orElseThrow();
+    }
+
     static Stream<Row> safeguards() {
-        return Stream.of(Safeguard.values()).map(SafeguardsTest::ofBroker);
+        Row oldPlugin = new Row(
+                "a broker of the previous release",
+                null,
+                "does not report",
+                test -> test.report(1, Shell.NOW, "0.3.0", Map.of()),
+                test -> test.report(1, Shell.NOW, Map.of()));
+        return Stream.of(Stream.of(Safeguard.values()).map(SafeguardsTest::ofBroker), Stream.of(oldPlugin), ofMarker())
+                .flatMap(Function.identity());
+    }
+
+    private static Stream<Row> ofMarker() {
+        FindingCause missing = FindingCause.MISSING_CUTOVER_MARKER;
+        Consumer<SafeguardsTest> repair = test -> test.repair(" --yes").exits(0);
+        return Stream.of(
+                new Row(
+                        "the metadata topic is deleted",
+                        missing,
+                        "was deleted",
+                        test -> test.shell.brokers.deleteMetadataTopic(),
+                        repair),
+                new Row(
+                        "a marker has expired",
+                        missing,
+                        "in 1 partition of",
+                        test -> test.shell.brokers.truncate(2, 1),
+                        repair),
+                new Row(
+                        "a rollback has replaced the markers",
+                        missing,
+                        "in 3 partitions of",
+                        SafeguardsTest::rollBackTheTopic,
+                        repair),
+                new Row(
+                        "a marker has expired, and the login may not read",
+                        missing,
+                        "in 1 partition of",
+                        test -> {
+                            test.shell.brokers.denied.add(AclOperation.READ);
+                            test.shell.brokers.truncate(2, 1);
+                        },
+                        repair),
+                new Row(
+                        "the metadata topic has no leader",
+                        FindingCause.NOT_EXAMINED,
+                        "has no leader",
+                        test -> test.shell.brokers.metadataLeader = null,
+                        test -> test.shell.brokers.metadataLeader = 1),
+                new Row(
+                        "the login may not read the metadata topic",
+                        null,
+                        "lacks Read",
+                        test -> test.shell.brokers.denied.add(AclOperation.READ),
+                        test -> test.shell.brokers.denied.clear()),
+                new Row(
+                        "no brokers are named",
+                        null,
+                        "cutover marker was not examined",
+                        test -> test.brokers = "",
+                        test -> test.brokers = BROKERS));
     }
 
     private static Row ofBroker(Safeguard safeguard) {
@@ -86,10 +179,10 @@ final class SafeguardsTest extends TieredCluster {
 
         boolean isNote = row.finding() == null;
         if (isNote) {
-            assertThat(check("").exits(0).err().lines())
+            assertThat(check().exits(0).err().lines())
                     .anySatisfy(line -> assertThat(line).startsWith("note:").contains(row.words()));
         } else {
-            assertThat(check("").exits(1).out().lines())
+            assertThat(check().exits(1).out().lines())
                     .anySatisfy(line ->
                             assertThat(line).endsWith("," + row.finding()).contains(row.words()));
         }
@@ -117,19 +210,95 @@ final class SafeguardsTest extends TieredCluster {
     void theSafeguardOfANewerReleaseIsShownToo() {
         report(1, Shell.NOW, Safeguard.fromLines(List.of("NEW_ONE: " + REASON)));
 
-        assertThat(check("").exits(1).out()).contains("broker 1: NEW_ONE: " + REASON);
+        assertThat(check().exits(1).out()).contains("broker 1: NEW_ONE: " + REASON);
+    }
+
+    @Test
+    void checkNamesThePartsThatWereNotConfigured() {
+        assertThat(check().exits(0).err()).doesNotContain("note");
+        assertThat(shell.runConfigured("check" + BROKERS).exits(0).err()).contains("note: no bucket");
+        assertThat(offline("check").exits(0).err()).contains("note: no brokers");
+    }
+
+    @Test
+    void stateWorksWhileTheBrokersAreAway() {
+        shell.brokers.away = true;
+
+        assertThat(warningsOfState()).contains("the cutover marker could not be examined: no answer");
+    }
+
+    @Test
+    void aDryRunAnnouncesTheMarkerAndWritesNothing() {
+        shell.brokers.deleteMetadataTopic();
+
+        assertThat(repair("").exits(0).err()).contains("would put the cutover marker back");
+        assertThat(shell.brokers.hasMetadataTopic()).isFalse();
+        assertThat(record().revision()).isEqualTo(2);
+    }
+
+    @Test
+    void aRepairWithoutTheRightsNamesTheCommand() {
+        shell.brokers.denied.addAll(List.of(AclOperation.WRITE, AclOperation.CREATE));
+        rollBackTheTopic();
+        assertThat(repair(" --yes").exits(1).err()).contains("lacks Write", "'shelfmark migrate --yes'");
+
+        shell.brokers.deleteMetadataTopic();
+        assertThat(repair(" --yes").exits(1).err()).contains("'shelfmark migrate --yes --create-topic 3'");
+    }
+
+    /** The cluster may have been rolled back, and this database may be an older copy. */
+    @Test
+    void noMarkerIsWrittenWhileABrokerMayUseTheTopic() {
+        rollBackTheTopic();
+        shell.brokers.registered.put(2, true);
+
+        assertThat(repair(" --yes").exits(1).err()).contains("the brokers [2] have not confirmed");
+        assertThat(shell.brokers.records()).noneMatch(CutoverMarker::is);
+    }
+
+    @Test
+    void aRollbackIsLeftAlone() {
+        rollBackTheTopic();
+        shell.cluster(new ClusterRecord(
+                Shell.CLUSTER, ClusterState.READY, 3, MONTH_AGO, "bob", "", CatalogueCondition.PREPARING_ROLLBACK));
+        report(1, Shell.NOW, Map.of());
+
+        assertThat(causes()).containsExactly("UNFINISHED_ROLLBACK");
+        repair(" --yes").exits(0);
+        assertThat(shell.brokers.records()).noneMatch(CutoverMarker::is);
+    }
+
+    /** As after a failover that has lost the end of a rollback. */
+    @Test
+    void aRecoveryEndsWithTheMarker() {
+        rollBackTheTopic();
+        shell.cluster(new ClusterRecord(Shell.CLUSTER, ClusterState.RESTORING, 3, MONTH_AGO, "bob", ""));
+        shell.brokers.onRegistered = () -> report(1, Shell.NOW, Map.of());
+
+        assertThat(repair("").err()).contains("would put the cutover marker back");
+        repair(" --yes").exits(0);
+
+        assertNeitherShows("cutover marker");
+    }
+
+    private Shell.Result check() {
+        return offline("check --output csv" + brokers);
     }
 
     private void assertNeitherShows(String words) {
-        assertThat(check("").exits(0).err()).doesNotContain(words);
+        assertThat(check().exits(0).err()).doesNotContain(words);
         assertThat(warningsOfState()).doesNotContain(words, "warning");
     }
 
     private String warningsOfState() {
-        return shell.runConfigured("state").exits(0).err();
+        return shell.runConfigured("state" + brokers).exits(0).err();
     }
 
     private void report(int broker, Instant at, Map<Safeguard, String> off) {
+        report(broker, at, "0.4.0", off);
+    }
+
+    private void report(int broker, Instant at, String version, Map<Safeguard, String> off) {
         shell.store()
                 .heartbeat(new BrokerHeartbeat(
                         Shell.CLUSTER,
@@ -137,9 +306,9 @@ final class SafeguardsTest extends TieredCluster {
                         "a start",
                         1,
                         BrokerHeartbeat.Mode.CATALOGUE,
-                        "0.4.0",
-                        ClusterState.READY,
-                        1,
+                        version,
+                        record().state(),
+                        record().revision(),
                         Duration.ofSeconds(30),
                         at,
                         "",

@@ -195,11 +195,13 @@ final class WrongSetUpsTest {
     }
 
     @Test
-    void migrateRestoresMissingGrantsAndAdvisesNoRestartWithAWrongFile() throws IOException {
+    void migrateRestoresTheGrantsOfANamedRoleAndAdvisesNoRestartWithAWrongFile() throws IOException {
         server.execute("imported", "revoke delete on shelfmark.segment from shelfmark_broker");
         assertThat(new SetUp().check(1)).contains("lacks delete on segment");
         SetUp setUp = new SetUp();
+        setUp.owner.put("jdbc.grant.broker", "shelfmark_broker");
         setUp.broker.remove(LISTENER);
+        assertThat(setUp.migrate("--dry-run").err()).contains("shelfmark_broker (delete on shelfmark.segment)");
 
         Result refused = setUp.migrate("--yes --wait 0s --broker-config " + setUp.brokerFile())
                 .exits(1);

@@ -20,6 +20,7 @@ import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.check.FindingCause;
 import dev.shelfmark.tool.check.PartitionRows;
 import dev.shelfmark.tool.check.TieredCluster;
+import dev.shelfmark.tool.support.cluster.CutoverMarker;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.io.IOException;
@@ -300,6 +301,8 @@ final class RepairCommandTest extends TieredCluster {
     void aBrokerOfAMigratedClusterWithoutHeartbeatsIsNamed() {
         shell.topic(UUID.randomUUID(), MetadataTopic.NAME, -1);
         shell.cluster(new ClusterRecord(Shell.CLUSTER, ClusterState.READY, 2, MONTH_AGO, "bob", ""));
+        assertThat(causes()).containsExactly("SILENT_BROKER", "MISSING_CUTOVER_MARKER");
+        CutoverMarker.put(shell.brokers, shell.brokers.upTo(0), () -> {});
         assertThat(causes()).containsExactly("SILENT_BROKER");
         assertThat(check("").exits(1).terminal()).contains("has never written a heartbeat");
 
@@ -405,7 +408,7 @@ final class RepairCommandTest extends TieredCluster {
         emptied.put(at(Shell.NOW, in(DELETE_SEGMENT_FINISHED, segment(100, 199))));
         emptied.headOf(0, 99, Map.of(2, 199L));
 
-        assertThat(offline("check").exits(0).err()).contains("without --bootstrap-server");
+        assertThat(offline("check").exits(0).err()).contains("no brokers are named", "count as expired");
 
         upload(other, segment(200, 299));
         upload(emptied, segment(200, 299));

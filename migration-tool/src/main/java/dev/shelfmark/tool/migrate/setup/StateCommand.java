@@ -1,14 +1,17 @@
 package dev.shelfmark.tool.migrate.setup;
 
+import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.cluster.BrokerProblems;
 import dev.shelfmark.tool.support.cluster.BrokerSafeguards;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
+import dev.shelfmark.tool.support.cluster.MarkerStatus;
 import dev.shelfmark.tool.support.cluster.QuarantineStatus;
 import dev.shelfmark.tool.support.cluster.Refusals;
 import dev.shelfmark.tool.support.cluster.StateMeaning;
@@ -16,6 +19,8 @@ import dev.shelfmark.tool.support.console.Column;
 import dev.shelfmark.tool.support.console.Column.Form;
 import dev.shelfmark.tool.support.console.OutputOption;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;
@@ -29,10 +34,12 @@ import picocli.CommandLine.Option;
         description = {
             "Shows the registered clusters, their states, and the next step.",
             "It warns of silent or closed brokers, of quarantines and of safeguards that are off, but the exit code stays 0: for monitoring, use 'shelfmark check'.",
-            "'shelfmark state set' changes a cluster's state."
+            "If brokers are named, it also looks for the cutover marker. 'shelfmark state set' changes a cluster's state."
         },
         footer = {"", "Example: the clusters, then their brokers", "  shelfmark state", "  shelfmark state --brokers"})
 public final class StateCommand extends ToolCommand {
+
+    private static final Duration KAFKA_LIMIT = Duration.ofSeconds(10);
 
     private static final List<Column<ClusterRecord>> CLUSTERS = List.of(
             Column.of("cluster", ClusterRecord::clusterId),
@@ -54,6 +61,9 @@ public final class StateCommand extends ToolCommand {
 
     @Mixin
     private final OutputOption output = new OutputOption();
+
+    @Mixin
+    private final BrokerOptions kafka = new BrokerOptions();
 
     @Option(
             names = "--brokers",
@@ -92,6 +102,9 @@ public final class StateCommand extends ToolCommand {
                 printQuarantines(id, QuarantineStatus.read(administration, id));
             }
         }
+        printMarkers(
+                administration,
+                clusters.stream().filter(MarkerStatus::isExpected).toList());
         print(CLUSTERS, clusters, ClusterRecords.NO_CLUSTER);
     }
 
@@ -116,6 +129,40 @@ public final class StateCommand extends ToolCommand {
                 BrokerSafeguards.read(administration, clusterId, context().now())) {
             String label = report.level() == BrokerSafeguards.Level.NOTE ? "note     " : "warning  ";
             err().println(label + clusterId + ": " + report.text());
+        }
+    }
+
+    /** People run this command when things are broken, so brokers that do not answer cost only a short wait and a warning. */
+    private void printMarkers(StoreAdministration administration, List<ClusterRecord> clusters) {
+        if (clusters.isEmpty()) {
+            return;
+        }
+        try (Brokers connected = kafka.connect(context(), null)) {
+            String theirCluster = "";
+            if (connected != null) {
+                connected.endBy(Deadline.in(KAFKA_LIMIT));
+                theirCluster = connected.clusterId();
+            }
+            for (ClusterRecord cluster : clusters) {
+                Brokers ofCluster = cluster.clusterId().equals(theirCluster) ? connected : null;
+                printMarker(cluster.clusterId(), MarkerStatus.read(administration, cluster, ofCluster));
+            }
+        } catch (CommandException e) {
+            err().println("warning  "
+                    + MarkerStatus.unreadable(String.valueOf(e.getMessage())).text());
+        }
+    }
+
+    private void printMarker(String clusterId, MarkerStatus marker) {
+        switch (marker.kind()) {
+            case MISSING -> {
+                err().println("warning  " + clusterId + ": " + marker.text());
+                err().println("next     " + clusterId
+                        + ": run 'shelfmark repair --yes', and start no broker with old settings");
+            }
+            case UNREADABLE -> err().println("warning  " + clusterId + ": " + marker.text());
+            case NOT_CONFIGURED -> err().println("note     " + clusterId + ": " + marker.text());
+            case FINE -> {}
         }
     }
 

@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Reads which safeguards the running brokers report as off, for {@code check} and {@code state}. */
 public final class BrokerSafeguards {
@@ -29,6 +31,9 @@ public final class BrokerSafeguards {
      */
     public record Report(Level level, String text) {}
 
+    private static final String NOT_REPORTED =
+            "the plugin of release 0.3 does not report whether its safeguards are on";
+
     private BrokerSafeguards() {}
 
     /** Returns the reports of the brokers that have a recent heartbeat and have not shut down. */
@@ -36,19 +41,27 @@ public final class BrokerSafeguards {
         List<BrokerHeartbeat> running = Heartbeats.ofRunningBrokers(administration, clusterId, now);
         List<Report> reports = new ArrayList<>();
         for (Safeguard safeguard : Safeguard.values()) {
-            Map<String, List<String>> brokersByReason = new LinkedHashMap<>();
-            for (BrokerHeartbeat beat : running) {
-                String reason = beat.safeguardsOff().get(safeguard);
-                if (reason != null) {
-                    brokersByReason
-                            .computeIfAbsent(reason, unused -> new ArrayList<>())
-                            .add(Integer.toString(beat.brokerId()));
-                }
-            }
-            brokersByReason.forEach((reason, ids) -> reports.add(new Report(
-                    levelOf(safeguard),
-                    (ids.size() == 1 ? "broker " : "brokers ") + String.join(", ", ids) + ": " + reason)));
+            reports.addAll(group(
+                    running, levelOf(safeguard), beat -> beat.safeguardsOff().get(safeguard)));
         }
+        reports.addAll(group(running, Level.NOTE, beat -> beat.version().startsWith("0.3.") ? NOT_REPORTED : null));
+        return reports;
+    }
+
+    private static List<Report> group(
+            List<BrokerHeartbeat> beats, Level level, Function<BrokerHeartbeat, @Nullable String> reasonOf) {
+        Map<String, List<String>> brokersByReason = new LinkedHashMap<>();
+        for (BrokerHeartbeat beat : beats) {
+            String reason = reasonOf.apply(beat);
+            if (reason != null) {
+                brokersByReason
+                        .computeIfAbsent(reason, unused -> new ArrayList<>())
+                        .add(Integer.toString(beat.brokerId()));
+            }
+        }
+        List<Report> reports = new ArrayList<>();
+        brokersByReason.forEach((reason, ids) -> reports.add(new Report(
+                level, (ids.size() == 1 ? "broker " : "brokers ") + String.join(", ", ids) + ": " + reason)));
         return reports;
     }
 

@@ -159,6 +159,13 @@ public final class MemoryBrokers implements Brokers {
         log.add(new MetadataRecord(partition, log.size(), 1_000L * log.size(), value));
     }
 
+    /** Deletes the metadata topic. */
+    public synchronized void deleteMetadataTopic() {
+        partitions.forEach(List::clear);
+        starts.clear();
+        created = false;
+    }
+
     /** Removes records from the head, as retention does. */
     public void truncate(int partition, long start) {
         starts.put(partition, start);
@@ -384,6 +391,9 @@ public final class MemoryBrokers implements Brokers {
     public void createMetadataTopic(int count, short replicationFactor) {
         if (count != partitions.size()) {
             throw new IllegalArgumentException("this cluster was made for " + partitions.size() + " partitions");
+        }
+        if (!mayCreateMetadataTopic()) {
+            throw CommandException.refused("the brokers do not let this login create the topic");
         }
         created = true;
     }

@@ -1,20 +1,23 @@
-package dev.shelfmark.tool.migrate;
+package dev.shelfmark.tool.support.cluster;
 
+import dev.shelfmark.retry.Backoff;
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.MetadataReader;
 import dev.shelfmark.tool.support.kafka.MetadataRecord;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import dev.shelfmark.tool.support.kafka.MetadataTopic.Offsets;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Keeps Kafka's own manager from using the metadata topic while the catalogue is the source of truth. The cutover marker is one
  * record of plain text in each partition. Kafka's manager stops reading there and never becomes ready, so a broker that
  * starts with its old settings neither answers from outdated metadata nor deletes by it.
  */
-final class CutoverMarker {
+public final class CutoverMarker {
     /** Kafka takes the first letter for a version, and logs "unknown frame version 83". The pages quote that. */
     private static final String MARK = "Shelfmark fence: ";
 
@@ -25,32 +28,26 @@ final class CutoverMarker {
             + " manager, run 'shelfmark rollback'.";
 
     /** Tells the operator that the cutover marker stands. */
-    static final String IN_PLACE =
+    public static final String IN_PLACE =
             MetadataTopic.NAME + " is marked as out of date: Kafka's own manager cannot use it any more";
+
+    private static final Duration FOR_A_NEW_TOPIC = Duration.ofSeconds(30);
+    private static final Duration POLL = Duration.ofMillis(200);
+    private static final int MOST_REPLICAS = 3;
 
     private CutoverMarker() {}
 
     /** Whether a record is a cutover marker. */
-    static boolean is(MetadataRecord record) {
+    public static boolean is(MetadataRecord record) {
         byte[] value = record.value();
         return value != null && new String(value, StandardCharsets.US_ASCII).startsWith(MARK);
     }
 
-    /** Returns the obstacle that a cutover marker is for an import. */
-    static Obstacle outdatedTopic(String clusterId) {
-        return Obstacle.error(
-                Obstacle.Kind.TOPIC_FENCED,
-                "cluster " + clusterId + " was migrated before: " + MetadataTopic.NAME
-                        + " is marked as out of date, and lacks what was tiered since",
-                "If this database is another one or an older copy, check --config. If the catalogue is gone, "
-                        + Migration.RECOVERY);
-    }
-
     /** Counts the partitions that end with a cutover marker. */
-    static int count(Migration run) {
+    public static int count(Brokers kafka, MetadataTopic topic) {
         List<MetadataRecord> last = new ArrayList<>();
-        try (MetadataReader reader = run.kafka.reader()) {
-            for (Offsets offsets : run.topic().partitions()) {
+        try (MetadataReader reader = kafka.reader()) {
+            for (Offsets offsets : topic.partitions()) {
                 long from = Math.max(offsets.start(), offsets.end() - 1);
                 reader.read(offsets.partition(), from, offsets.end(), (records, position) -> last.addAll(records));
             }
@@ -58,15 +55,34 @@ final class CutoverMarker {
         return (int) last.stream().filter(CutoverMarker::is).count();
     }
 
-    /** Appends a cutover marker to each partition, and returns the offset after it by partition. */
-    static Map<Integer, Long> put(Migration run) {
-        List<Offsets> partitions = run.topic().partitions();
-        run.kafka.write(topic -> {
-            for (Offsets offsets : partitions) {
-                run.requireUnchangedRecord();
-                topic.accept(offsets.partition(), TEXT.getBytes(StandardCharsets.US_ASCII));
+    /**
+     * Appends a cutover marker to each partition.
+     *
+     * @param beforeEach throws if the cluster's record has changed, so that a suspended command cannot mark the topic after a
+     *     rollback
+     */
+    public static void put(Brokers kafka, MetadataTopic topic, Runnable beforeEach) {
+        kafka.write(writer -> {
+            for (Offsets offsets : topic.partitions()) {
+                beforeEach.run();
+                writer.accept(offsets.partition(), TEXT.getBytes(StandardCharsets.US_ASCII));
             }
         });
-        return run.topic().ends();
+    }
+
+    /**
+     * Creates the metadata topic that the marker needs, and waits for up to 30 seconds until the brokers know it.
+     *
+     * @param checkCancelled throws if the command was stopped
+     */
+    public static void createTopic(Brokers kafka, int partitions, Runnable checkCancelled) {
+        long running = kafka.registeredBrokers().values().stream()
+                .filter(Boolean::booleanValue)
+                .count();
+        kafka.createMetadataTopic(partitions, (short) Math.min(MOST_REPLICAS, running));
+        Deadline known = Deadline.in(FOR_A_NEW_TOPIC);
+        while (kafka.metadataTopic().isEmpty() && !known.passed() && Backoff.sleep(POLL)) {
+            checkCancelled.run();
+        }
     }
 }

@@ -1,0 +1,138 @@
+package dev.shelfmark.tool.support.cluster;
+
+import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.ClusterLayout;
+import dev.shelfmark.tool.support.kafka.MetadataTopic;
+import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
+import java.util.Optional;
+import org.apache.kafka.common.acl.AclOperation;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Whether a cluster has the {@link CutoverMarker} that it needs, for {@code check}, {@code state} and {@code repair}. A cluster
+ * needs the marker if it has Kafka's metadata topic, or if its catalogue was imported from that topic. A cluster that began
+ * with the catalogue has neither the topic nor old settings to return to.
+ *
+ * @param text a sentence without a full stop; empty if all is well
+ */
+public record MarkerStatus(Kind kind, String text) {
+
+    /** What is known about the marker. */
+    public enum Kind {
+        /** The marker is in place, or is not needed. */
+        FINE,
+        /** A broker that starts with Kafka's own manager would delete tiered data. */
+        MISSING,
+        /** Reading the topic has failed. */
+        UNREADABLE,
+        /** The operator has named no brokers, or a login that may not read the topic. */
+        NOT_CONFIGURED
+    }
+
+    private static final MarkerStatus FINE = new MarkerStatus(Kind.FINE, "");
+
+    /** Whether the marker has to stand in this state. A rollback writes behind the marker, and finally deletes it. */
+    public static boolean isExpected(ClusterRecord cluster) {
+        return cluster.state() == ClusterState.READY && !cluster.preparingRollback();
+    }
+
+    /**
+     * Examines the marker of a cluster in which it {@linkplain #isExpected is expected}; all others are fine.
+     *
+     * @param brokers null if none are named, or if they form another cluster
+     */
+    public static MarkerStatus read(
+            StoreAdministration administration, ClusterRecord cluster, @Nullable Brokers brokers) {
+        if (!isExpected(cluster)) {
+            return FINE;
+        }
+        MarkerStatus status = readInAnyState(administration, cluster.clusterId(), brokers);
+        // A rollback may have begun since the caller read the record.
+        boolean isOutdated = status.kind == Kind.MISSING
+                && administration
+                        .cluster(cluster.clusterId())
+                        .filter(MarkerStatus::isExpected)
+                        .isEmpty();
+        return isOutdated ? FINE : status;
+    }
+
+    /** Examines the marker as if the cluster were ready. */
+    public static MarkerStatus readInAnyState(
+            StoreAdministration administration, String clusterId, @Nullable Brokers brokers) {
+        if (brokers == null) {
+            return withoutTopic(administration, clusterId, notConfigured("no brokers of this cluster are named"));
+        }
+        try {
+            ClusterLayout layout = brokers.layout();
+            Optional<ClusterLayout.Topic> topic = layout.metadataTopic();
+            if (topic.isPresent()) {
+                return ofTopic(brokers, topic.get());
+            }
+            MarkerStatus ifImported = layout.metadataTopicPresence() == Presence.GONE
+                    ? missing("the topic " + MetadataTopic.NAME + " was deleted")
+                    : lacks("Describe");
+            return withoutTopic(administration, clusterId, ifImported);
+        } catch (CommandException e) {
+            return unreadable(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static MarkerStatus withoutTopic(
+            StoreAdministration administration, String clusterId, MarkerStatus ifImported) {
+        try {
+            return administration.checkpoints(clusterId).isEmpty() ? FINE : ifImported;
+        } catch (StoreException.AccessDenied e) {
+            return notConfigured(
+                    "a broker's database login may not read whether the cluster was migrated; use an auditor's");
+        }
+    }
+
+    private static MarkerStatus ofTopic(Brokers brokers, ClusterLayout.Topic described) {
+        if (described.settings() == null) {
+            return lacks("DescribeConfigs");
+        }
+        if (described.partitions().stream().anyMatch(partition -> partition.leader() == null)) {
+            return unreadable(
+                    "a partition of " + MetadataTopic.NAME + " has no leader (docs/migration.md#replace-the-topic)");
+        }
+        MetadataTopic topic = brokers.metadataTopic().orElse(null);
+        if (topic == null) {
+            return missing("the topic " + MetadataTopic.NAME + " was deleted");
+        }
+        boolean mayRead = described.allowed().contains(AclOperation.READ);
+        // Offsets alone show an empty partition, as after retention, or in a topic that was created again.
+        long unmarked = mayRead
+                ? topic.partitions().size() - CutoverMarker.count(brokers, topic)
+                : topic.partitions().stream()
+                        .filter(offsets -> offsets.start() == offsets.end())
+                        .count();
+        if (unmarked > 0) {
+            return missing("it is not the last record in " + Formats.count(unmarked, "partition") + " of "
+                    + MetadataTopic.NAME);
+        }
+        return mayRead ? FINE : lacks("Read");
+    }
+
+    /** Returns the status of a marker that could not be examined because of a failure. */
+    public static MarkerStatus unreadable(String why) {
+        return new MarkerStatus(Kind.UNREADABLE, "the cutover marker could not be examined: " + why);
+    }
+
+    private static MarkerStatus missing(String why) {
+        return new MarkerStatus(Kind.MISSING, "the cutover marker is missing: " + why);
+    }
+
+    private static MarkerStatus lacks(String acl) {
+        return notConfigured("this login lacks " + acl + " on the topic " + MetadataTopic.NAME);
+    }
+
+    private static MarkerStatus notConfigured(String why) {
+        return new MarkerStatus(Kind.NOT_CONFIGURED, "the cutover marker was not examined, because " + why);
+    }
+}
