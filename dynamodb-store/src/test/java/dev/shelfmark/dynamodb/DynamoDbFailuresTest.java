@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.sun.net.httpserver.HttpServer;
 import dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig;
 import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.store.CatalogueStore;
@@ -18,7 +19,9 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
+import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
@@ -336,6 +339,43 @@ final class DynamoDbFailuresTest {
         assertThatThrownBy(() -> store.commit(key, first))
                 .isInstanceOf(StoreException.Unavailable.class)
                 .hasMessageContainingAll("not reached", "127.0.0.1:1");
+    }
+
+    /** As when AWS_ENDPOINT_URL is set for an object storage, which then gets DynamoDB's requests too. */
+    @Test
+    void anUnknownAnswerNamesTheAddressThatSentIt() throws IOException {
+        HttpServer other = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        other.createContext("/", request -> {
+            request.sendResponseHeaders(400, -1);
+            request.close();
+        });
+        other.start();
+        String address = "http://127.0.0.1:" + other.getAddress().getPort();
+        System.setProperty("aws.endpointUrl", address);
+        try {
+            store = dynamoDb.store(dynamoDb.context(
+                    StoreListener.NONE,
+                    Map.of(DynamoDbStoreConfig.ENDPOINT, "", DynamoDbStoreConfig.MAX_ATTEMPTS, "1")));
+
+            assertThatThrownBy(store::verify)
+                    .hasMessageContainingAll("Http400", address)
+                    .hasMessageNotContaining("try again");
+        } finally {
+            System.clearProperty("aws.endpointUrl");
+            other.stop(0);
+        }
+    }
+
+    @Test
+    void onlyAKnownRefusalGetsAdvice() {
+        answers.fail("GetItem", 400, "AccessDeniedException");
+        assertThatThrownBy(() -> version(store, key)).hasMessageContainingAll("scripted", "IAM policy");
+
+        answers.fail("GetItem", 403, "BlockedByProxy");
+        assertThatThrownBy(() -> version(store, key))
+                .hasMessageContaining("BlockedByProxy")
+                .message()
+                .doesNotContain("IAM policy", "credentials");
     }
 
     @Test

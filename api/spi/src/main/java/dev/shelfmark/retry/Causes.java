@@ -21,6 +21,18 @@ public final class Causes {
         return null;
     }
 
+    /**
+     * Describes the innermost cause for an error message, for example as {@code UnknownHostException: db-1}. An error
+     * whose cause Shelfmark does not recognise shows this and the address that was called, and gives no advice.
+     */
+    public static String describeRoot(Throwable thrown) {
+        Throwable root = root(thrown);
+        String type = root.getClass().getSimpleName();
+        return root.getMessage() == null
+                ? type
+                : type + ": " + root.getMessage().replaceFirst("\\.$", "");
+    }
+
     /** Returns the last exception in the chain. */
     public static Throwable root(Throwable thrown) {
         Throwable root = thrown;

@@ -7,11 +7,16 @@ import dev.shelfmark.store.LibraryCalls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.client.config.ClientOverrideConfiguration;
 import software.amazon.awssdk.core.client.config.SdkAdvancedClientOption;
+import software.amazon.awssdk.core.interceptor.Context;
+import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.http.SdkHttpRequest;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.retries.DefaultRetryStrategy;
@@ -39,6 +44,7 @@ public final class DynamoDbClients implements AutoCloseable {
     private final DynamoDbCredentials credentials;
     private final DynamoDbClient client;
     private final CallTimers timers = new CallTimers();
+    private final CalledAddress calledAddress = new CalledAddress();
 
     /** Creates the clients with the plugin's class loader, without connecting. */
     public static DynamoDbClients of(
@@ -63,7 +69,7 @@ public final class DynamoDbClients implements AutoCloseable {
                 .putAdvancedOption(SdkAdvancedClientOption.USER_AGENT_SUFFIX, applicationName);
         credentials = new DynamoDbCredentials(config, applicationName, http, limits.build());
         // Interceptors receive responses in reverse order.
-        List<ExecutionInterceptor> all = new ArrayList<>(List.of(new EmptyResponseInterceptor()));
+        List<ExecutionInterceptor> all = new ArrayList<>(List.of(new EmptyResponseInterceptor(), calledAddress));
         all.addAll(interceptors);
         DynamoDbClientBuilder builder = DynamoDbClient.builder()
                 .region(Region.of(config.region()))
@@ -77,6 +83,22 @@ public final class DynamoDbClients implements AutoCloseable {
     /** Returns the SDK's client, which is closed with this object. */
     public DynamoDbClient client() {
         return client;
+    }
+
+    /** Returns the address to which the last request was sent; empty before the first. */
+    Optional<String> calledAddress() {
+        return Optional.ofNullable(calledAddress.last);
+    }
+
+    /** The SDK chooses the address, from the region, the credentials' account, or variables such as AWS_ENDPOINT_URL. */
+    private static final class CalledAddress implements ExecutionInterceptor {
+        private volatile @Nullable String last;
+
+        @Override
+        public void beforeTransmission(Context.BeforeTransmission context, ExecutionAttributes attributes) {
+            SdkHttpRequest request = context.httpRequest();
+            last = request.protocol() + "://" + request.host() + ":" + request.port();
+        }
     }
 
     /** Makes a call with the plugin's class loader, and preserves interrupts. */

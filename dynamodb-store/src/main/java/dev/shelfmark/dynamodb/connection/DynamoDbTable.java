@@ -201,7 +201,7 @@ public final class DynamoDbTable implements AutoCloseable {
         } catch (SdkException | IllegalStateException | RejectedExecutionException e) {
             cause.addSuppressed(e);
             String next = "run 'shelfmark upgrade-schema', or check dynamodb.table and dynamodb.region";
-            return new StoreException.SchemaMismatch(this + ": there is no such table; " + next, cause);
+            return new StoreException.SchemaMismatch(withAddress() + ": there is no such table; " + next, cause);
         }
     }
 
@@ -222,6 +222,11 @@ public final class DynamoDbTable implements AutoCloseable {
             Thread.currentThread().interrupt();
             return true;
         }
+    }
+
+    /** Names the table and the address that was actually called, for error messages. */
+    String withAddress() {
+        return this + clients.calledAddress().map(address -> " at " + address).orElse("");
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import javax.net.ssl.SSLHandshakeException;
@@ -57,6 +58,8 @@ record Failure(Kind kind, String code) {
         /** The thread was interrupted while it waited for the answer. */
         INTERRUPTED
     }
+
+    private static final String NO_CREDENTIALS = "Credentials";
 
     private static final Set<String> DENIALS = Set.of(
             "AccessDenied",
@@ -201,11 +204,11 @@ record Failure(Kind kind, String code) {
         }
         if (refused != null) {
             boolean later = refused.isThrottlingException() || refused.statusCode() >= 500;
-            String code = refused instanceof AwsServiceException aws ? code(aws) : "Credentials";
+            String code = refused instanceof AwsServiceException aws ? code(aws) : NO_CREDENTIALS;
             return new Failure(later ? Kind.NOT_SENT : Kind.DENIED, code);
         }
         boolean unreachable = Causes.first(credentials, IOException.class) != null;
-        return new Failure(unreachable ? Kind.NOT_SENT : Kind.DENIED, "Credentials");
+        return new Failure(unreachable ? Kind.NOT_SENT : Kind.DENIED, NO_CREDENTIALS);
     }
 
     private static String code(AwsServiceException refused) {
@@ -214,15 +217,15 @@ record Failure(Kind kind, String code) {
                 : refused.awsErrorDetails().errorCode();
     }
 
-    /** Translates the last attempt's failure into an exception whose message says what to do next. */
+    /** Translates the last attempt's failure into an exception whose message gives advice only if the cause is known. */
     StoreException toException(Call call, boolean mayBeApplied, int attempts, Throwable cause) {
         if (mayBeApplied && kind != Kind.INVALID) {
             return new StoreException.OutcomeUnknown(
-                    call.table() + ": no clear answer (" + code + " for the " + call.about() + ") after " + attempts
-                            + " attempts; the outcome is unknown",
+                    call.table().withAddress() + ": no clear answer (" + code + " for the " + call.about() + ") after "
+                            + attempts + " attempts; the outcome is unknown",
                     cause);
         }
-        String message = call.table() + ": " + explain(call, attempts, cause);
+        String message = call.table().withAddress() + ": " + explain(call, attempts, cause);
         return switch (kind) {
             case NO_TABLE -> call.table().notFound(call, cause);
             case NOT_OFFERED -> new StoreException.Unsupported(message, cause);
@@ -243,32 +246,38 @@ record Failure(Kind kind, String code) {
             case BUSY -> "busy (" + tried + "; if it persists, check the table's throttling metrics and limits";
             case NOT_READY -> "not ready (" + tried + "; run the command again to continue";
             case CLOCK -> "refused (" + what + "): this machine's clock is wrong; correct it";
-            case DENIED ->
-                "refused (" + what
-                        + "); check the credentials under dynamodb.credentials.* and the IAM policy against docs/dynamodb.md";
-            case INVALID ->
-                call.changes()
-                        ? "beyond DynamoDB's limits (" + what
-                                + "): an item may have 400 KB and a partition 10 GB, both with their index entries, and a commit 4 MB"
-                        : "the table is not of Shelfmark's layout (" + what
-                                + "); name another one in dynamodb.table, or run 'shelfmark upgrade-schema'";
-            case NOT_OFFERED -> "not offered (" + what + "); check dynamodb.endpoint";
+            case DENIED -> "refused (" + what + ")" + explainDenial(cause);
+            case INVALID -> "rejected (" + what + "): " + serviceMessage(cause);
+            case NOT_OFFERED -> "not offered (" + what + ")";
             case INTERRUPTED -> "the thread was interrupted";
             default ->
                 cause instanceof AwsServiceException
-                        ? "failed (" + tried + "; the endpoint itself sent this error: try again later"
-                        : "not reached (" + tried + unreachable(cause);
+                        ? "failed (" + tried
+                        : "not reached (" + tried + ": " + Causes.describeRoot(cause) + accountEndpointAdvice(call);
         };
     }
 
-    /** Names the host, which the SDK chooses: with credentials that name an account, it is not the region's usual one. */
-    private static String unreachable(Throwable cause) {
-        IOException network = Causes.first(cause, IOException.class);
-        String detail = network == null ? "" : ": " + network.getMessage();
-        return detail
-                + (detail.contains(".ddb.")
-                        ? "; this is the account's own endpoint: allow it in DNS and firewalls, or set the environment variable"
-                                + " AWS_ACCOUNT_ID_ENDPOINT_MODE=disabled"
-                        : "; check the network and dynamodb.endpoint");
+    private String explainDenial(Throwable cause) {
+        if (code.startsWith("AccessDenied")) {
+            return ": " + serviceMessage(cause) + "; compare the IAM policy with docs/dynamodb.md#permissions";
+        }
+        // Other answers are not quoted, because one about a wrong signature contains the request's session token.
+        boolean blamesCredentials = code.equals(NO_CREDENTIALS) || (DENIALS.contains(code) && !code.startsWith("KMS"));
+        return blamesCredentials ? "; check the credentials under dynamodb.credentials.*" : "";
+    }
+
+    private static String serviceMessage(Throwable cause) {
+        AwsServiceException refused = Causes.first(cause, AwsServiceException.class);
+        return refused == null || refused.awsErrorDetails() == null
+                ? Causes.describeRoot(cause)
+                : Objects.requireNonNullElse(refused.awsErrorDetails().errorMessage(), "no reason was given");
+    }
+
+    /** With credentials that name an account, the SDK calls another host than the region's usual one. */
+    private String accountEndpointAdvice(Call call) {
+        return kind == Kind.NOT_SENT && call.table().withAddress().contains(".ddb.")
+                ? "; this is the account's own endpoint: allow it in DNS and firewalls, or set the environment variable"
+                        + " AWS_ACCOUNT_ID_ENDPOINT_MODE=disabled"
+                : "";
     }
 }

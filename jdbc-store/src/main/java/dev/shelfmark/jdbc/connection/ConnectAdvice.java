@@ -1,26 +1,25 @@
 package dev.shelfmark.jdbc.connection;
 
 import dev.shelfmark.retry.Causes;
-import java.io.FileNotFoundException;
 import java.net.ConnectException;
-import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
+import java.security.cert.PKIXReason;
 import java.sql.SQLException;
-import javax.net.ssl.SSLException;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Explains why a connection attempt failed, and suggests what to do. */
+/**
+ * Explains why a connection attempt failed. Advice is added only where the cause is certain. Any other failure is given
+ * in the words of the driver or the server, because a guess would send the operator to the wrong place.
+ */
 final class ConnectAdvice {
 
     private static final String GIVE_A_PASSWORD = "no password was given: set " + JdbcStoreConfig.PASSWORD + " or "
             + JdbcStoreConfig.PASSWORD_FILE + "; for the shelfmark command, SHELFMARK_PASSWORD or --password-file";
-
-    private static final String CHECK_PARAMETERS =
-            "the server does not take a parameter of the connection: check " + JdbcStoreConfig.URL;
 
     private static final String AUTHORITY = "set sslrootcert in " + JdbcStoreConfig.URL
             + " to the certificate of the authority that signed the server's";
@@ -37,6 +36,9 @@ final class ConnectAdvice {
             + " once, at its start, even if it comes from a file; " + JdbcStoreConfig.PASSWORD_FILE
             + " is read for each connection";
 
+    private static final Set<CertPathValidatorException.Reason> SIGNED_BY_ANOTHER =
+            Set.of(PKIXReason.NO_TRUST_ANCHOR, CertPathValidatorException.BasicReason.INVALID_SIGNATURE);
+
     /** Where a password comes from, which decides what may be wrong with it. */
     enum PasswordSource {
         /** {@code jdbc.password} of a broker, which may have changed since the broker started. */
@@ -50,7 +52,7 @@ final class ConnectAdvice {
     private ConnectAdvice() {}
 
     /**
-     * Returns the cause and one hint that fits it, without the server's address.
+     * Returns the cause, and the cure if it is known, without the server's address.
      *
      * @param password the password that was given, or null
      */
@@ -60,11 +62,9 @@ final class ConnectAdvice {
             return "the host " + unknown.getMessage() + " is unknown; correct " + JdbcStoreConfig.URL
                     + ", or check the name service";
         }
-        if (Causes.first(failure, ConnectException.class) != null) {
+        if (Causes.root(failure) instanceof ConnectException network
+                && String.valueOf(network.getMessage()).contains("refused")) {
             return "connection refused; start PostgreSQL there, or correct " + JdbcStoreConfig.URL;
-        }
-        if (Causes.first(failure, SocketTimeoutException.class) != null) {
-            return "no answer in time; check the network and firewalls, or raise " + JdbcStoreConfig.CONNECT_TIMEOUT;
         }
         String message = String.valueOf(failure.getMessage()).replaceFirst("\\.$", "");
         String tls = explainTlsFailure(failure, message);
@@ -83,6 +83,7 @@ final class ConnectAdvice {
             return GIVE_A_PASSWORD;
         }
         return message
+                + (failure.getCause() == null ? "" : ": " + Causes.describeRoot(failure))
                 + (state.isEmpty() || state.equals(PrimaryConnector.NO_PRIMARY) ? "" : " (SQLSTATE " + state + ")")
                 + (next == null ? "" : "; " + next);
     }
@@ -102,46 +103,42 @@ final class ConnectAdvice {
     private static @Nullable String nextStep(String message, String state, boolean withPassword) {
         return switch (state) {
             case "28P01" -> GIVE_A_PASSWORD;
-            case "28000" ->
-                "check " + JdbcStoreConfig.USER + ", and that the server's pg_hba.conf lets this login in"
-                        + " (for a client certificate: sslcert and sslkey in " + JdbcStoreConfig.URL + ")";
             case "3D000" -> "correct the database in " + JdbcStoreConfig.URL + ", or create it";
             case SqlErrors.INSUFFICIENT_PRIVILEGE ->
                 "grant " + JdbcStoreConfig.USER + " the privilege to connect to the database";
-            case "53300" -> "raise the server's max_connections, or lower " + JdbcStoreConfig.POOL_MAX_SIZE;
-            case "57P03" -> "the server is starting or shutting down; try again shortly";
-            case "08001" -> "check the network and whether PostgreSQL hangs, or raise " + JdbcStoreConfig.LOGIN_TIMEOUT;
+            case "53300" ->
+                "raise the server's max_connections or the connection limit of the role or database, or lower "
+                        + JdbcStoreConfig.POOL_MAX_SIZE;
             case PrimaryConnector.NO_PRIMARY ->
                 "one of the servers in " + JdbcStoreConfig.URL + " must be up and be the primary";
-            // The server answered, but the driver has no password to send, or client and server disagree on TLS.
-            case "08004" ->
-                !withPassword && !message.contains("SSL")
-                        ? GIVE_A_PASSWORD
-                        : "check sslmode in " + JdbcStoreConfig.URL + " and ssl in the server's postgresql.conf, "
-                                + JdbcStoreConfig.USER + " and " + JdbcStoreConfig.PASSWORD;
-            // PgBouncer reports nearly every refusal this way, including a wrong password.
-            case "08P01" ->
-                "if a pooler refuses the login, check " + JdbcStoreConfig.USER
-                        + " and its password, and that the pooler knows the role and the database";
-            case "22023" ->
-                message.contains("TimeZone")
-                        ? "the driver sends the JVM's time zone, and this server does not know it: start the JVM with"
-                                + " -Duser.timezone=UTC, or another name that pg_timezone_names has"
-                        : CHECK_PARAMETERS;
-            default ->
-                state.startsWith("22") ? CHECK_PARAMETERS : "check that PostgreSQL is up, and " + JdbcStoreConfig.URL;
+            default -> nextStepByWords(message, withPassword);
         };
     }
 
-    /** Returns the cause and the next step, or null if TLS is not the cause. */
+    /** These causes share their SQLSTATE with others. A translated message is not recognised, and gets no advice. */
+    private static @Nullable String nextStepByWords(String message, boolean withPassword) {
+        if (!withPassword && message.contains("no password was provided")) {
+            return GIVE_A_PASSWORD;
+        } else if (message.contains("does not support SSL")) {
+            return "switch ssl on in the server's postgresql.conf, or change sslmode in " + JdbcStoreConfig.URL;
+        } else if (message.contains("requires a valid client certificate")) {
+            return "set sslcert and sslkey in " + JdbcStoreConfig.URL;
+        } else if (message.contains("TimeZone")) {
+            return "the driver sends the JVM's time zone, and this server does not know it: start the JVM with"
+                    + " -Duser.timezone=UTC, or another name that pg_timezone_names has";
+        }
+        return null;
+    }
+
+    /** Returns the cause and the cure for a known problem with the server's certificate, and otherwise null. */
     private static @Nullable String explainTlsFailure(Throwable failure, String message) {
         // The driver names its verifier in every language, and gives no cause.
         if (message.contains("HostnameVerifier")) {
             return "the server's certificate is for another host: " + message + ". Use a name in " + JdbcStoreConfig.URL
                     + " that the certificate has";
         }
-        if (Causes.first(failure, FileNotFoundException.class) != null) {
-            return message + ": " + AUTHORITY + ", and check the paths of sslcert and sslkey";
+        if (message.contains("root certificate") && Causes.describeRoot(failure).contains("No such file")) {
+            return message + ": " + AUTHORITY;
         }
         CertificateExpiredException expired = Causes.first(failure, CertificateExpiredException.class);
         if (expired != null) {
@@ -152,14 +149,11 @@ final class ConnectAdvice {
         if (early != null) {
             return "the server's certificate is not valid yet (" + early.getMessage() + "): check the clocks";
         }
+        CertPathValidatorException invalid = Causes.first(failure, CertPathValidatorException.class);
         if (Causes.first(failure, CertPathBuilderException.class) != null
-                || Causes.first(failure, CertPathValidatorException.class) != null) {
+                || (invalid != null && SIGNED_BY_ANOTHER.contains(invalid.getReason()))) {
             return "the server's certificate is not trusted: " + AUTHORITY;
         }
-        SSLException tls = Causes.first(failure, SSLException.class);
-        return tls == null
-                ? null
-                : "the TLS handshake failed (" + tls.getMessage() + "): check sslrootcert, sslcert and sslkey in "
-                        + JdbcStoreConfig.URL + ", and the server's ssl_ca_file and log";
+        return null;
     }
 }

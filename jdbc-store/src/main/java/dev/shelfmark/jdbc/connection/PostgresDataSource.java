@@ -79,9 +79,11 @@ public final class PostgresDataSource extends PGSimpleDataSource {
         PGProperty.PASSWORD.set(mine, login.password());
         try {
             return connector.connect(mine);
-        } catch (SQLException e) {
+        } catch (PrimaryConnector.HostFailure e) {
+            String why = ConnectAdvice.of(e.reason, login.password(), passwordSource);
+            boolean namesHost = url.hosts().size() == 1 || why.contains(e.host);
             throw new ConnectionFailedException(
-                    url, user, ConnectAdvice.of(e, login.password(), passwordSource), e.getSQLState(), e);
+                    url, user, namesHost ? why : e.host + ": " + why, e.reason.getSQLState(), e.reason);
         }
     }
 

@@ -31,6 +31,11 @@ record PostgresUrl(String text, Properties parsed) {
             PGProperty.SOCKET_TIMEOUT, JdbcStoreConfig.SOCKET_TIMEOUT,
             PGProperty.OPTIONS, JdbcStoreConfig.STATEMENT_TIMEOUT + " and its neighbours"));
 
+    private static final Set<PGProperty> SECRETS = Set.of(PGProperty.PASSWORD, PGProperty.SSL_PASSWORD);
+
+    /** The values of {@code targetServerType} that mean the primary. The second is the driver's older word. */
+    private static final Set<String> PRIMARY = Set.of("primary", "master");
+
     /** Third-party classes, which may have URL parameters of their own. */
     private static final Set<PGProperty> PLUGGED_IN = Set.of(
             PGProperty.AUTHENTICATION_PLUGIN_CLASS_NAME,
@@ -69,8 +74,11 @@ record PostgresUrl(String text, Properties parsed) {
         }
         SETTINGS.forEach((property, setting) -> {
             if (parsed.stringPropertyNames().contains(property.getName())) {
-                throw refused("the parameter " + property.getName() + " does not belong in the URL, which is logged and"
-                        + " listed in plain text: use " + setting);
+                String why = SECRETS.contains(property)
+                        ? "which is logged and listed in plain text"
+                        : "because Shelfmark has a setting of its own for that";
+                throw refused("the parameter " + property.getName() + " does not belong in the URL, " + why + ": use "
+                        + setting);
             }
         });
         refuseUnknown(parsed);
@@ -81,7 +89,7 @@ record PostgresUrl(String text, Properties parsed) {
             throw refused(PGProperty.PREFER_QUERY_MODE.getName() + " must not be simple; a pooler does not need it");
         }
         String target = parsed.getProperty(PGProperty.TARGET_SERVER_TYPE.getName(), "primary");
-        if (!target.equals("primary")) {
+        if (!PRIMARY.contains(target)) {
             throw refused(PGProperty.TARGET_SERVER_TYPE.getName()
                     + " must be primary or left out: a standby lags behind, and a"
                     + " catalogue read from it may lack segments that exist");

@@ -31,6 +31,18 @@ final class PrimaryConnector {
     /** The index of the host to try first. It moves on at each failure, so that a silent host delays only one search. */
     private volatile int first;
 
+    /** Why one of the hosts could not be used. */
+    static final class HostFailure extends Exception {
+        final String host;
+        final SQLException reason;
+
+        HostFailure(String host, SQLException reason) {
+            super(host, reason);
+            this.host = host;
+            this.reason = reason;
+        }
+    }
+
     PrimaryConnector(JdbcStoreConfig config) {
         PostgresUrl url = config.url();
         this.hosts = url.hosts();
@@ -43,11 +55,11 @@ final class PrimaryConnector {
      * Tries each host once, while {@code jdbc.login.timeout.ms} lasts.
      *
      * @param properties the driver's properties; the URL's parameters override them
-     * @throws SQLException the failure of a host that has answered, if there is one
+     * @throws HostFailure the failure of a host that has answered, if there is one
      */
-    Connection connect(Properties properties) throws SQLException {
+    Connection connect(Properties properties) throws HostFailure {
         Deadline deadline = Deadline.in(loginTimeout);
-        List<SQLException> failures = new ArrayList<>();
+        List<HostFailure> failures = new ArrayList<>();
         int index = first;
         do {
             try {
@@ -55,7 +67,7 @@ final class PrimaryConnector {
                 first = index;
                 return connection;
             } catch (SQLException e) {
-                failures.add(e);
+                failures.add(new HostFailure(hosts.get(index), e));
                 index = (index + 1) % hosts.size();
                 first = index;
             }
@@ -94,12 +106,12 @@ final class PrimaryConnector {
     }
 
     /** Ranks failures for the message: a refused login first, then a standby, then a host that is down. */
-    private static SQLException mostInformative(List<SQLException> failures) {
-        List<SQLException> answers = failures.stream()
-                .filter(failure -> !SqlErrors.state(failure).equals("08001"))
+    private static HostFailure mostInformative(List<HostFailure> failures) {
+        List<HostFailure> answers = failures.stream()
+                .filter(failure -> !SqlErrors.state(failure.reason).equals("08001"))
                 .toList();
         return answers.stream()
-                .filter(failure -> !SqlErrors.state(failure).equals(NO_PRIMARY))
+                .filter(failure -> !SqlErrors.state(failure.reason).equals(NO_PRIMARY))
                 .findFirst()
                 .orElseGet(() -> answers.isEmpty() ? failures.get(0) : answers.get(0));
     }

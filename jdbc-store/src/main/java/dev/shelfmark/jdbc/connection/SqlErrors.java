@@ -88,10 +88,12 @@ public final class SqlErrors {
         if (rolledBack != null && (!request.changes() || isReportedByServer(cause))) {
             return new StoreException.Unavailable(what + "; nothing was changed: " + rolledBack, cause);
         }
+        String unexplained =
+                what + " from " + database + (cause.getCause() == null ? "" : ": " + Causes.describeRoot(cause));
         if (request.changes()) {
-            return new StoreException.OutcomeUnknown(what + "; the outcome is unknown", cause);
+            return new StoreException.OutcomeUnknown(unexplained + "; the outcome is unknown", cause);
         }
-        return new StoreException.Unavailable(what, cause);
+        return new StoreException.Unavailable(unexplained, cause);
     }
 
     /** Whether the connection cannot be used any more. */

@@ -284,7 +284,7 @@ final class ConnectingTest {
                         "1000")) {
             assertThatThrownBy(administration::clusters)
                     .isInstanceOf(StoreException.Unavailable.class)
-                    .hasMessageContaining("whether PostgreSQL hangs")
+                    .hasMessageContaining("timed out")
                     .hasMessageNotContaining("primary");
         }
     }

@@ -62,7 +62,7 @@ final class JdbcStoreConfigTest {
         "password=hunter2, jdbc.password",
         "sslpassword=hunter2, jdbc.ssl.key.password",
         "sslmode=require&password=hunter2, jdbc.password",
-        "currentSchema=hunter2, jdbc.schema",
+        "currentSchema=hunter2, because Shelfmark has a setting of its own for that: use jdbc.schema",
         "socketTimeout=2, jdbc.socket.timeout.ms",
         "connectTimeout=2, jdbc.connect.timeout.ms",
         "loginTimeout=2, jdbc.login.timeout.ms",
@@ -160,6 +160,7 @@ final class JdbcStoreConfigTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "jdbc:postgresql://one:5432,two:5433/db?targetServerType=master",
                 "jdbc:postgresql://one:5432,two:5433/db?targetServerType=primary&sslmode=verify-full",
                 "jdbc:postgresql:db",
                 "jdbc:postgresql://one/db?socketFactory=org.acme.Proxy&acmeInstance=a:b",

@@ -140,6 +140,18 @@ final class TlsTest {
                 .hasMessageContaining("sslcert and sslkey in jdbc.url");
     }
 
+    /** A Kubernetes secret is mounted with this mode by default. */
+    @Test
+    void anUnknownCauseIsGivenInTheDriversWordsWithoutAdvice() throws IOException {
+        Path key = Files.copy(directory.resolve("client.key"), directory.resolve("mounted.key"));
+        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r--r--"));
+        String with = verifyFull() + "&sslcert=" + directory.resolve("client.crt") + "&sslkey=" + key;
+
+        assertThatThrownBy(() -> connect(settings("client", with)))
+                .hasMessageContainingAll("localhost:" + postgres.port(), "mounted.key", "permissions")
+                .hasMessageNotContaining("jdbc.url");
+    }
+
     @Test
     void aClearTextPasswordGoesToAVerifiedServerOrWhereTheUrlAllowsIt() throws SQLException {
         connect(settings("token", "ssl=true&sslrootcert=" + directory.resolve("ca.pem")));

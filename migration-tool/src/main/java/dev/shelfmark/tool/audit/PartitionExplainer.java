@@ -117,7 +117,9 @@ record PartitionExplainer(PartitionFacts partition, Instant now, Duration stalle
         }
         long bytes = uploads.waitingBytes();
         String askAgain = "Ask again in " + Formats.duration(stalledAfter.toMillis()) + ".";
-        boolean inClosedSegments = bytes > log.topic().segmentBytes();
+        boolean hasFutureDate = UploadProgress.isInTheFuture(log.newestMs(), now);
+        boolean inClosedSegments =
+                bytes > log.topic().segmentBytes() || (!hasFutureDate && uploads.hasSegmentClosedByTime(brokers));
         if (uploads.waitsForTransaction() && (inClosedSegments || bytes < 0)) {
             return note(
                     Situation.OPEN_TRANSACTION,
@@ -129,10 +131,10 @@ record PartitionExplainer(PartitionFacts partition, Instant now, Duration stalle
             return note(
                     Situation.BACKLOG,
                     0,
-                    Formats.bytes(bytes) + " wait for an upload, partly in closed segments.",
+                    (bytes < 0 ? "records" : Formats.bytes(bytes)) + " wait for an upload, partly in closed segments.",
                     askAgain);
         }
-        if (UploadProgress.isInTheFuture(log.newestMs(), now)) {
+        if (hasFutureDate) {
             String text = "a record on disk is dated " + Formats.time(Instant.ofEpochMilli(log.newestMs()))
                     + ", in the future. Kafka counts segment.ms and local.retention.ms from the records' dates, so the"
                     + " active segment may roll only by segment.bytes, at "

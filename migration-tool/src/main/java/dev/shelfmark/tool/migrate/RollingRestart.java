@@ -48,10 +48,13 @@ final class RollingRestart {
         }
     }
 
+    /** A broker's plugin starts before its listener does, and tries that listener only every few seconds. */
+    private static final int LOOKS_WHILE_CONNECTING = 3;
+
     private final Migration run;
 
-    /** A broker that starts or stops looks faulty for a moment, so a fault counts only when it is seen again. */
-    private Set<Integer> faultyBefore = Set.of();
+    /** For each broker, in how many consecutive calls of {@link #describe} it has looked faulty. */
+    private final Map<Integer, Integer> faultyLooks = new TreeMap<>();
 
     RollingRestart(Migration run) {
         this.run = run;
@@ -63,12 +66,12 @@ final class RollingRestart {
      * @param objections why brokers hold up the cutover, by broker id
      */
     List<String> describe(Map<Integer, String> objections) {
-        Map<Integer, Status> statuses = readStatuses(objections);
+        Map<Integer, BrokerHeartbeat> beats = recentHeartbeats();
+        Map<Integer, Status> statuses = readStatuses(objections, beats);
         Set<Integer> faulty = with(Condition.TROUBLE, statuses);
-        statuses.replaceAll((id, status) -> faulty.contains(id) && !faultyBefore.contains(id)
-                ? new Status(Condition.WAITING, status.detail())
-                : status);
-        faultyBefore = faulty;
+        faultyLooks.keySet().retainAll(faulty);
+        statuses.replaceAll((id, status) -> faulty.contains(id) ? allowForRestart(id, status, beats.get(id)) : status);
+
         List<String> lines = new ArrayList<>(List.of(line("brokers", summary(statuses))));
         for (Status status : statuses.values()) {
             if (!status.detail().isEmpty()) {
@@ -79,9 +82,21 @@ final class RollingRestart {
         return lines;
     }
 
-    private Map<Integer, Status> readStatuses(Map<Integer, String> objections) {
+    /** A broker that starts or stops looks faulty for a moment, so a fault counts only when it is seen again. */
+    private Status allowForRestart(int id, Status fault, @Nullable BrokerHeartbeat beat) {
+        int looks = faultyLooks.merge(id, 1, Integer::sum);
+        if (beat != null
+                && beat.topicManager() == TopicManagerStatus.NO_CONNECTION
+                && looks <= LOOKS_WHILE_CONNECTING) {
+            return new Status(
+                    Condition.WAITING,
+                    "broker " + id + " is still starting: Kafka's own manager has not connected yet");
+        }
+        return looks == 1 ? new Status(Condition.WAITING, fault.detail()) : fault;
+    }
+
+    private Map<Integer, Status> readStatuses(Map<Integer, String> objections, Map<Integer, BrokerHeartbeat> beats) {
         Map<Integer, Boolean> registered = run.kafka.registeredBrokers();
-        Map<Integer, BrokerHeartbeat> beats = recentHeartbeats();
         Set<Integer> running = new TreeSet<>(registered.keySet());
         running.removeIf(id -> !registered.getOrDefault(id, false));
         Set<Integer> objected = new TreeSet<>(running);

@@ -4,6 +4,7 @@ import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.support.cluster.Refusals;
 import dev.shelfmark.tool.support.cluster.StateMeaning;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
@@ -198,8 +199,9 @@ final class Switchover {
         } catch (CommandException e) {
             throw CommandException.as(
                     e,
-                    state + ", but not every broker uses " + source + ": " + e.getMessage()
-                            + ". Check its settings and its log (docs/migration.md#the-cutover-marker)");
+                    refusal()
+                            .orElse(state + ", but not every broker uses " + source + ": " + e.getMessage()
+                                    + ". Check its settings and its log (docs/migration.md#the-cutover-marker)"));
         }
         run.progress.line(state + "; every running broker uses " + source);
         for (int broker : brokers.notRunning()) {
@@ -208,12 +210,32 @@ final class Switchover {
         }
     }
 
+    /**
+     * Returns why the brokers refuse the whole catalogue, for example after a failover. That explains why none of them
+     * acknowledges anything, and running this command again would not help.
+     */
+    private Optional<String> refusal() {
+        try {
+            return Refusals.read(run.administration, run.clusterId, run.context.now()).ofCatalogue().stream()
+                    .findFirst()
+                    .map(why -> why + ". Next, " + Refusals.NEXT_STEP);
+        } catch (StoreException alsoFailing) {
+            // The failure that is being reported matters more.
+            return Optional.empty();
+        }
+    }
+
     private CommandException givenUp(Work work, RuntimeException failure) {
         boolean fault = ExitCode.of(failure) == ExitCode.INTERNAL;
-        String reason = fault ? "internal error: " + failure : failure.getMessage() + brokers.silentBrokers();
+        Optional<String> refusal = fault ? Optional.empty() : refusal();
+        String reason = fault
+                ? "internal error: " + failure
+                : refusal.orElseGet(() -> failure.getMessage() + brokers.silentBrokers());
         String previous = StateMeaning.name(route.from());
-        String nextStep = ". While 'shelfmark state' shows " + StateMeaning.name(route.draining())
-                + ", uploads stay paused: run '" + route.command() + "' again";
+        String nextStep = refusal.isPresent()
+                ? ""
+                : ". While 'shelfmark state' shows " + StateMeaning.name(route.draining())
+                        + ", uploads stay paused: run '" + route.command() + "' again";
         try {
             if (!work.reversible()) {
                 return CommandException.as(failure, reason + nextStep);

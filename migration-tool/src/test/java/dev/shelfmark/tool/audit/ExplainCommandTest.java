@@ -34,6 +34,7 @@ final class ExplainCommandTest {
     private final Shell shell;
     private long localBytes = 65 * MIB;
     private long newestMs = NOW;
+    private long stableOffset = 310;
     private String setting = "unclean.leader.election.enable=false";
 
     ExplainCommandTest(@TempDir Path directory) throws IOException {
@@ -58,6 +59,21 @@ final class ExplainCommandTest {
                         "9.4 GiB in 150 segments",
                         "50.0 MiB of it not tiered",
                         "(offsets 0 to 99) is deleted in 9 d 23 h");
+    }
+
+    @Test
+    void segmentsThatWereClosedByTimeAreNotTakenForTheActiveOne() {
+        setting = "segment.ms=60000";
+        TreeSet<Long> recent = new TreeSet<>(Set.of(NOW - 240_000, NOW - 120_000, NOW));
+        partition(0, 20);
+        shell.brokers.timestamps.put(new TopicPartition("orders", 0), recent);
+        stableOffset = 300;
+        partition(1, 20);
+        shell.brokers.timestamps.put(new TopicPartition("orders", 1), recent);
+
+        assertThat(explain(""))
+                .contains("partly in closed segments", "a transaction is open at offset 300")
+                .doesNotContain("has not rolled");
     }
 
     @Test
@@ -209,7 +225,7 @@ final class ExplainCommandTest {
         TopicPartition partition = new TopicPartition("orders", number);
         shell.brokers.logs.put(
                 new TopicIdPartition(KafkaMapping.uuid(orders.key().topicId()), partition),
-                new PartitionLog(partition, topic, 1, 0, 200, 310, 310, localBytes, newestMs));
+                new PartitionLog(partition, topic, 1, 0, 200, stableOffset, 310, localBytes, newestMs));
         shell.brokers.timestamps.put(partition, new TreeSet<>(Set.of(NOW - 4 * DAY, NOW)));
     }
 }

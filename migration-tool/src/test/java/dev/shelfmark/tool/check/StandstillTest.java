@@ -204,6 +204,23 @@ final class StandstillTest extends TieredCluster {
     }
 
     @Test
+    void aDatabaseThatWasRestoredToBeforeTheCutoverGetsOneWarningAndOneNextStep() {
+        shell.cluster(new ClusterRecord(Shell.CLUSTER, ClusterState.IMPORTING, 2, MONTH_AGO, "bob", ""));
+        for (int broker = 1; broker <= 3; broker++) {
+            report(
+                    broker,
+                    BrokerStatus.of(ID).withClosure(new Refusal(Refusal.Kind.OLDER_CATALOGUE, ID, Set.of(), REASON)));
+        }
+        bridgeHeartbeat(null, "the catalogue to open: " + REASON);
+
+        assertThat(shell.runConfigured("state").err())
+                .hasLineCount(2)
+                .containsOnlyOnce(REASON)
+                .contains("brokers 1, 2, 3 report", "run 'shelfmark repair'")
+                .doesNotContain("migrate");
+    }
+
+    @Test
     void stoppedBrokersAndAJustOpenedClusterAreNoFinding() throws IOException {
         heartbeat(1, 1, SEVEN_MINUTES_AGO);
         heartbeat(2, 1, SEVEN_MINUTES_AGO);

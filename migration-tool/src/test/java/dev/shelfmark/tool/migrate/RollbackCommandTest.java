@@ -334,6 +334,33 @@ class RollbackCommandTest extends MigratingCluster {
     }
 
     @Test
+    void aRefusalThatBeginsDuringTheRollbackIsNamedOnceWithTheStepThatEndsIt() {
+        shell.store().initCatalogueId(Shell.CLUSTER, "older");
+        String id = shell.store().coordination(Shell.CLUSTER).orElseThrow().catalogueId();
+        Refusal refusal = new Refusal(Refusal.Kind.OLDER_CATALOGUE, id, Set.of(), "the database was rolled back");
+        deadline = "2";
+        shell.brokers.onRegistered = () -> {
+            if (now().state() == ClusterState.DRAINING_TO_BRIDGED) {
+                for (int broker = 1; broker <= 3; broker++) {
+                    brokers.claimedStates.put(broker, ClusterState.READY);
+                    shell.store()
+                            .putBrokerRecord(
+                                    Shell.CLUSTER,
+                                    new BrokerRecord(
+                                            broker, 0, BrokerStatus.of(id).withClosure(refusal)));
+                }
+            }
+        };
+
+        assertThat(rollback().exits(1).err().lines().filter(line -> line.startsWith("shelfmark: error")))
+                .singleElement()
+                .asString()
+                .containsOnlyOnce("the database was rolled back")
+                .contains("shelfmark repair")
+                .doesNotContain("has not acknowledged");
+    }
+
+    @Test
     void aDatabaseThatBrokersRefuseIsLeftAlone() {
         shell.store().initCatalogueId(Shell.CLUSTER, "older");
         var notice = BrokerStatus.of("older")

@@ -73,6 +73,21 @@ final class RollingRestartTest {
     }
 
     @Test
+    void aBrokerWhoseOwnListenerIsNotUpYetIsStillStarting() {
+        runs(2, BrokerInstructions.PLUGIN_CLASS);
+        heartbeat(2, TopicManagerStatus.NO_CONNECTION);
+        Map<Integer, String> objections = Map.of(2, "broker 2 cannot start Kafka's own manager");
+
+        for (int look = 0; look < 3; look++) {
+            assertThat(show(objections))
+                    .contains("broker 2 is still starting", "wait for broker 2")
+                    .doesNotContain("cannot start");
+        }
+
+        assertThat(show(objections)).contains("cannot start", "first correct broker 2");
+    }
+
+    @Test
     void aBrokerThatCannotReachTheCatalogueStopsTheAdvice() {
         runs(2, BrokerInstructions.PLUGIN_CLASS);
 

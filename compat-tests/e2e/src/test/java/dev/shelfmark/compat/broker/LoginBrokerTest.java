@@ -94,7 +94,7 @@ class LoginBrokerTest {
                     tls(PASSWORD, new Keystore(certificate.file(), "wrong-but-secret")));
             assertPrinted(locked, 2, "Failed to load SSL keystore", "password was incorrect");
             Result plain = tool.run("migrate", "--import-only", "--command-config", login(PASSWORD));
-            assertPrinted(plain, 4, "no answer from the brokers", "wants TLS");
+            assertPrinted(plain, 4, "no answer from the brokers", "security.protocol=SASL_PLAINTEXT");
             Result unasked = ShelfmarkCommand.in(
                             directory.resolve("plain"), catalogue.ownerSettings(), cluster.bootstrapServers())
                     .run("migrate", "--import-only", "--command-config", tls(PASSWORD, certificate));

@@ -86,14 +86,20 @@ public final class StateCommand extends ToolCommand {
         for (ClusterRecord cluster : clusters) {
             String id = cluster.clusterId();
             String state = id + " is " + StateMeaning.name(cluster.state());
-            StateMeaning.nextStep(cluster).ifPresent(step -> err().println("next     " + state + ": " + step));
             Refusals refusals = Refusals.read(administration, id, context().now());
+            if (refusals.isCatalogueRefused()) {
+                // The record may be out of date, and so would be the step that follows from it.
+                err().println("next     " + id + ": " + Refusals.NEXT_STEP);
+            } else {
+                StateMeaning.nextStep(cluster).ifPresent(step -> err().println("next     " + state + ": " + step));
+            }
             List<BrokerProblems.Problem> problems = BrokerProblems.read(
                     administration, cluster, refusals, null, context().now());
             problems.forEach(problem -> err().println("warning  " + id + ": " + problem.text()));
             beats.stream()
                     .filter(beat ->
                             beat.clusterId().equals(id) && !beat.waitingFor().isEmpty())
+                    .filter(beat -> !refusals.isCatalogueRefused())
                     .filter(beat -> problems.stream().noneMatch(problem -> problem.brokerId() == beat.brokerId()))
                     .forEach(beat -> err().println("warning  " + id + ": broker " + beat.brokerId() + " waits for "
                             + beat.waitingFor()));

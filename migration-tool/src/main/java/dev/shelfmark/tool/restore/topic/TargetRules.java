@@ -20,18 +20,25 @@ final class TargetRules {
      * What a topic must hold.
      *
      * @param age the age of the oldest record
+     * @param lead how far the newest record is dated in the future, or zero
      * @param bytes the size of the largest partition
      */
-    record Needs(int partitions, Duration age, long bytes) {
+    record Needs(int partitions, Duration age, Duration lead, long bytes) {
 
         static Needs of(List<PartitionPlan> plans, Instant now) {
             long oldest = plans.stream()
                     .mapToLong(PartitionPlan::oldestTimestampMs)
                     .min()
                     .orElseThrow();
+            long newest = plans.stream()
+                    .flatMap(plan -> plan.available().deleted().stream())
+                    .mapToLong(slice -> slice.segment().maxTimestampMs())
+                    .max()
+                    .orElse(0);
             return new Needs(
                     plans.stream().mapToInt(plan -> plan.log().number()).max().orElseThrow() + 1,
                     Duration.ofMillis(Math.max(0, now.toEpochMilli() - oldest)),
+                    Duration.ofMillis(Math.max(0, newest - now.toEpochMilli())),
                     plans.stream()
                             .mapToLong(plan -> plan.available().bytes())
                             .max()
@@ -66,6 +73,14 @@ final class TargetRules {
                 .filter(limit -> Long.parseLong(limit) < keepMs)
                 .isPresent()) {
             objections.add("its message.timestamp.before.max.ms would reject " + old + ": raise it");
+        }
+        long leadMs = needs.lead().toMillis();
+        if (value(topic, TopicConfig.MESSAGE_TIMESTAMP_AFTER_MAX_MS_CONFIG)
+                .filter(limit -> Long.parseLong(limit) < leadMs)
+                .isPresent()) {
+            objections.add(
+                    "its message.timestamp.after.max.ms would reject records that are dated in the future: set it to at least "
+                            + leadMs);
         }
         return objections;
     }

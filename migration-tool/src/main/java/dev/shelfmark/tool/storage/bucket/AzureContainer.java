@@ -17,6 +17,7 @@ import com.azure.storage.common.policy.RetryPolicyType;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Strings;
 import com.google.common.base.Throwables;
+import dev.shelfmark.retry.Causes;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.io.InputStream;
 import java.net.URI;
@@ -174,17 +175,22 @@ final class AzureContainer implements ObjectStorage {
                 .findFirst();
     }
 
-    /** Names only the code of an answer, because its text may quote the request's signature. */
     private CommandException failure(String action, RuntimeException e) {
-        String reason = answer(e)
-                .map(answer -> "status " + answer.getStatusCode() + ", " + answer.getErrorCode())
-                .orElseGet(() -> Throwables.getRootCause(e).toString());
-        return CommandException.storage(
-                "cannot " + action + " in " + this + ": " + reason + "; check the container, the connection to "
-                        + location.endpoint()
-                        + " and the credentials. The login needs the role Storage Blob Data Reader,"
-                        + " or Storage Blob Data Contributor to delete objects",
-                e);
+        String why = answer(e).map(AzureContainer::describe).orElseGet(() -> Causes.describeRoot(e));
+        return StorageErrors.of(action, this + " at " + location.endpoint(), why, e);
+    }
+
+    /** Names only the code of an answer, because its text may quote the request's signature. */
+    private static String describe(BlobStorageException answer) {
+        String code = Objects.toString(answer.getErrorCode(), "without an error code");
+        String advice = switch (code) {
+            case "AuthorizationPermissionMismatch" ->
+                "; the login needs the role Storage Blob Data Reader, or Storage Blob Data Contributor to delete objects";
+            case "AuthenticationFailed", "InvalidAuthenticationInfo", "NoAuthenticationInformation" ->
+                StorageErrors.CREDENTIALS;
+            default -> "";
+        };
+        return "status " + answer.getStatusCode() + ", " + code + advice;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.storage.bucket;
 
+import com.google.api.client.googleapis.json.GoogleJsonResponseException;
 import com.google.api.client.http.HttpBackOffIOExceptionHandler;
 import com.google.api.client.http.HttpBackOffUnsuccessfulResponseHandler;
 import com.google.api.client.http.HttpRequest;
@@ -13,6 +14,7 @@ import com.google.api.services.storage.StorageScopes;
 import com.google.api.services.storage.model.Objects;
 import com.google.auth.http.HttpCredentialsAdapter;
 import com.google.auth.oauth2.GoogleCredentials;
+import dev.shelfmark.retry.Causes;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -58,7 +60,7 @@ final class GoogleBucket implements ObjectStorage {
         } catch (IOException e) {
             throw CommandException.storage(
                     "found no credentials for Google Cloud; set GOOGLE_APPLICATION_CREDENTIALS to a valid file, or run"
-                            + " 'gcloud auth application-default login'",
+                            + " 'gcloud auth application-default login'" + StorageErrors.CREDENTIALS,
                     e);
         }
     }
@@ -141,11 +143,18 @@ final class GoogleBucket implements ObjectStorage {
     }
 
     private CommandException failure(String action, IOException e) {
-        return CommandException.storage(
-                "cannot " + action + " in " + this + ": " + e.getMessage() + "; check the bucket and the credentials."
-                        + " The login needs storage.objects.list to list objects, storage.objects.get to read them,"
-                        + " and storage.objects.delete to delete them",
-                e);
+        String why = e instanceof HttpResponseException answer ? describe(answer) : Causes.describeRoot(e);
+        return StorageErrors.of(action, this + " at " + client.getRootUrl(), why, e);
+    }
+
+    /** Google's own message names a missing permission. */
+    private static String describe(HttpResponseException answer) {
+        String message = answer instanceof GoogleJsonResponseException json && json.getDetails() != null
+                ? json.getDetails().getMessage()
+                : answer.getContent();
+        return "status " + answer.getStatusCode()
+                + (message == null ? "" : " (" + message + ")")
+                + (answer.getStatusCode() == HttpURLConnection.HTTP_UNAUTHORIZED ? StorageErrors.CREDENTIALS : "");
     }
 
     @Override

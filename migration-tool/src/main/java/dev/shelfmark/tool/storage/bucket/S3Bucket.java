@@ -1,16 +1,22 @@
 package dev.shelfmark.tool.storage.bucket;
 
+import dev.shelfmark.retry.Causes;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.io.InputStream;
-import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.interceptor.Context;
+import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
+import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
+import software.amazon.awssdk.http.SdkHttpRequest;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
@@ -51,7 +57,10 @@ public final class S3Bucket implements ObjectStorage {
 
     private final S3Client client;
     private final String bucket;
-    private final String endpointHint;
+    private final String addressingStyle;
+
+    /** The SDK derives the address from the region, the addressing style, and variables such as AWS_ENDPOINT_URL. */
+    private volatile @Nullable String calledAddress;
 
     /**
      * Creates a client without connecting.
@@ -61,18 +70,16 @@ public final class S3Bucket implements ObjectStorage {
      */
     public S3Bucket(String bucket, @Nullable String region, @Nullable URI endpoint, Addressing addressing) {
         this.bucket = bucket;
-        this.endpointHint = endpoint == null
+        this.addressingStyle = endpoint == null
                 ? ""
-                : "; a storage that wants the bucket "
-                        + (addressing == Addressing.PATH
-                                ? "in the host name needs --s3-addressing virtual"
-                                : "in the path needs --s3-addressing path");
+                : " (addressing style " + addressing.name().toLowerCase(Locale.ROOT) + ")";
         try {
             S3ClientBuilder builder = S3Client.builder()
                     .forcePathStyle(addressing == Addressing.PATH)
                     .httpClientBuilder(Apache5HttpClient.builder().maxConnections(MOST_CONNECTIONS))
-                    .overrideConfiguration(
-                            limits -> limits.apiCallTimeout(CALL_LIMIT).apiCallAttemptTimeout(ATTEMPT_LIMIT));
+                    .overrideConfiguration(limits -> limits.apiCallTimeout(CALL_LIMIT)
+                            .apiCallAttemptTimeout(ATTEMPT_LIMIT)
+                            .addExecutionInterceptor(new AddressRecorder()));
             if (region != null || endpoint != null) {
                 builder.region(region != null ? Region.of(region) : REGION_ELSEWHERE.getRegion());
             }
@@ -81,8 +88,10 @@ public final class S3Bucket implements ObjectStorage {
             }
             this.client = builder.build();
         } catch (SdkException e) {
-            String hint = region == null ? "; does the environment say in which region it is? Give --s3-region" : "";
-            throw CommandException.usage("no client for bucket " + bucket + ": " + e.getMessage() + hint, e);
+            String why = String.valueOf(e.getMessage()).startsWith("Unable to load region")
+                    ? "the AWS environment names no region; give --s3-region"
+                    : Causes.describeRoot(e);
+            throw CommandException.usage("no client for bucket " + bucket + ": " + why, e);
         }
     }
 
@@ -128,7 +137,7 @@ public final class S3Bucket implements ObjectStorage {
                     .encodingType(EncodingType.URL)
                     .continuationToken(from));
         } catch (SdkException e) {
-            throw failure("list", e);
+            throw failure("list", "s3:ListBucket", e);
         }
     }
 
@@ -141,7 +150,7 @@ public final class S3Bucket implements ObjectStorage {
         } catch (InvalidObjectStateException e) {
             throw new UnreadableSegmentException(key + " is archived; restore it first", e);
         } catch (SdkException e) {
-            throw failure("read " + key, e);
+            throw failure("read " + key, "s3:GetObject", e);
         }
     }
 
@@ -150,7 +159,7 @@ public final class S3Bucket implements ObjectStorage {
         try {
             client.deleteObject(request -> request.bucket(bucket).key(key));
         } catch (SdkException e) {
-            throw failure("delete " + key, e);
+            throw failure("delete " + key, "s3:DeleteObject", e);
         }
     }
 
@@ -172,23 +181,50 @@ public final class S3Bucket implements ObjectStorage {
                 client.deleteObject(request -> request.bucket(bucket).key(key).versionId(marker.versionId()));
             }
         } catch (SdkException e) {
-            throw CommandException.storage(
-                    "cannot undelete " + key + " in bucket " + bucket + ": " + e.getMessage()
-                            + "; the AWS environment's login needs s3:ListBucketVersions and s3:DeleteObjectVersion",
-                    e);
+            throw failure("undelete " + key, "s3:ListBucketVersions and s3:DeleteObjectVersion", e);
         }
     }
 
-    private CommandException failure(String action, SdkException e) {
-        boolean denied = e instanceof S3Exception answer && answer.statusCode() == HttpURLConnection.HTTP_FORBIDDEN;
-        String permissions = isDirectoryBucket()
-                ? "s3express:CreateSession"
-                : "s3:ListBucket to list objects, s3:GetObject to read them, and s3:DeleteObject to delete them";
-        String hint = denied
-                ? "; the login needs " + permissions
-                : "; check --bucket, --s3-region and --bucket-endpoint, and that the storage can be reached";
-        return CommandException.storage(
-                "cannot " + action + " in bucket " + bucket + ": " + e.getMessage() + hint + endpointHint, e);
+    private CommandException failure(String action, String permission, SdkException e) {
+        String where = "bucket " + bucket + (calledAddress == null ? "" : " at " + calledAddress + addressingStyle);
+        String why;
+        if (e instanceof S3Exception answer) {
+            why = describe(answer, isDirectoryBucket() ? "s3express:CreateSession" : permission);
+        } else if (String.valueOf(e.getMessage()).startsWith("Unable to load credentials")) {
+            // The SDK's message has a paragraph for each place in which it has looked.
+            why = "found no AWS credentials (--debug shows where the SDK has looked)" + StorageErrors.CREDENTIALS;
+        } else {
+            why = Causes.describeRoot(e);
+        }
+        return StorageErrors.of(action, where, why, e);
+    }
+
+    private static String describe(S3Exception answer, String permission) {
+        AwsErrorDetails details = answer.awsErrorDetails();
+        String status = "status " + answer.statusCode();
+        if (details == null || details.errorCode() == null) {
+            return status;
+        }
+        String advice = switch (details.errorCode()) {
+            case "AccessDenied" -> "; the login needs " + permission + StorageErrors.CREDENTIALS;
+            case "InvalidAccessKeyId", "ExpiredToken", "InvalidToken" -> StorageErrors.CREDENTIALS;
+            case "PermanentRedirect", "AuthorizationHeaderMalformed" ->
+                details.sdkHttpResponse()
+                        .firstMatchingHeader("x-amz-bucket-region")
+                        .map(region -> "; the bucket is in the region " + region)
+                        .orElse("");
+            default -> "";
+        };
+        String message = details.errorMessage() == null ? "" : " (" + details.errorMessage() + ")";
+        return status + ", " + details.errorCode() + message + advice;
+    }
+
+    private final class AddressRecorder implements ExecutionInterceptor {
+        @Override
+        public void beforeTransmission(Context.BeforeTransmission context, ExecutionAttributes attributes) {
+            SdkHttpRequest request = context.httpRequest();
+            calledAddress = request.protocol() + "://" + request.getUri().getAuthority();
+        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.support.cluster;
 
+import com.google.common.base.Joiner;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerRecord;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,10 +30,23 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Refusals {
 
+    /** The only step that ends a refusal of the catalogue. */
+    public static final String NEXT_STEP =
+            "run 'shelfmark repair' with the brokers and the bucket, if this is the right database";
+
     /** How long a working broker may take to mark a refusal under its id as coming from an unregistered process. */
     private static final Duration TIME_TO_IDENTIFY = Duration.ofSeconds(15);
 
+    private static final String RESTORE = "docs/restore.md";
+
     private final List<String> ofCatalogue = new ArrayList<>();
+
+    /** The brokers that have closed the cluster, by reason. Usually all of them give the same one. */
+    private final Map<String, List<Integer>> closures = new LinkedHashMap<>();
+
+    /** The processes that refuse the catalogue without closing the cluster, by reason. */
+    private final Map<String, List<String>> refusingProcesses = new LinkedHashMap<>();
+
     private final Map<Integer, String> ofProcesses = new TreeMap<>();
     private final Set<String> seenIds = new TreeSet<>();
     private boolean mayBeFromUnregisteredProcess;
@@ -80,6 +95,14 @@ public final class Refusals {
                     .filter(notice -> notice.isCurrent(now))
                     .ifPresent(notice -> addNotice(coordination, broker, notice, now, brokers));
         }
+        closures.forEach((reason, ids) -> ofCatalogue.add("no broker uses the catalogue, because "
+                + (ids.size() == 1
+                        ? "broker " + ids.get(0) + " reports: "
+                        : "brokers " + Joiner.on(", ").join(ids) + " report: ")
+                + reason));
+        refusingProcesses.keySet().removeAll(closures.keySet());
+        refusingProcesses.forEach((reason, processes) -> ofCatalogue.add(String.join(", ", processes)
+                + (processes.size() == 1 ? " refuses" : " refuse") + " the catalogue: " + reason));
     }
 
     private void addClosure(CoordinationState coordination, BrokerRecord broker) {
@@ -88,8 +111,8 @@ public final class Refusals {
         coordination
                 .statusOf(broker.brokerId())
                 .closedBecause()
-                .ifPresent(closure -> ofCatalogue.add("no broker uses the catalogue, because broker "
-                        + broker.brokerId() + " reports: " + closure.reason()));
+                .ifPresent(closure -> closures.computeIfAbsent(closure.reason(), unused -> new ArrayList<>())
+                        .add(broker.brokerId()));
     }
 
     private void addNotice(
@@ -112,7 +135,9 @@ public final class Refusals {
                             + ", so only that process stays closed. Give it its own database. It reports: "
                             + refusal.reason());
         } else if (blamesCatalogue) {
-            ofCatalogue.add("broker " + id + " (" + notice.process() + ") refuses the catalogue: " + refusal.reason());
+            refusingProcesses
+                    .computeIfAbsent(refusal.reason(), unused -> new ArrayList<>())
+                    .add("broker " + id + " (" + notice.process() + ")");
             seenIds.addAll(refusal.seenIds());
             mayBeFromUnregisteredProcess |= awaitsOtherProcess(broker.registration(), notice, now);
         } else {
@@ -131,7 +156,7 @@ public final class Refusals {
                 && notice.at().plus(TIME_TO_IDENTIFY).isAfter(now);
     }
 
-    /** Returns a sentence for each broker that refuses the catalogue. Only a recovery ends that. */
+    /** Returns a sentence for each reason for which brokers refuse the catalogue. Only a recovery ends that. */
     public List<String> ofCatalogue() {
         return List.copyOf(ofCatalogue);
     }
@@ -162,7 +187,8 @@ public final class Refusals {
             for (ClusterRecord cluster : administration.clusters()) {
                 for (String refusal :
                         read(administration, cluster.clusterId(), now).ofCatalogue()) {
-                    err.println("warning  " + cluster.clusterId() + ": " + refusal + ". Follow docs/restore.md");
+                    err.println("warning  " + cluster.clusterId() + ": " + refusal
+                            + (refusal.contains(RESTORE) ? "" : ". Follow " + RESTORE));
                 }
             }
         } catch (StoreException.Corrupt e) {

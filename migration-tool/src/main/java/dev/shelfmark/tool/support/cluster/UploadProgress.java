@@ -244,6 +244,11 @@ public final class UploadProgress {
         return shareBefore * waitingBytes() <= log.topic().segmentBytes();
     }
 
+    /** Whether {@code segment.ms} has closed a segment that waits for its upload, however small that segment is. */
+    public boolean hasSegmentClosedByTime(Brokers brokers) {
+        return log != null && closedByTimeMs(log, brokers) >= 0;
+    }
+
     /** Kafka closes a segment at the first record that is more than {@code segment.ms} newer than the segment's first. */
     private long closedByTimeMs(PartitionLog log, Brokers brokers) {
         long newestTieredMs = max(tiered, SegmentRecord::maxTimestampMs);

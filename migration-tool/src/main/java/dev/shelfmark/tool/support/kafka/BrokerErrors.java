@@ -5,15 +5,13 @@ import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.FileErrors;
 import dev.shelfmark.tool.support.failure.NativeCodecs;
 import java.io.IOException;
-import java.net.ConnectException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.security.auth.login.LoginException;
 import org.apache.kafka.common.KafkaException;
@@ -24,14 +22,12 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
-import org.apache.kafka.common.utils.Utils;
 
-/** Turns exceptions of Kafka's clients into one-line messages for the operator. */
+/** Turns exceptions of Kafka's clients into one-line messages for the operator, with advice only if the cause is known. */
 final class BrokerErrors {
 
     private static final String WHERE = " (kafka.* in the configuration file, or --command-config)";
 
-    private static final int PROBE_MS = 500;
     private static final Pattern LOGIN_MODULE = Pattern.compile("^\\s*([\\w$]+\\.[\\w.$]+)\\s+required\\b");
 
     private static final Map<String, String> TOPIC_ACLS = Map.of(
@@ -65,20 +61,53 @@ final class BrokerErrors {
         String brokers = "the brokers at " + connection;
         if (cause instanceof SslAuthenticationException) {
             return "no TLS connection to " + brokers + ": " + Causes.root(cause).getMessage()
-                    + "; check the certificates, the brokers' host names and the client's ssl. settings" + WHERE;
+                    + "; the connection was made with the client's ssl. settings" + WHERE;
         } else if (cause instanceof AuthenticationException) {
-            return brokers + " refused the login; check the client's security settings" + WHERE;
+            return brokers + " refused the login of the client's security settings" + WHERE + ": " + cause.getMessage();
         } else if (cause instanceof AuthorizationException) {
             return brokers + " do not let this login " + action + " ("
                     + String.valueOf(cause.getMessage()).replaceFirst("\\.$", "")
                     + "); grant it " + neededAcl(action, cause) + ", or use another login";
         } else if (cause instanceof TimeoutException) {
-            String advice = probe(connection.bootstrapServers()).allMatch(Port.CLOSED::equals)
-                    ? ": connection refused; correct --bootstrap-server or kafka.bootstrap.servers, or start the brokers"
-                    : "; check the address, the network and whether the listener wants TLS or SASL" + WHERE;
-            return "no answer from " + brokers + advice;
+            return describeTimeout(connection, action, cause);
         }
-        return brokers + " could not " + action + ": " + cause.getMessage();
+        return brokers + " could not " + action + ": " + cause.getMessage()
+                + (cause.getCause() == null ? "" : " (" + Causes.describeRoot(cause) + ")");
+    }
+
+    /** Kafka's client only says that its time is up, so this method finds out how far a connection gets. */
+    private static String describeTimeout(KafkaConnection connection, String action, Throwable cause) {
+        String noAnswer = "no answer from the brokers at " + connection + ": ";
+        List<BrokerProbe> bootstrap = BrokerProbe.ofEach(connection.bootstrapServers());
+        Optional<BrokerProbe> open =
+                bootstrap.stream().filter(BrokerProbe::isOpen).findFirst();
+        if (open.isEmpty()) {
+            return noAnswer
+                    + (bootstrap.stream().allMatch(BrokerProbe::isRefused)
+                            ? "connection refused; correct --bootstrap-server or kafka.bootstrap.servers, or start the brokers"
+                            : list(bootstrap));
+        }
+        List<BrokerProbe> advertised = open.get().advertisedBrokers(connection);
+        if (advertised.isEmpty()) {
+            return noAnswer + open.get().address()
+                    + " accepts connections, but did not answer a client with security.protocol="
+                    + connection.clientProperties().getProperty("security.protocol", "PLAINTEXT") + WHERE;
+        }
+        List<BrokerProbe> unreachable =
+                advertised.stream().filter(broker -> !broker.isOpen()).toList();
+        if (unreachable.size() == advertised.size()) {
+            return "the brokers at " + connection + " answer, but they advertise " + list(unreachable)
+                    + ", which this machine cannot reach; run the command where the advertised addresses work, or use"
+                    + " another listener";
+        }
+        return noAnswer + "they did not " + action + " in time"
+                + (unreachable.isEmpty()
+                        ? " (" + Causes.describeRoot(cause) + ")"
+                        : "; this machine cannot reach " + list(unreachable));
+    }
+
+    private static String list(List<BrokerProbe> brokers) {
+        return brokers.stream().map(BrokerProbe::toString).collect(Collectors.joining(", "));
     }
 
     /** Kafka's error does not name the operation, so the action's first word does. */
@@ -89,33 +118,6 @@ final class BrokerErrors {
                     + " on the topic";
         }
         return "the ACLs that docs/command.md lists";
-    }
-
-    enum Port {
-        OPEN,
-        CLOSED,
-        UNKNOWN
-    }
-
-    /** Connects to each address. Kafka's client does not tell what it found: it tries again until its time is up. */
-    static Stream<Port> probe(String bootstrapServers) {
-        return Arrays.stream(bootstrapServers.split(",")).map(String::strip).map(BrokerErrors::port);
-    }
-
-    private static Port port(String address) {
-        String host = Utils.getHost(address);
-        Integer port = Utils.getPort(address);
-        if (host == null || port == null) {
-            return Port.UNKNOWN;
-        }
-        try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(host, port), PROBE_MS);
-            return Port.OPEN;
-        } catch (ConnectException e) {
-            return Port.CLOSED;
-        } catch (IOException e) {
-            return Port.UNKNOWN;
-        }
     }
 
     /**

@@ -113,7 +113,7 @@ public record KafkaConnection(String bootstrapServers, Properties clientProperti
 
     /** Whether any of the addresses accepts a connection, whatever protocol it speaks. */
     public boolean acceptsConnections() {
-        return BrokerErrors.probe(bootstrapServers).anyMatch(BrokerErrors.Port.OPEN::equals);
+        return BrokerProbe.ofEach(bootstrapServers).stream().anyMatch(BrokerProbe::isOpen);
     }
 
     /** The address only, because the properties may contain secrets. */

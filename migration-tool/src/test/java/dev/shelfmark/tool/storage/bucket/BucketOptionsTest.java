@@ -145,6 +145,26 @@ final class BucketOptionsTest {
                         refusal -> assertThat(refusal.exitCode()).isEqualTo(ExitCode.USAGE));
     }
 
+    @Test
+    void missingCredentialsAreNamedAlthoughTheBrokersFileHasKeys() throws IOException {
+        Path file = brokerFile(
+                "storage.backend.class=io.aiven.kafka.tieredstorage.storage.s3.S3Storage",
+                "storage.s3.bucket.name=tiered",
+                "storage.s3.endpoint.url=http://127.0.0.1:1",
+                "storage.aws.access.key.id=AKIDTEST",
+                "storage.aws.secret.access.key=of-no-worth");
+        System.setProperty("aws.disableEc2Metadata", "true");
+        try (Bucket bucket = open("--bucket " + file)) {
+            assertThatThrownBy(bucket::anySegment)
+                    .message()
+                    .contains("found no AWS credentials", "keys in a broker's file are not used")
+                    .doesNotContain("region", "addressing", "of-no-worth")
+                    .hasSizeLessThan(400);
+        } finally {
+            System.clearProperty("aws.disableEc2Metadata");
+        }
+    }
+
     /** The server is a proxy, so that no host name is looked up. */
     @Test
     void requestsNameTheBucketInThePathOrInTheHost() throws IOException {
@@ -166,8 +186,10 @@ final class BucketOptionsTest {
         String options = "--bucket s3://tiered --bucket-endpoint http://storage.invalid";
         try (Bucket path = open(options);
                 Bucket virtual = open(options + " --s3-addressing VIRTUAL")) {
-            assertThatThrownBy(path::anySegment).hasMessageContaining("needs --s3-addressing virtual");
-            assertThatThrownBy(virtual::anySegment).hasMessageContaining("needs --s3-addressing path");
+            assertThatThrownBy(path::anySegment)
+                    .hasMessageEndingWith("at http://storage.invalid (addressing style path): status 403");
+            assertThatThrownBy(virtual::anySegment)
+                    .hasMessageEndingWith("at http://tiered.storage.invalid (addressing style virtual): status 403");
         } finally {
             properties.keySet().forEach(System::clearProperty);
             proxy.stop(0);

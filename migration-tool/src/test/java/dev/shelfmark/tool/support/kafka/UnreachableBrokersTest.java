@@ -109,7 +109,7 @@ class UnreachableBrokersTest {
                 KafkaBrokers brokers = new KafkaBrokers(
                         new KafkaConnection("127.0.0.1:" + silent.getLocalPort(), new Properties()), line -> {})) {
             brokers.endBy(Deadline.in(Duration.ofSeconds(2)));
-            assertGivenUp(brokers::registeredBrokers);
+            assertGivenUp(brokers::registeredBrokers, "did not answer a client with security.protocol=PLAINTEXT");
             assertGivenUp(brokers::metadataTopic);
             assertGivenUp(() -> brokers.write(topic -> topic.accept(0, new byte[1])));
         }
@@ -127,6 +127,22 @@ class UnreachableBrokersTest {
                     "no answer from the brokers at 127.0.0.1:1: connection refused; correct --bootstrap-server");
         }
         assertThat(lines).containsExactly("waiting for the brokers at 127.0.0.1:1");
+    }
+
+    /** As through a port-forward into Kubernetes. */
+    @Test
+    @Timeout(60)
+    void anAdvertisedAddressThatCannotBeReachedIsNamed() throws IOException {
+        try (AdvertisingBroker broker = new AdvertisingBroker("kafka-0.kafka.invalid", 9092);
+                KafkaBrokers brokers =
+                        new KafkaBrokers(new KafkaConnection(broker.address(), new Properties()), line -> {})) {
+            brokers.endBy(Deadline.in(Duration.ofSeconds(2)));
+
+            assertThat(catchThrowableOfType(CommandException.class, brokers::clusterId))
+                    .hasMessageContainingAll(broker.address() + " answer", "advertise kafka-0.kafka.invalid:9092")
+                    .hasMessageNotContaining("no answer")
+                    .hasCauseInstanceOf(TimeoutException.class);
+        }
     }
 
     private static void assertGivenUp(ThrowingCallable call) {

@@ -1,0 +1,126 @@
+package dev.shelfmark.tool.support.kafka;
+
+import dev.shelfmark.retry.Causes;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.Arrays;
+import java.util.List;
+import org.apache.kafka.clients.ApiVersions;
+import org.apache.kafka.clients.ClientRequest;
+import org.apache.kafka.clients.ClientUtils;
+import org.apache.kafka.clients.DefaultHostResolver;
+import org.apache.kafka.clients.ManualMetadataUpdater;
+import org.apache.kafka.clients.NetworkClient;
+import org.apache.kafka.clients.NetworkClientUtils;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.MetadataResponse;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.common.utils.internals.LogContext;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The result of opening a TCP connection to a broker. Kafka's clients retry until their time is up, and then do not say
+ * which address has failed, so the command finds that out for its error message.
+ *
+ * @param failure null if the address accepts connections
+ */
+record BrokerProbe(String host, int port, @Nullable IOException failure) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BrokerProbe.class);
+    private static final int CONNECT_MS = 500;
+    private static final int ANSWER_MS = 2_000;
+
+    /** Keeps the wait and the message short in a large cluster. */
+    private static final int MOST_ADVERTISED = 3;
+
+    /** Connects to each well-formed address in a list such as {@code kafka-1:9092,kafka-2:9092}. */
+    static List<BrokerProbe> ofEach(String addresses) {
+        return Arrays.stream(addresses.split(","))
+                .map(String::strip)
+                .filter(address -> Utils.getHost(address) != null && Utils.getPort(address) != null)
+                .map(address -> of(Utils.getHost(address), Utils.getPort(address)))
+                .toList();
+    }
+
+    private static BrokerProbe of(String host, int port) {
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(host, port), CONNECT_MS);
+            return new BrokerProbe(host, port, null);
+        } catch (IOException e) {
+            return new BrokerProbe(host, port, e);
+        }
+    }
+
+    boolean isOpen() {
+        return failure == null;
+    }
+
+    boolean isRefused() {
+        return failure instanceof ConnectException;
+    }
+
+    String address() {
+        return Utils.formatAddress(host, port);
+    }
+
+    /**
+     * Asks this broker for the addresses that the cluster advertises, and connects to the first few. Returns an empty
+     * list if the broker does not answer. The admin client cannot ask this, because it sends even that question to an
+     * advertised address.
+     */
+    List<BrokerProbe> advertisedBrokers(KafkaConnection connection) {
+        Node broker = new Node(-1, host, port);
+        try (Metrics metrics = new Metrics();
+                NetworkClient client = client(connection, broker, metrics)) {
+            if (!NetworkClientUtils.awaitReady(client, broker, Time.SYSTEM, ANSWER_MS)) {
+                return List.of();
+            }
+            ClientRequest request = client.newClientRequest(
+                    broker.idString(), new MetadataRequest.Builder(List.of(), false), Time.SYSTEM.milliseconds(), true);
+            MetadataResponse response =
+                    (MetadataResponse) NetworkClientUtils.sendAndReceive(client, request, Time.SYSTEM)
+                            .responseBody();
+            return response.brokers().stream()
+                    .limit(MOST_ADVERTISED)
+                    .map(node -> of(node.host(), node.port()))
+                    .toList();
+        } catch (IOException | KafkaException e) {
+            LOG.debug("{} does not say which addresses it advertises", address(), e);
+            return List.of();
+        }
+    }
+
+    private static NetworkClient client(KafkaConnection connection, Node broker, Metrics metrics) {
+        return ClientUtils.createNetworkClient(
+                new AdminClientConfig(connection.settings()),
+                List.of(Utils.formatAddress(broker.host(), broker.port())),
+                "shelfmark-probe",
+                metrics,
+                "probe",
+                new LogContext(),
+                new ApiVersions(),
+                Time.SYSTEM,
+                1,
+                ANSWER_MS,
+                null,
+                new ManualMetadataUpdater(List.of(broker)),
+                new DefaultHostResolver(),
+                null,
+                null);
+    }
+
+    /** Returns the address, and why it cannot be reached. */
+    @Override
+    public String toString() {
+        return address() + (failure == null ? "" : " (" + Causes.describeRoot(failure) + ")");
+    }
+}
