@@ -7,6 +7,7 @@ import dev.shelfmark.jdbc.connection.JdbcStoreConfig;
 import dev.shelfmark.jdbc.connection.Request;
 import dev.shelfmark.jdbc.listing.UnreadableRows;
 import dev.shelfmark.jdbc.load.JdbcBulkLoader;
+import dev.shelfmark.jdbc.schema.BrokerLogin;
 import dev.shelfmark.jdbc.schema.Grants;
 import dev.shelfmark.jdbc.schema.Roles;
 import dev.shelfmark.jdbc.schema.SchemaMigrator;
@@ -58,7 +59,7 @@ record JdbcAdministration(
 
     @Override
     public List<String> privileges() {
-        return List.of();
+        return BrokerLogin.find(database).isOwners() ? BrokerLogin.ADVICE : List.of();
     }
 
     @Override
@@ -84,8 +85,7 @@ record JdbcAdministration(
         if (!config.schema().name().equals(JdbcStoreConfig.DEFAULT_SCHEMA)) {
             settings.put(JdbcStoreConfig.SCHEMA, config.schema().name());
         }
-        List<String> ownRoles = config.list(JdbcStoreConfig.GRANT_BROKER);
-        settings.put(JdbcStoreConfig.USER, ownRoles.isEmpty() ? Roles.BROKER : ownRoles.get(0));
+        settings.put(JdbcStoreConfig.USER, BrokerLogin.find(database).user());
         settings.put(JdbcStoreConfig.PASSWORD_FILE, "/etc/kafka/shelfmark.password");
         return settings;
     }

@@ -48,8 +48,8 @@ public interface StoreAdministration extends AutoCloseable {
 
     /**
      * Returns the least privileges that brokers, auditors and the owner need on what {@link #migrate} created, one per
-     * line. The operator grants them outside the store, for example as IAM policies. Empty if {@link #migrate} grants
-     * them itself.
+     * line. The operator grants them outside the store, for example as IAM policies. Empty if {@link #migrate} has granted
+     * them itself. If it could not, because brokers have no login of their own, the lines say so.
      */
     List<String> privileges();
 

@@ -91,7 +91,12 @@ final class Installation implements AutoCloseable {
 
     /** Runs step 2 of docs/install.md, in its form for a cluster whose brokers do not run yet. */
     String install() throws IOException {
-        String step = blocksAfter(PAGE, "**2. ")
+        return install("**2. ");
+    }
+
+    /** Runs the first commands after a text in docs/install.md, in their form for a cluster whose brokers do not run yet. */
+    String install(String after) throws IOException {
+        String step = blocksAfter(PAGE, after)
                 .get(0)
                 .replaceAll("\\?sslmode=.*", "")
                 .replace("bin/shelfmark init", "bin/shelfmark init --no-broker-check --cluster " + CLUSTER);

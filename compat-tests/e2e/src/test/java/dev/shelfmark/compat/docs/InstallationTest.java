@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -27,7 +28,7 @@ final class InstallationTest {
         try (Installation installation = new Installation(programs, directory)) {
             installation.server().execute("postgres", "alter role admin set log_statement = 'all'");
             String printed = installation.install();
-            assertThat(printed).contains(Installation.CLUSTER);
+            assertThat(printed).contains(Installation.CLUSTER).doesNotContain("no role for brokers");
             thePrintedBlockIsThatOfThePage(printed, installation.server());
             onlyTheirFilesHoldThePasswords(installation, printed, directory);
             installation.shell("bin/shelfmark state --brokers --config owner.properties", "");
@@ -36,6 +37,28 @@ final class InstallationTest {
             theSqlOfThePageWorks(installation);
             anErrorStopsTheScriptAndChangesNothing(installation);
             aHardenedDatabaseAdmitsTheRoles(installation);
+        }
+    }
+
+    @Test
+    void worksWithASingleLogin(@TempDir Path directory) throws IOException {
+        try (Installation installation = new Installation(PostgresPrograms.find(), directory)) {
+            installation.server().createRole("app", Installation.PASSWORD);
+            installation.server().execute("postgres", "create database app owner app");
+            Files.writeString(directory.resolve("app.password"), Installation.PASSWORD);
+            // The usual role belongs to another catalogue on the same server, and has no privileges in this one.
+            installation.server().createRole("shelfmark_broker", Installation.PASSWORD);
+
+            assertThat(installation.install("## A database with a single login"))
+                    .contains("rlmm.config.jdbc.user=app\n", "no role for brokers");
+
+            installation.server().createRole("brokers", Installation.PASSWORD);
+            String separated = installation.shell("""
+                    echo jdbc.grant.broker=brokers >> owner.properties
+                    bin/shelfmark upgrade-schema --config owner.properties
+                    psql -d app -U brokers -c 'select from shelfmark.segment'
+                    """, "");
+            assertThat(separated).contains("privileges of a broker: brokers");
         }
     }
 
