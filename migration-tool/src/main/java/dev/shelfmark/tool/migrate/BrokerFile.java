@@ -3,6 +3,7 @@ package dev.shelfmark.tool.migrate;
 import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.tool.migrate.setup.BrokerInstructions;
 import dev.shelfmark.tool.support.cli.ConfigFile;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -69,7 +70,7 @@ record BrokerFile(Path path, Map<String, String> settings) {
 
     /** Returns whether this machine has the broker's data, so that the paths in the file must exist here. */
     boolean isOnItsBroker() {
-        return logDirectories().stream().limit(1).anyMatch(first -> Files.exists(first.resolve("meta.properties")));
+        return localLogDirectory().isPresent();
     }
 
     /** Returns the log directories that the file names. */
@@ -78,6 +79,35 @@ record BrokerFile(Path path, Map<String, String> settings) {
                         .split(",", -1))
                 .filter(name -> !name.isBlank())
                 .map(name -> Path.of(name.trim()).normalize())
+                .toList();
+    }
+
+    /** Returns the broker's first log directory; empty unless this machine has it. */
+    Optional<Path> localLogDirectory() {
+        return logDirectories().stream().findFirst().filter(first -> {
+            Path meta = first.resolve("meta.properties");
+            return Files.exists(meta) && !isOfAnotherBroker(meta);
+        });
+    }
+
+    /** Brokers usually have the same paths, so the file of another broker names this machine's directory too. */
+    private boolean isOfAnotherBroker(Path meta) {
+        Optional<Integer> local = Files.isReadable(meta) ? read(meta).brokerId() : Optional.empty();
+        return local.isPresent() && brokerId().isPresent() && !local.equals(brokerId());
+    }
+
+    /**
+     * Returns the existing files that the plugin's settings name by an absolute path: as a whole value, as a parameter of
+     * a URL, or in a placeholder such as {@code ${file:/etc/kafka/secrets:password}}.
+     */
+    List<Path> namedFiles() {
+        return prefixed().values().stream()
+                .flatMap(value -> Stream.of(value.split("[=&:]")))
+                .map(part -> new File(part.trim()))
+                .filter(part -> part.isAbsolute() && part.isFile())
+                .map(File::toPath)
+                .distinct()
+                .sorted()
                 .toList();
     }
 

@@ -15,6 +15,7 @@ import dev.shelfmark.tool.support.failure.FileErrors;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -62,6 +63,7 @@ final class BrokerFileCheck {
         check.checkKafkasSettings();
         check.checkPrefixes();
         check.checkKafkasManager();
+        file.namedFiles().forEach(named -> check.checkReadable(List.of(named)));
         check.validate().ifPresent(config -> {
             check.checkClassPath(config.provider());
             if (withLogin) {
@@ -186,10 +188,41 @@ final class BrokerFileCheck {
                         CLASS_PATH + "=" + classPath + " does not hold the plugin for the store " + store.name(),
                         "Unpack that plugin, and name its directory, followed by /*");
             }
+            checkReadable(Stream.of(loader.getURLs())
+                    .map(jar -> Path.of(URI.create(jar.toString())))
+                    .filter(Files::exists)
+                    .sorted()
+                    .toList());
         } catch (ConfigException e) {
             refused(e);
         } catch (IOException e) {
             throw CommandException.usage("cannot read " + classPath + ": " + FileErrors.reason(e), e);
+        }
+    }
+
+    /** Names only the first of the files that Kafka's user cannot read, because one cause usually affects a whole directory. */
+    private void checkReadable(List<Path> files) {
+        KafkaUser kafka = file.localLogDirectory().flatMap(KafkaUser::of).orElse(null);
+        if (kafka == null) {
+            return;
+        }
+        for (Path needed : files) {
+            KafkaUser.Barrier barrier = kafka.barrierTo(needed).orElse(null);
+            if (barrier == null) {
+                continue;
+            }
+            String user = "the broker runs as the user " + kafka.user();
+            if (barrier.isCertain()) {
+                wrong(
+                        user + ", who cannot read " + needed + ": " + barrier,
+                        "Give that user access, for example with chown");
+            } else {
+                notTried(
+                        user + ", who can read " + needed + " only through a group or an access control list: "
+                                + barrier,
+                        "To try it, run this check as that user");
+            }
+            return;
         }
     }
 

@@ -23,7 +23,8 @@ final class Cutover implements Switchover.Work {
     private final Migration run;
     private final SkippedEvents skipped;
     private final Set<String> garbage;
-    private final EventDecoder decoder = new EventDecoder(this::skips);
+    private final HiddenTopics hidden;
+    private final EventDecoder decoder;
     private Duration verifying = Duration.ZERO;
     private Deadline renewal = Deadline.in(RENEWAL);
     private boolean resumed;
@@ -38,6 +39,8 @@ final class Cutover implements Switchover.Work {
         this.run = run;
         this.skipped = skipped;
         this.garbage = garbage;
+        this.hidden = new HiddenTopics(run);
+        this.decoder = new EventDecoder(this::skips, hidden::observe);
     }
 
     private boolean skips(MetadataRecord unreadable) {
@@ -59,6 +62,7 @@ final class Cutover implements Switchover.Work {
             skipped.summary().forEach(line -> run.progress.line("note     " + line));
             verify(loader, imported);
         }
+        hidden.find().ifPresent(warning -> run.progress.line("warning  " + warning.text()));
         run.requireCoverage(this::catchUp);
         catchUp();
     }

@@ -19,6 +19,9 @@ final class KafkaRules {
     private static final String TOPIC = "the topic " + MetadataTopic.NAME;
     private static final String GRANT = "Grant it with kafka-acls.sh, or use another login (--command-config)";
 
+    /** The default {@code batch.size} of producers, up to which a rollback fills its batches. The cutover marker is smaller. */
+    private static final int BATCH_BYTES = 16_384;
+
     private final ClusterLayout layout;
     private final Goal goal;
     private final MigrationOptions options;
@@ -136,6 +139,7 @@ final class KafkaRules {
         List<Obstacle> found = new ArrayList<>();
         compaction(settings).ifPresent(found::add);
         retention(settings).map(this::afterTheImport).ifPresent(found::add);
+        messageSize(settings).map(this::afterTheImport).ifPresent(found::add);
         if (settings.allowsUncleanElection()) {
             found.add(Obstacle.warning(
                     Kind.TOPIC_UNCLEAN_ELECTION,
@@ -167,6 +171,18 @@ final class KafkaRules {
                 TOPIC + " deletes old records (retention.ms=" + settings.retentionMs() + ", retention.bytes="
                         + settings.retentionBytes() + ")",
                 "Set both to -1 with kafka-configs.sh"));
+    }
+
+    /** Finds a metadata topic that would reject what a cutover or a rollback writes. */
+    static Optional<Obstacle> messageSize(TopicInfo settings) {
+        long limit = settings.maxMessageBytes();
+        if (limit < 0 || limit >= BATCH_BYTES) {
+            return Optional.empty();
+        }
+        return Optional.of(Obstacle.error(
+                Kind.TOPIC_MESSAGE_SIZE,
+                TOPIC + " has max.message.bytes=" + limit + ", but a cutover and a rollback need " + BATCH_BYTES,
+                "Raise it with kafka-configs.sh"));
     }
 
     private List<Obstacle> otherTopics() {

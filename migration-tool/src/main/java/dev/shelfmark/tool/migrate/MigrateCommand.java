@@ -49,10 +49,11 @@ public final class MigrateCommand extends ToolCommand {
     @Option(
             names = "--broker-config",
             paramLabel = "FILE",
-            description =
-                    "A broker's new server.properties. Its settings, its class path and its login to the store are tried before"
-                            + " any restart. Run the command on a broker to try the paths in the file too.")
-    private @Nullable Path brokerConfig;
+            arity = "1..*",
+            description = "The new server.properties of one or more brokers. Their settings, class paths and logins to the"
+                    + " store are tried before any restart. Run the command on a broker to also try whether Kafka's user"
+                    + " can read the files that they name.")
+    private List<Path> brokerConfigs = new ArrayList<>();
 
     @Option(
             names = "--skip-record",
@@ -77,7 +78,7 @@ public final class MigrateCommand extends ToolCommand {
             new ResultFile("--skipped-events", skippedEvents);
         }
         options.validate();
-        Optional<BrokerFile> brokerFile = Optional.ofNullable(brokerConfig).map(BrokerFile::read);
+        List<BrokerFile> brokerFiles = brokerConfigs.stream().map(BrokerFile::read).toList();
         if (!importOnly) {
             options.requireAnswer(context());
         }
@@ -85,7 +86,7 @@ public final class MigrateCommand extends ToolCommand {
         try (Brokers kafka = context().brokers().connect(options.brokers.required())) {
             if (options.check) {
                 Migration run = newRun(kafka);
-                exitWith(CheckResult.print(findObstacles(run, brokerFile), run, out()));
+                exitWith(CheckResult.print(findObstacles(run, brokerFiles), run, out()));
                 return;
             }
             boolean hasSchema = target().schemaAdministration().schema().current() > 0;
@@ -94,31 +95,40 @@ public final class MigrateCommand extends ToolCommand {
             SkippedEvents skipped = new SkippedEvents(skippedEvents != null ? skippedEvents : standard);
             begin(run, hasSchema);
             if (run.record().state() == ClusterState.IMPORTING) {
-                brokerFile.ifPresent(file -> requireUsable(run, file));
+                requireUsable(run, brokerFiles);
             }
             migrate(run, new Cutover(run, skipped, garbage));
         }
     }
 
-    private List<Obstacle> findObstacles(Migration run, Optional<BrokerFile> brokerFile) {
+    private List<Obstacle> findObstacles(Migration run, List<BrokerFile> brokerFiles) {
         List<Obstacle> found = new ArrayList<>(Preflight.check(run, goal()));
+        if (found.stream().noneMatch(Preflight::preventsReading) && run.kafka.hasMetadataTopic()) {
+            HiddenTopics.search(run).ifPresent(found::add);
+        }
         boolean storeAnswers = found.stream().noneMatch(obstacle -> obstacle.kind() == Obstacle.Kind.STORE_UNUSABLE);
         if (storeAnswers) {
             Preflight.checkLogin(run, roles.given()).ifPresent(found::add);
             run.administration.pendingGrants().forEach(grant -> progress().line("pending: " + grant));
         }
         // With --create-roles the broker's role may not exist yet. The run itself tries it.
-        brokerFile.ifPresent(file -> found.addAll(BrokerFileCheck.check(run, file, storeAnswers && !roles.given())));
+        brokerFiles.forEach(file -> found.addAll(BrokerFileCheck.check(run, file, storeAnswers && !roles.given())));
         return found;
     }
 
     /** Follows {@link #begin}, because the broker's privileges can be tried only on a catalogue that exists. */
-    private void requireUsable(Migration run, BrokerFile file) {
-        List<Obstacle> found = BrokerFileCheck.check(run, file, true);
-        Obstacles.print(found, err());
-        if (found.stream().anyMatch(Obstacle::blocks)) {
-            throw CommandException.refused(
-                    "restart no broker with " + file + ": correct it, and run the command again");
+    private void requireUsable(Migration run, List<BrokerFile> files) {
+        List<BrokerFile> unusable = new ArrayList<>();
+        for (BrokerFile file : files) {
+            List<Obstacle> found = BrokerFileCheck.check(run, file, true);
+            Obstacles.print(found, err());
+            if (found.stream().anyMatch(Obstacle::blocks)) {
+                unusable.add(file);
+            }
+        }
+        if (!unusable.isEmpty()) {
+            throw CommandException.refused("restart no broker with " + Obstacles.some(unusable)
+                    + ": correct the errors above, and run the command again");
         }
     }
 
@@ -198,7 +208,7 @@ public final class MigrateCommand extends ToolCommand {
             run.move(ClusterState.IMPORTING, "shelfmark migrate");
         }
         // An operator who gives a broker's new file has added these lines already.
-        if (run.record().state() == ClusterState.IMPORTING && brokerConfig == null && !brokersRunThePlugin(run)) {
+        if (run.record().state() == ClusterState.IMPORTING && brokerConfigs.isEmpty() && !brokersRunThePlugin(run)) {
             BrokerInstructions.print(target(), out());
         }
     }

@@ -24,6 +24,7 @@ import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
+import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -236,9 +237,11 @@ final class Migration {
         return topic;
     }
 
-    /** Fails if the metadata topic does not keep all records. Its settings may change while brokers are restarted. */
-    void requireLastingTopic() {
-        refuse(KafkaRules.retention(topic().settings()));
+    /** Fails unless the metadata topic accepts and keeps all records. Its settings may change while brokers are restarted. */
+    void requireUsableTopic() {
+        TopicInfo settings = topic().settings();
+        refuse(KafkaRules.retention(settings));
+        refuse(KafkaRules.messageSize(settings));
     }
 
     private static void refuse(Optional<Obstacle> obstacle) {

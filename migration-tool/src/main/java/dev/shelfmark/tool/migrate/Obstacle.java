@@ -28,6 +28,7 @@ public record Obstacle(Kind kind, Severity severity, String problem, String cure
         NO_METADATA_TOPIC,
         TOPIC_COMPACTED,
         TOPIC_RETENTION,
+        TOPIC_MESSAGE_SIZE,
         TOPIC_UNCLEAN_ELECTION,
         TOPIC_WITHOUT_LEADER,
         TOPIC_UNDER_MIN_ISR,

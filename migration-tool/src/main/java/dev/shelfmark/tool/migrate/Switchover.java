@@ -153,7 +153,7 @@ final class Switchover {
 
     /** Drains the cluster, or takes over from a run that has, and moves it. */
     void move(Work work) {
-        run.requireLastingTopic();
+        run.requireUsableTopic();
         run.move(route.draining(), route.command());
         ClusterRecord drained = run.record();
         run.progress.line(StateMeaning.name(route.draining())

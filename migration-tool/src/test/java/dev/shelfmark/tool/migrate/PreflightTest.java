@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.apache.kafka.common.acl.AclOperation;
 import org.junit.jupiter.api.Test;
@@ -70,6 +71,38 @@ class PreflightTest extends MigratingCluster {
         assertThat(kinds(checked, "WARNING"))
                 .containsExactlyInAnyOrder("NO_DELETE_ACL", "HIDDEN_TOPICS", "TOPIC_UNCLEAN_ELECTION");
         assertThat(migrate().exits(3).err()).contains("lacks Write", "is compacted", "the 7 obstacles above");
+    }
+
+    @Test
+    void aTopicThatWouldRejectTheCutoverMarkerIsNamedBeforeUploadsPause() throws IOException {
+        shell.brokers.maxMessageBytes = 100;
+        assertThat(kinds(migrate(CHECK).exits(1), "ERROR")).containsExactly("TOPIC_MESSAGE_SIZE");
+
+        // Somebody lowers the limit after the check, while the brokers are restarted.
+        shell.brokers.maxMessageBytes = 16_384;
+        shell.brokers.onTieredOffsets = () -> shell.brokers.maxMessageBytes = 100;
+        assertThat(migrate().exits(1).err()).contains("verified", "max.message.bytes=100");
+        assertUntouched();
+    }
+
+    @Test
+    void aTieredTopicThatAnAclHidesIsNamed() {
+        String topic = history.partitions().get(0).topic();
+        String warning = "an ACL hides tiered topics from this login: " + topic + ".";
+        assertThat(migrate("--dry-run").exits(0).terminal()).doesNotContain("hides");
+        shell.brokers.hidden.add(topic);
+
+        assertThat(migrate("--dry-run").exits(0).terminal()).contains(warning);
+        assertThat(migrate("--import-only").exits(0).terminal()).contains(warning);
+    }
+
+    @Test
+    void aCheckDoesNotReadTheWholeTopicWithoutAnAuthorizer() {
+        shell.brokers.settings.put(1, Map.of("authorizer.class.name", ""));
+
+        migrate("--dry-run").exits(0);
+
+        assertThat(shell.brokers.polled.get()).isLessThan(shell.brokers.size() / 10);
     }
 
     @Test

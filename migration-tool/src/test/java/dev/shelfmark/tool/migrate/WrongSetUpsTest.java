@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -61,7 +64,7 @@ final class WrongSetUpsTest {
         for (String database : List.of("imported", "other", "roles_only", "bare")) {
             server.createDatabase(database, "admin");
         }
-        Files.writeString(directory.resolve("meta.properties"), "");
+        Files.writeString(directory.resolve("meta.properties"), "node.id=1");
         Files.writeString(directory.resolve("wrong.password"), "wrong");
         plugin("jdbc", "dev/shelfmark/jdbc/JdbcStoreProvider.class");
         plugin("dynamodb", "dev/shelfmark/dynamodb/DynamoDbStoreProvider.class");
@@ -192,6 +195,46 @@ final class WrongSetUpsTest {
                 Map.of("log.dirs", "/nowhere", CLASS_PATH, "/nowhere/*", PASSWORD_FILE, "/nowhere/password"));
 
         assertThat(setUp.check(0)).contains("/nowhere/*", "/nowhere/password", "run this check on the broker");
+    }
+
+    @Test
+    void theFilesOfSeveralBrokersAreChecked() throws IOException {
+        SetUp setUp = new SetUp();
+        Path first = Files.move(setUp.brokerFile(), directory.resolve("first.properties"));
+        setUp.broker.remove(LISTENER);
+        // This machine is broker 1, so it need not have the password file of broker 2.
+        setUp.broker.putAll(Map.of("node.id", "2", PASSWORD_FILE, "/nowhere/password"));
+        Path second = setUp.brokerFile();
+        String files = " --broker-config " + first + " " + second;
+
+        assertThat(setUp.migrate("--dry-run" + files).exits(1).terminal().replaceAll("\\s+", " "))
+                .contains(second + ": " + LISTENER + " is not set", second + ": on this machine", ": 1 obstacle,")
+                .doesNotContain(first.toString());
+        assertThat(setUp.migrate("--yes --wait 0s" + files).exits(1).err())
+                .contains("restart no broker with " + second + ":");
+    }
+
+    /** Only root can give a file to another user. {@code KafkaUserTest} has the rules, for any user. */
+    @Test
+    @EnabledIfSystemProperty(named = "user.name", matches = "root")
+    void aFileThatOnlyRootCanReadIsNamed(@TempDir Path machine) throws IOException {
+        UserPrincipal kafka =
+                machine.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody");
+        Files.setOwner(machine, kafka);
+        Files.setOwner(Files.writeString(machine.resolve("meta.properties"), "node.id=1"), kafka);
+        Path jar = Files.copy(directory.resolve("jdbc/plugin.jar"), machine.resolve("plugin.jar"));
+        Path password = Files.copy(directory.resolve("shelfmark_broker.password"), machine.resolve("password"));
+        SetUp setUp = new SetUp();
+        setUp.broker.putAll(
+                Map.of("log.dirs", machine.toString(), CLASS_PATH, machine + "/*", PASSWORD_FILE, password.toString()));
+
+        assertThat(setUp.check(1)).contains("runs as the user nobody, who cannot read " + password, ": 1 obstacle,");
+
+        Files.setOwner(password, kafka);
+        setUp.check(0);
+
+        Files.setPosixFilePermissions(jar, PosixFilePermissions.fromString("rw-------"));
+        assertThat(setUp.check(1)).contains("who cannot read " + jar);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.shelfmark.compat.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.compat.broker.ShelfmarkCommand.Result;
 import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
@@ -17,12 +18,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
@@ -164,6 +168,49 @@ class LoginBrokerTest {
                     tool.run("rollback", "--yes", "--command-config", login), 4, "lacks Delete", "Nothing was changed");
             grant(cluster, "__remote_log_metadata", AclOperation.DELETE);
             assertPrinted(tool.run("rollback", "--yes", "--command-config", login), 0, "is bridged");
+        }
+    }
+
+    @Test
+    void aDenyRuleAndASmallMessageLimitAreNamed() throws Exception {
+        try (CatalogueServer catalogue = JdbcCatalogue.start();
+                TestCluster cluster = TestCluster.builder()
+                        .users(Map.of("ada", PASSWORD))
+                        .brokerConfig(
+                                "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer")
+                        .brokerConfig("super.users", "User:ANONYMOUS")
+                        .start()) {
+            tiered(cluster);
+            grant(cluster, "*", AclOperation.ALL);
+            AclBinding deny = new AclBinding(
+                    new ResourcePattern(ResourceType.TOPIC, "secured", PatternType.LITERAL),
+                    new AccessControlEntry("User:ada", "*", AclOperation.ALL, AclPermissionType.DENY));
+            cluster.admin().createAcls(List.of(deny)).all().get();
+            ConfigResource metadata = new ConfigResource(ConfigResource.Type.TOPIC, "__remote_log_metadata");
+            AlterConfigOp limit =
+                    new AlterConfigOp(new ConfigEntry("max.message.bytes", "100"), AlterConfigOp.OpType.SET);
+            cluster.admin()
+                    .incrementalAlterConfigs(Map.of(metadata, List.of(limit)))
+                    .all()
+                    .get();
+            String login = login(PASSWORD);
+
+            assertThat(ShelfmarkCommand.in(directory, catalogue.ownerSettings(), cluster.securedBootstrapServers())
+                            .run("migrate", "--dry-run", "--command-config", login)
+                            .exits(1)
+                            .output())
+                    .contains("max.message.bytes=100", "hides tiered topics from this login: secured.");
+
+            // What a cutover would meet if the limit were lowered at the last moment.
+            KafkaConnection connection = new KafkaConnection(cluster.securedBootstrapServers(), Utils.loadProps(login));
+            try (KafkaBrokers brokers = new KafkaBrokers(connection, notice -> {})) {
+                assertThatThrownBy(() -> brokers.write(topic -> {
+                            for (int partition = 0; partition < 3; partition++) {
+                                topic.accept(partition, new byte[300]);
+                            }
+                        }))
+                        .hasMessageContaining("larger than the max message size");
+            }
         }
     }
 

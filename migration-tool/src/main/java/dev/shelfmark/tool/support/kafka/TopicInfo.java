@@ -44,6 +44,11 @@ public record TopicInfo(String name, Config config) {
         return Math.max(1, number(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG));
     }
 
+    /** Returns {@code max.message.bytes}, the limit for a batch of records; -1 if it is not known. */
+    public long maxMessageBytes() {
+        return number(TopicConfig.MAX_MESSAGE_BYTES_CONFIG);
+    }
+
     /** Returns {@code segment.ms}. */
     public long segmentMs() {
         return number(TopicConfig.SEGMENT_MS_CONFIG);

@@ -113,6 +113,7 @@ public final class MemoryBrokers implements Brokers {
     public int minInSync = 1;
     public boolean uncleanElection;
     public long retentionMs = -1;
+    public int maxMessageBytes = 1_048_588;
     public String cleanupPolicy = "delete";
 
     public MemoryBrokers(String clusterId, int metadataPartitions) {
@@ -187,6 +188,7 @@ public final class MemoryBrokers implements Brokers {
                         MetadataTopic.NAME,
                         "remote.storage.enable=false",
                         "retention.ms=" + retentionMs,
+                        "max.message.bytes=" + maxMessageBytes,
                         "min.insync.replicas=" + minInSync,
                         "unclean.leader.election.enable=" + uncleanElection,
                         "cleanup.policy=" + cleanupPolicy));
