@@ -791,7 +791,7 @@
             <acceptPomPackaging>true</acceptPomPackaging>
             <failOnMissing>true</failOnMissing>
             <licenseMerges>
-              <licenseMerge>Apache-2.0|Apache License 2.0|Apache License, Version 2.0|The Apache License, Version 2.0|The Apache Software License, Version 2.0|The Apache Software License, version 2.0</licenseMerge>
+              <licenseMerge>Apache-2.0|Apache License 2.0|Apache License, Version 2.0|The Apache License, Version 2.0|The Apache Software License, Version 2.0|The Apache Software License, version 2.0|Apache 2|Apache 2.0|Apache License v2.0|Apache Software License - Version 2.0|Apache Software License 2.0</licenseMerge>
             </licenseMerges>
           </configuration>
         </plugin>
