@@ -50,9 +50,10 @@ public final class MigrateCommand extends ToolCommand {
             names = "--broker-config",
             paramLabel = "FILE",
             arity = "1..*",
-            description = "The new server.properties of one or more brokers. Their settings, class paths and logins to the"
-                    + " store are tried before any restart. Run the command on a broker to also try whether Kafka's user"
-                    + " can read the files that they name.")
+            description =
+                    "The new server.properties of one or more brokers. Their settings, class paths and logins to the"
+                            + " store are tried before any restart. Run the command on a broker to also try whether Kafka's user"
+                            + " can read the files that they name.")
     private List<Path> brokerConfigs = new ArrayList<>();
 
     @Option(
@@ -78,7 +79,8 @@ public final class MigrateCommand extends ToolCommand {
             new ResultFile("--skipped-events", skippedEvents);
         }
         options.validate();
-        List<BrokerFile> brokerFiles = brokerConfigs.stream().map(BrokerFile::read).toList();
+        List<BrokerFile> brokerFiles =
+                brokerConfigs.stream().map(BrokerFile::read).toList();
         if (!importOnly) {
             options.requireAnswer(context());
         }
@@ -210,6 +212,7 @@ public final class MigrateCommand extends ToolCommand {
         // An operator who gives a broker's new file has added these lines already.
         if (run.record().state() == ClusterState.IMPORTING && brokerConfigs.isEmpty() && !brokersRunThePlugin(run)) {
             BrokerInstructions.print(target(), out());
+            progress().line("note     restart no broker with these settings until 'shelfmark migrate' tells you to");
         }
     }
 

@@ -174,7 +174,7 @@ final class RollingRestart {
             return "restart the next broker with the plugin only if each one that you have restarted is well. This login"
                     + " needs DescribeConfigs on the cluster to tell an untouched broker from one in trouble";
         }
-        return "restart one of the untouched brokers with the plugin; all replicas are in sync (docs/migration.md)";
+        return "restart one of the untouched brokers with the plugin, or let Strimzi roll them now; all replicas are in sync";
     }
 
     private static Set<Integer> with(Condition condition, Map<Integer, Status> statuses) {

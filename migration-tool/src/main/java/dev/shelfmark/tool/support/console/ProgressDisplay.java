@@ -5,12 +5,16 @@ import java.util.Locale;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Shows a command's progress on a terminal, where it is redrawn in place. Elsewhere only messages are printed. */
+/**
+ * Shows a command's progress on a terminal, where it is redrawn in place. A log, such as that of a Kubernetes Job, gets the
+ * messages, and the bar as a new line every 30 seconds.
+ */
 public final class ProgressDisplay {
 
     private static final int WIDTH = 30;
     private static final double NANOS = 1e9;
     private static final long REDRAWN_NANOS = 200_000_000;
+    private static final long LOGGED_NANOS = 30_000_000_000L;
 
     private final PrintWriter err;
     private final boolean terminal;
@@ -43,6 +47,9 @@ public final class ProgressDisplay {
         done += records;
         if (isRedrawDue() || (terminal && done == total)) {
             show(bar());
+        } else if (!terminal && nanoTime.getAsLong() - shownAt >= LOGGED_NANOS) {
+            shownAt = nanoTime.getAsLong();
+            line(bar());
         }
     }
 

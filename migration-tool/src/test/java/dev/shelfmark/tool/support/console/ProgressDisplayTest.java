@@ -35,16 +35,22 @@ class ProgressDisplayTest {
     }
 
     @Test
-    void withoutATerminalOnlyMessagesArePrinted() {
+    void aLogGetsMessagesAndTheBarEveryThirtySeconds() {
         ProgressDisplay display = display(false);
         display.startBar(1_000);
-        passes(60_000);
-        display.advance(1_000);
+        for (int i = 0; i < 5; i++) {
+            passes(10_000);
+            display.advance(200);
+        }
         display.showStatus(() -> "partition 7");
 
         display.line("done");
         display.end();
-        assertThat(shown.toString().lines()).containsExactly("reading 1,000 records", "done");
+        assertThat(shown.toString().lines())
+                .containsExactly(
+                        "reading 1,000 records",
+                        "[##################------------]  60 %  600 of 1,000 records  20/s  20 s left",
+                        "done");
     }
 
     @Test
