@@ -101,6 +101,12 @@ groups:
         annotations:
           summary: "Cluster {{ $labels.cluster }}: the uploads of some partitions are stalled"
           description: "Local disks fill up. 'shelfmark check --only STALLED_UPLOAD' names partitions, brokers and the next step."
+      - alert: ShelfmarkCheckFoundLeak
+        expr: shelfmark_findings{kind=~"ORPHAN|LEFTOVER_SEGMENT|OBJECT_OF_UNKNOWN_TOPIC"} > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Cluster {{ $labels.cluster }}: the bucket has objects that Kafka will never delete ({{ $labels.kind }})"
+          description: "You pay for these objects. 'shelfmark check --only {{ $labels.kind }}' with the bucket names them, and the next step."
       - alert: ShelfmarkPurgeBehind
         expr: shelfmark_findings{kind="PURGE_BACKLOG"} > 0
         labels: {severity: warning}

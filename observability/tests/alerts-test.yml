@@ -145,6 +145,22 @@ tests:
             exp_annotations:
               summary: "Broker 1 has not finished an upload of orders-7 for ten minutes"
               description: "'shelfmark explain orders' says why. If the upload hangs, restart the broker or move the leader."
+  - name: leaked objects, but not an unfinished upload
+    interval: 1m
+    input_series:
+      - series: shelfmark_findings{cluster="c",kind="ORPHAN"}
+        values: _x5 3x5
+      - series: shelfmark_findings{cluster="c",kind="INCOMPLETE_ROW"}
+        values: 1x10
+    alert_rule_test:
+      - {eval_time: 4m, alertname: ShelfmarkCheckFoundLeak, exp_alerts: []}
+      - eval_time: 7m
+        alertname: ShelfmarkCheckFoundLeak
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, kind: ORPHAN}
+            exp_annotations:
+              summary: "Cluster c: the bucket has objects that Kafka will never delete (ORPHAN)"
+              description: "You pay for these objects. 'shelfmark check --only ORPHAN' with the bucket names them, and the next step."
   - name: what the check found, and a check that no longer runs
     interval: 1h
     input_series:

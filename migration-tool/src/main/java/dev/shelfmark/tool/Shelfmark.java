@@ -5,7 +5,6 @@ import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.audit.ExplainCommand;
 import dev.shelfmark.tool.audit.HistoryCommand;
-import dev.shelfmark.tool.audit.SegmentSource;
 import dev.shelfmark.tool.audit.SegmentsCommand;
 import dev.shelfmark.tool.audit.TopicsCommand;
 import dev.shelfmark.tool.audit.dump.DumpCommand;
@@ -24,6 +23,7 @@ import dev.shelfmark.tool.restore.BackupCommand;
 import dev.shelfmark.tool.restore.RestoreCommand;
 import dev.shelfmark.tool.support.cli.ConfigOption;
 import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.cli.TopicCopy;
 import dev.shelfmark.tool.support.console.Durations;
 import dev.shelfmark.tool.support.console.EscapingWriter;
 import dev.shelfmark.tool.support.console.Keyboard;
@@ -87,7 +87,7 @@ import picocli.CommandLine.Spec;
             "Run 'shelfmark COMMAND --help' for a command's options."
         },
         mixinStandardHelpOptions = true)
-public final class Shelfmark implements Callable<Integer>, ToolContext.Root, SegmentSource.Importer {
+public final class Shelfmark implements Callable<Integer>, ToolContext.Root, TopicCopy.Opener {
 
     private static final List<Class<?>> COMMANDS = List.of(
             InitCommand.class,
@@ -129,8 +129,8 @@ public final class Shelfmark implements Callable<Integer>, ToolContext.Root, Seg
     }
 
     @Override
-    public SegmentSource copyMetadataTopic(Brokers kafka, ProgressDisplay progress) {
-        return MetadataTopicCopy.read(kafka, context, progress);
+    public TopicCopy copyMetadataTopic(Brokers kafka, ProgressDisplay progress) {
+        return MetadataTopicCopy.open(kafka, context, progress);
     }
 
     /** Runs one command and exits the process with its exit code. */

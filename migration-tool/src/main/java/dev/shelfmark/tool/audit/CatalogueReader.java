@@ -14,9 +14,11 @@ import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.cli.TopicCopy;
 import dev.shelfmark.tool.support.cluster.DeletionMarks;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
+import dev.shelfmark.tool.support.failure.CommandException;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -65,7 +67,7 @@ public final class CatalogueReader {
      * Returns the selected partitions by topic and number.
      *
      * @param others partitions to include if the catalogue does not list them
-     * @throws dev.shelfmark.tool.support.failure.CommandException if there are partitions, but none matches
+     * @throws CommandException if there are partitions, but none matches
      */
     public List<PartitionSummary> partitions(PartitionFilter filter, Collection<PartitionSummary> others) {
         Map<PartitionKey, PartitionSummary> selected = new LinkedHashMap<>();
@@ -104,6 +106,10 @@ public final class CatalogueReader {
         List<PartitionKey> keys = partitions.stream().map(PartitionSummary::key).toList();
         PartitionScan scan = new PartitionScan(listing, this::countRequest);
         boolean withDeleted = states.contains(SegmentState.DELETE_SEGMENT_FINISHED);
+        if (withDeleted && listing instanceof TopicCopy) {
+            throw CommandException.usage("only Shelfmark's catalogue keeps deleted segments, so --state"
+                    + " DELETE_SEGMENT_FINISHED needs a store");
+        }
         Consumer<PartitionScan.Partition> pass = partition -> {
             PartitionSummary summary = summaries.next();
             Iterable<SegmentRecord> live = Iterables.transform(

@@ -1,12 +1,13 @@
 package dev.shelfmark.tool.audit;
 
+import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.PacedListing;
 import dev.shelfmark.tool.audit.Statement.Subject;
 import dev.shelfmark.tool.audit.TopicExplanation.Preview;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.SelectionOptions;
 import dev.shelfmark.tool.support.cli.ToolCommand;
+import dev.shelfmark.tool.support.cli.TopicCopy;
 import dev.shelfmark.tool.support.cluster.UploadProgress;
 import dev.shelfmark.tool.support.console.Column;
 import dev.shelfmark.tool.support.console.Column.Form;
@@ -14,14 +15,14 @@ import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.OutputOption;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
 
 /** {@code shelfmark explain}: tells whether a topic is tiered, where its data is, and what retention deletes. */
 @Command(
@@ -29,7 +30,7 @@ import picocli.CommandLine.ParentCommand;
         description = {
             "Tells whether a topic is tiered, and if not, why; how much of it is in the remote storage and on disk; and"
                     + " what retention deletes next. With --retention or --retention-bytes it shows what that would delete.",
-            "Without a store it reads __remote_log_metadata, as assess does, and needs neither a database nor the plugin.",
+            "Without a store it reads __remote_log_metadata from the brokers, and needs neither a database nor the plugin.",
             "Changes nothing. With a store it needs an auditor's privileges, and the brokers for most answers."
         },
         footer = {
@@ -85,9 +86,6 @@ public final class ExplainCommand extends ToolCommand {
     @Mixin
     private final OutputOption output = new OutputOption();
 
-    @ParentCommand
-    private SegmentSource.@Nullable Importer importer;
-
     @Override
     protected void run() {
         RetentionPass.Overrides overrides = new RetentionPass.Overrides(retention, retentionBytes);
@@ -103,48 +101,29 @@ public final class ExplainCommand extends ToolCommand {
     }
 
     private TopicExplanation explain(RetentionPass.Overrides overrides) {
-        if (!namesStore() && brokerOptions.connection().isPresent()) {
-            return explainFromMetadataTopic(overrides);
-        }
-        CatalogueListing listing = PacedListing.of(target().listing(), SelectionOptions.ROWS_PER_SECOND);
+        useMetadataTopicIfNoStore(brokerOptions);
+        CatalogueListing listing = SelectionOptions.paced(target().listing(), SelectionOptions.ROWS_PER_SECOND);
         listing.verify();
         target().warnOfRefusals();
         try (Brokers brokers = brokerOptions.connect(context(), cluster)) {
-            TopicLookup.Topic found = new TopicLookup(listing, brokers, cluster)
-                    .find(topic, context().now());
-            CatalogueStatus status = CatalogueStatus.read(
-                    target().administration(),
-                    listing,
-                    found,
-                    brokers,
-                    context().now());
-            return explain(found, () -> listing, status, brokers, overrides);
+            // Asked first, because reading the topic may take minutes, after which the leaders' answers would be old.
+            Optional<List<String>> problemsOfCopy = TopicCopy.of(listing).map(TopicCopy::problems);
+            Instant now = context().now();
+            TopicLookup.Topic found = new TopicLookup(listing, brokers, cluster).find(topic, now);
+            CatalogueStatus status = problemsOfCopy.isPresent()
+                    ? CatalogueStatus.UNHINDERED
+                    : CatalogueStatus.read(target().administration(), listing, found, brokers, now);
+            TopicExplanation explanation = new TopicExplainer(found, status, brokers, now, stalledAfter)
+                    .explain(listing, overrides, key -> showProgress(key, found));
+            return problemsOfCopy.map(explanation::fromMetadataTopic).orElse(explanation);
         }
     }
 
-    private TopicExplanation explainFromMetadataTopic(RetentionPass.Overrides overrides) {
-        try (Brokers brokers = Objects.requireNonNull(brokerOptions.connect(context(), cluster))) {
-            SegmentSource copy = Objects.requireNonNull(importer).copyMetadataTopic(brokers, progress());
-            TopicLookup.Topic found = new TopicLookup(copy.listing(), brokers, cluster)
-                    .find(topic, context().now());
-            return explain(found, copy, CatalogueStatus.UNHINDERED, brokers, overrides)
-                    .fromMetadataTopic(copy.problems());
-        }
-    }
-
-    private TopicExplanation explain(
-            TopicLookup.Topic found,
-            SegmentSource source,
-            CatalogueStatus status,
-            @Nullable Brokers brokers,
-            RetentionPass.Overrides overrides) {
-        return new TopicExplainer(found, status, brokers, context().now(), stalledAfter)
-                .explain(source, overrides, key -> {
-                    context().requireRunning();
-                    progress()
-                            .showStatus(() -> "reading partition " + key.partition() + " of "
-                                    + found.keys().size());
-                });
+    private void showProgress(PartitionKey key, TopicLookup.Topic found) {
+        context().requireRunning();
+        progress()
+                .showStatus(() -> "reading partition " + key.partition() + " of "
+                        + found.keys().size());
     }
 
     private void printPreview(TopicExplanation explanation) {

@@ -6,13 +6,16 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.SelectionOptions;
 import dev.shelfmark.tool.support.cli.ToolCommand;
+import dev.shelfmark.tool.support.cli.TopicCopy;
 import dev.shelfmark.tool.support.cluster.QuarantineStatus;
 import dev.shelfmark.tool.support.cluster.Refusals;
 import dev.shelfmark.tool.support.cluster.SourceOfTruthNotice;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -30,6 +33,7 @@ public abstract class InspectCommand extends ToolCommand {
 
     @Override
     protected final void run() {
+        chooseSource();
         CatalogueListing listing = selection.openListing(target());
         SourceOfTruthNotice.ofAll(
                         listing.clusters(), filter().cluster(), context().now())
@@ -40,11 +44,18 @@ public abstract class InspectCommand extends ToolCommand {
                 .forEach(id -> whyRowsMayBeMissing(id, listing).ifPresent(this::warnOfMissingRows));
         CatalogueReader reader = new CatalogueReader(listing, context(), progress());
         run(reader);
+        for (String problem : TopicCopy.of(listing).map(TopicCopy::problems).orElse(List.of())) {
+            err().println("warning: the result may be incomplete, because " + problem);
+            exitWith(ExitCode.REFUSED.code());
+        }
         if (reader.unreadableRows() > 0) {
             throw CommandException.refused("the result is incomplete, because "
                     + Formats.count(reader.unreadableRows(), "row") + " cannot be read; run 'shelfmark check'");
         }
     }
+
+    /** Runs first. A command that also works without a database calls {@link #useMetadataTopicIfNoStore} here. */
+    protected void chooseSource() {}
 
     private Optional<String> whyRowsMayBeMissing(String clusterId, CatalogueListing listing) {
         StoreAdministration administration = target().administration();

@@ -28,13 +28,13 @@ record PartitionFacts(
         UploadProgress uploads,
         boolean damaged) {
 
-    static PartitionFacts read(SegmentSource source, PartitionKey key, @Nullable PartitionLog log) {
-        CatalogueListing listing = source.listing();
+    static PartitionFacts read(CatalogueListing listing, PartitionKey key, @Nullable PartitionLog log) {
+
         PartitionHead head = listing.head(key);
         List<SegmentRecord> rows = new ArrayList<>();
         listing.segments(key, Kept.LIVE).forEach(row -> rows.add(DeletionMark.applyTo(row, head)));
         List<SegmentRecord> live = List.copyOf(rows);
-        source.deletedSegments(key).forEach(rows::add);
+        listing.segments(key, Kept.DELETED).forEach(rows::add);
         // A commit between the reads changes the count too.
         boolean damaged =
                 head.liveSegments() != live.size() && listing.head(key).version() == head.version();

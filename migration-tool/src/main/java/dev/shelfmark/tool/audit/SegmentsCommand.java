@@ -13,6 +13,7 @@ import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.tool.audit.OffsetLookup.Candidate;
 import dev.shelfmark.tool.storage.bucket.SegmentLayout;
 import dev.shelfmark.tool.storage.bucket.SegmentName;
+import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cluster.DeletionMarks;
 import dev.shelfmark.tool.support.console.Column;
 import dev.shelfmark.tool.support.console.Column.Form;
@@ -38,7 +39,8 @@ import picocli.CommandLine.Option;
                     + " their objects.",
             "With --offset or --timestamp it shows which segment a broker would read, and why not the others. The"
                     + " exit code is then 1 if no segment matches.",
-            "Needs an auditor's privileges. Contacts no broker."
+            "Without a store it reads __remote_log_metadata from the brokers, and needs neither a database nor the plugin.",
+            "With a store it needs an auditor's privileges, and contacts no broker."
         },
         footer = {
             "",
@@ -103,6 +105,9 @@ public final class SegmentsCommand extends InspectCommand {
     private final SegmentOptions segments = new SegmentOptions();
 
     @Mixin
+    private final BrokerOptions brokers = new BrokerOptions();
+
+    @Mixin
     private final OutputOption output = new OutputOption();
 
     @Option(
@@ -111,6 +116,11 @@ public final class SegmentsCommand extends InspectCommand {
                     "Show the RemoteStorageManager's own bytes, in base64, not only how many they are. They may name"
                             + " or hold encryption keys.")
     private boolean showCustomMetadata;
+
+    @Override
+    protected void chooseSource() {
+        useMetadataTopicIfNoStore(brokers);
+    }
 
     @Override
     protected void run(CatalogueReader reader) {

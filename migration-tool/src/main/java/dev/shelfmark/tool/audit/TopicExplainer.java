@@ -39,20 +39,18 @@ record TopicExplainer(
         Duration stalledAfter) {
 
     TopicExplanation explain(
-            SegmentSource source, RetentionPass.Overrides overrides, Consumer<PartitionKey> beforeEachPartition) {
+            CatalogueListing listing, RetentionPass.Overrides overrides, Consumer<PartitionKey> beforeEachPartition) {
         TopicSizes sizes = new TopicSizes(now);
         List<PartitionNote> notes = new ArrayList<>();
         List<RetentionPass> passes = new ArrayList<>();
         Map<TopicPartition, Long> latestTiered = readLatestTieredOffsets();
         Map<TopicPartition, Map<Integer, Long>> replicaSizes =
                 brokers == null ? Map.of() : brokers.replicaSizes(topic.name());
-        // Rows that are older than the leaders' answers would look as if segments were missing.
-        source.catchUp();
-        CatalogueListing listing = source.listing();
+
         for (PartitionKey key : topic.keys()) {
             beforeEachPartition.accept(key);
             PartitionFacts partition =
-                    PartitionFacts.read(source, key, topic.logs().get(key));
+                    PartitionFacts.read(listing, key, topic.logs().get(key));
             sizes.add(partition);
             notes.addAll(explainPartition(partition, gaps(listing, key, partition, latestTiered)));
             notes.addAll(explainDisks(partition, replicaSizes));
@@ -149,7 +147,7 @@ record TopicExplainer(
             statements.add(Statement.of(
                     Situation.DELETED,
                     "DELETED: the brokers no longer have it, and delete nothing more.",
-                    "If segments remain, see LEFTOVER_SEGMENT in docs/repair.md."));
+                    "If segments remain, 'shelfmark check' reports them as LEFTOVER_SEGMENT, and says what to do."));
         } else {
             statements.addAll(TopicSettings.explain(topic.settings().orElseThrow()));
             statements.add(sizes.local(catalogue));

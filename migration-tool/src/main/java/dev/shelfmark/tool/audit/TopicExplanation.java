@@ -32,9 +32,7 @@ record TopicExplanation(List<Statement> statements, List<Preview> preview) {
     TopicExplanation fromMetadataTopic(List<String> problems) {
         List<Statement> all = new ArrayList<>(statements);
         all.add(Statement.of(
-                Situation.METADATA_TOPIC,
-                "Read from " + MetadataTopic.NAME
-                        + ", because no store is named. Use 'shelfmark assess' in the place of 'shelfmark check'."));
+                Situation.METADATA_TOPIC, "Read from " + MetadataTopic.NAME + ", because no store is named."));
         problems.forEach(
                 problem -> all.add(Statement.of(Situation.METADATA_TOPIC_FAULTY, "WARNING: " + problem + ".")));
         return new TopicExplanation(all, preview);

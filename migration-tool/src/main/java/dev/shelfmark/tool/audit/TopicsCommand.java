@@ -37,7 +37,8 @@ import picocli.CommandLine.Option;
                     + " growth. A name that was used again is listed once for each topic id.",
             "SIZE is that of Kafka's log segments. STORED is that of their objects, with indexes and compression;"
                     + " it needs --stored-size. All figures follow the filters.",
-            "Needs an auditor's privileges. With the brokers it tells deleted topics from empty ones."
+            "Without a store it reads __remote_log_metadata from the brokers, and needs neither a database nor the plugin.",
+            "With a store it needs an auditor's privileges. With the brokers it tells deleted topics from empty ones."
         },
         footer = {
             "",
@@ -97,6 +98,11 @@ public final class TopicsCommand extends InspectCommand {
 
     @Mixin
     private final OutputOption output = new OutputOption();
+
+    @Override
+    protected void chooseSource() {
+        useMetadataTopicIfNoStore(brokers);
+    }
 
     @Override
     protected void run(CatalogueReader reader) {

@@ -27,7 +27,8 @@ import picocli.CommandLine.Option;
                     + " bucket's objects, if these are named. For each finding it prints the severity and the remedy."
                     + " Run a remedy with the same brokers and bucket."
                     + " docs/findings.md explains each kind.",
-            "Changes nothing. Needs an auditor's privileges, and Describe on every topic. The exit code is 1 if"
+            "Without a store it checks __remote_log_metadata instead, and needs neither a database nor the plugin.",
+            "Changes nothing. Needs Describe on every topic, and with a store an auditor's privileges. The exit code is 1 if"
                     + " it finds something, or cannot examine something."
         },
         footer = {
@@ -67,6 +68,7 @@ public final class CheckCommand extends ToolCommand {
     protected void run() {
         options.validate();
         Optional<CheckMetrics> metrics = Optional.ofNullable(metricsFile).map(CheckMetrics::new);
+        useMetadataTopicIfNoStore(options.brokers);
         try (CheckSession session = new CheckSession(options, target(), context(), out(), progress());
                 DataCheck data = readData.start(plugin, context(), progress())) {
             List<ConsistencyChecker> checkers = session.openClusters();

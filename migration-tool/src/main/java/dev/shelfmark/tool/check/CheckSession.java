@@ -65,7 +65,7 @@ public final class CheckSession implements AutoCloseable {
 
     /** Returns an empty table in the format that the options ask for. */
     public FindingsTable newTable() {
-        return new FindingsTable(options, out, progress);
+        return new FindingsTable(options, Advice.of(store.listing()), out, progress);
     }
 
     /** Returns a checker for each selected cluster. With a bucket, only one may be selected. */

@@ -6,6 +6,7 @@ import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.support.cli.TopicCopy;
 import dev.shelfmark.tool.support.cluster.BrokerProblems;
 import dev.shelfmark.tool.support.cluster.BrokerSafeguards;
 import dev.shelfmark.tool.support.cluster.Heartbeats;
@@ -78,6 +79,15 @@ final class ClusterRules {
                         "broker " + broker + " is not registered with this Kafka cluster, and has no replica in it");
             }
         }
+        topics.all().forEach((topicId, topic) -> checkCleanupPolicy(sources, topicId, topic.info(), findings));
+        return findings;
+    }
+
+    /** Brokers that run Kafka's own manager have no heartbeats, journals or refusals, so only the topics are judged. */
+    static List<Finding> evaluateWithoutCatalogue(ConsistencyChecker.Sources sources, Topics topics, TopicCopy copy) {
+        Finding.Place place = new Finding.Place(sources.clusterId(), "", "", null);
+        List<Finding> findings = new ArrayList<>();
+        copy.problems().forEach(problem -> findings.add(Finding.of(FindingCause.NOT_EXAMINED, place, problem)));
         topics.all().forEach((topicId, topic) -> checkCleanupPolicy(sources, topicId, topic.info(), findings));
         return findings;
     }

@@ -6,6 +6,7 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.cli.TopicCopy;
 import dev.shelfmark.tool.support.cluster.QuarantineStatus;
 import dev.shelfmark.tool.support.cluster.Refusals;
 import dev.shelfmark.tool.support.cluster.StateMeaning;
@@ -177,7 +178,9 @@ public final class ConsistencyChecker {
 
     /** Finds what is wrong with the cluster as a whole, and with the settings of its topics. */
     public List<Finding> clusterFindings() {
-        return ClusterRules.evaluate(sources, topics, context.now(), notes::add);
+        return TopicCopy.of(sources.listing())
+                .map(copy -> ClusterRules.evaluateWithoutCatalogue(sources, topics, copy))
+                .orElseGet(() -> ClusterRules.evaluate(sources, topics, context.now(), notes::add));
     }
 
     /** What {@link #clusterFindings} has noticed besides its findings, such as an untested version of Kafka. */

@@ -40,14 +40,14 @@ public final class FindingsTable implements AutoCloseable {
             Column.of("result", Row::result),
             Column.of("since", row -> row.first.since(), Form.NOTE),
             Column.of("detail", Row::detail, Form.NOTE),
-            Column.of("command", row -> command(row.first), Form.WIDE),
+            Column.of("command", Row::command, Form.WIDE),
             Column.of("cause", row -> row.first.cause(), Form.WIDE));
 
     /**
      * The findings of one cause. To save memory while the table buffers its rows, a row keeps only the first finding,
      * with the offset range and the oldest time of all.
      */
-    record Row(Finding first, int count, String result) {
+    record Row(Finding first, int count, String result, String command) {
         String detail() {
             return (count == 1 ? "" : "for example " + first.segmentId() + ": ") + first.detail();
         }
@@ -59,19 +59,21 @@ public final class FindingsTable implements AutoCloseable {
     private final boolean text;
     private final boolean rowPerSegment;
     private final ProgressDisplay messages;
+    private final Advice advice;
     private final Map<FindingCause, Long> counts = new EnumMap<>(FindingCause.class);
     private final Set<FindingType> unresolved = EnumSet.noneOf(FindingType.class);
     private final Set<FindingCause> withCommand = EnumSet.noneOf(FindingCause.class);
     private final Set<String> warnings = new TreeSet<>();
     private final List<String> resets = new ArrayList<>();
 
-    FindingsTable(SessionOptions options, PrintWriter out, ProgressDisplay messages) {
+    FindingsTable(SessionOptions options, Advice advice, PrintWriter out, ProgressDisplay messages) {
         this.rows = options.output
                 .table(COLUMNS, out)
                 .sortedBy(Comparator.comparing((Row row) -> row.first.kind()).thenComparing(row -> row.first.cause()));
         this.text = options.output.isTable();
         this.rowPerSegment = options.each;
         this.messages = messages;
+        this.advice = advice;
     }
 
     /** Adds the findings of one partition, with what became of each. */
@@ -103,7 +105,7 @@ public final class FindingsTable implements AutoCloseable {
         Instant since = known(same, Finding::since).min(Instant::compareTo).orElse(null);
         Finding widened =
                 same.get(0).withOffsets(start, end, same.get(0).epoch()).withSince(since);
-        rows.add(new Row(widened, same.size(), text ? result.label() : result.releasedLabel()));
+        rows.add(new Row(widened, same.size(), text ? result.label() : result.releasedLabel(), command(widened)));
     }
 
     private static <T> Stream<T> known(List<Finding> findings, Function<Finding, @Nullable T> value) {
@@ -114,7 +116,7 @@ public final class FindingsTable implements AutoCloseable {
         return finding.action() instanceof Finding.MoveConsumers;
     }
 
-    private static String command(Finding finding) {
+    private String command(Finding finding) {
         // People paste this into a shell, and a name from the catalogue can be anything.
         String topic =
                 finding.place().topic().matches("[\\w.-]+") ? finding.place().topic() : "TOPIC";
@@ -127,9 +129,9 @@ public final class FindingsTable implements AutoCloseable {
     }
 
     /** A command that gives up records is not offered for a finding that has no safe action. */
-    private static boolean hasCommand(Finding finding) {
+    private boolean hasCommand(Finding finding) {
         boolean isPremature = finding.cause().remedy() == FindingCause.Remedy.RETIRE && finding.action() == null;
-        return !isPremature && !finding.cause().command().isEmpty();
+        return !isPremature && !advice.command(finding.cause()).isEmpty();
     }
 
     /** The number of findings so far, by cause. */
@@ -162,14 +164,14 @@ public final class FindingsTable implements AutoCloseable {
         List<FindingCause> causes =
                 kind.causes().stream().filter(counts::containsKey).toList();
         long total = causes.stream().mapToLong(counts::get).sum();
-        messages.line(Formats.count(total) + " x " + kind + ": " + kind.meaning());
+        messages.line(Formats.count(total) + " x " + kind + ": " + advice.meaning(kind));
         counts.forEach((cause, count) -> {
-            if (causes.contains(cause) && !cause.meaning().isEmpty()) {
-                messages.line("    " + Formats.count(count) + " x " + cause + ": " + cause.meaning());
+            if (causes.contains(cause) && !advice.meaning(cause).isEmpty()) {
+                messages.line("    " + Formats.count(count) + " x " + cause + ": " + advice.meaning(cause));
             }
         });
         if (unresolved.contains(kind)) {
-            messages.line("    " + kind.advice());
+            messages.line("    " + advice.nextStep(kind));
             causes.stream()
                     .filter(withCommand::contains)
                     .map(FindingCause::command)

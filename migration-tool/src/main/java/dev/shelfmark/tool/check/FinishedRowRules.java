@@ -108,7 +108,7 @@ final class FinishedRowRules {
         BucketIndex.Segment objects = snapshot.objectsOf(row);
         if (snapshot.isLost(row)) {
             // The row stays, because the bucket may be a replica that lags.
-            return Optional.of(withoutObjects(snapshot, row, "; younger than --age, so --retire leaves it"));
+            return Optional.of(withoutObjects(snapshot, row, "; younger than --age, so it is too early to give it up"));
         }
         if (objects == null || objects.hasProblem() || snapshot.isBelowLogStart(row)) {
             return Optional.empty();

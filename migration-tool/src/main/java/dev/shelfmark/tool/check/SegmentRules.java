@@ -66,7 +66,9 @@ final class SegmentRules {
                         .withAction(snapshot.retirementOf(row)));
             } else if (row.state() != SegmentState.DELETE_SEGMENT_STARTED || row.eventTimestampMs() < stalledMs) {
                 findings.add(snapshot.leftover(
-                        FindingCause.TIERING_OFF, row, detail + "; younger than --age, so --retire leaves it"));
+                        FindingCause.TIERING_OFF,
+                        row,
+                        detail + "; younger than --age, so it is too early to give it up"));
             }
         }
         findings.addAll(OrphanRules.evaluate(snapshot, SegmentCoverage.EMPTY, List.of()));

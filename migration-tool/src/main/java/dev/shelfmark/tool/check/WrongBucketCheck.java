@@ -74,8 +74,8 @@ final class WrongBucketCheck {
                 || newestWithoutRow.stream().anyMatch(segment -> bucket.uploadedMs(segment) >= newestLostMs)) {
             return Optional.empty();
         }
-        return Optional.of("lacks the newest segment of the catalogue, of " + Instant.ofEpochMilli(newestLostMs)
-                + ", and " + Formats.count(lostMs.getCount() - 1) + " more");
+        return Optional.of("lacks the newest tiered segment, of " + Instant.ofEpochMilli(newestLostMs) + ", and "
+                + Formats.count(lostMs.getCount() - 1) + " more");
     }
 
     private static List<SegmentRecord> rowsWithObjects(PartitionSnapshot snapshot) {

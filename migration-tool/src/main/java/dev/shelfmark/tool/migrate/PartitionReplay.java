@@ -20,11 +20,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -93,15 +95,19 @@ final class PartitionReplay {
         return metadata == null ? 0 : metadata.size();
     }
 
-    /** Applies the events in order. Returns the resulting load, or empty if they change nothing. Call it once. */
-    Optional<PartitionLoad> fold(SkippedEvents skipped) {
+    /**
+     * Applies the events in order. Returns the resulting load, or empty if they change nothing. Call it once.
+     *
+     * @param dropped receives each segment whose deletion has finished
+     */
+    Optional<PartitionLoad> fold(SkippedEvents skipped, Consumer<SegmentRecord> dropped) {
         for (Event event : events) {
-            apply(event, skipped);
+            apply(event, skipped, dropped);
         }
         return update.changesSomething() ? Optional.of(load()) : Optional.empty();
     }
 
-    private void apply(Event event, SkippedEvents skipped) {
+    private void apply(Event event, SkippedEvents skipped, Consumer<SegmentRecord> dropped) {
         WriteOutcome outcome = update.apply(event.partition().topic(), event.change());
         if (outcome instanceof WriteOutcome.Ignored ignored) {
             skipped.add(event.record(), event.partition(), Reason.DELETION_OF_UNKNOWN, ignored.reason());
@@ -113,16 +119,16 @@ final class PartitionReplay {
                 && done.changed()
                 && event.change() instanceof UpdateSegment change
                 && change.state() == SegmentState.DELETE_SEGMENT_FINISHED) {
-            drop(change.segmentId());
+            dropped.accept(drop(change.segmentId()));
         }
     }
 
-    /** Makes a deleted segment unknown to the events that follow. */
-    private void drop(UUID segmentId) {
-        update.forget(segmentId);
+    /** Makes a deleted segment unknown to the events that follow, and returns its last record. */
+    private SegmentRecord drop(UUID segmentId) {
         if (stored.remove(segmentId) != null) {
             deleted.add(segmentId);
         }
+        return Objects.requireNonNull(update.forget(segmentId));
     }
 
     private PartitionLoad load() {

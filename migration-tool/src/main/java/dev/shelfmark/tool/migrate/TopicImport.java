@@ -3,6 +3,7 @@ package dev.shelfmark.tool.migrate;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
@@ -22,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
@@ -46,6 +48,7 @@ final class TopicImport {
     private final Limits limits;
     private final WriteQueue writes = new WriteQueue(this::countImported);
     private LongConsumer loaded = records -> {};
+    private BiConsumer<PartitionKey, SegmentRecord> deleted = (key, segment) -> {};
     private int failures;
 
     /**
@@ -94,8 +97,26 @@ final class TopicImport {
 
     /** Imports the records. Gives up after several failures in a row without progress. */
     void run() {
+        try (MetadataReader reader = run.kafka.reader()) {
+            runWith(reader);
+        }
+    }
+
+    /**
+     * Imports the records as {@link #run()} does, with a reader that stays open.
+     *
+     * @param progress receives the number of records of each window that is imported
+     * @param dropped receives each segment whose deletion has finished; after a failure, some twice
+     */
+    void run(MetadataReader reader, LongConsumer progress, BiConsumer<PartitionKey, SegmentRecord> dropped) {
+        loaded = progress;
+        deleted = dropped;
+        runWith(reader);
+    }
+
+    private void runWith(MetadataReader reader) {
         while (true) {
-            try (MetadataReader reader = run.kafka.reader()) {
+            try {
                 attempt(reader);
                 return;
             } catch (StoreException | CommandException e) {
@@ -202,7 +223,7 @@ final class TopicImport {
                 Queue<Event> pending = partition.getValue();
                 while (!pending.isEmpty()) {
                     new PartitionReplay(imported, loader, partition.getKey(), pending)
-                            .fold(skipped)
+                            .fold(skipped, segment -> deleted.accept(partition.getKey(), segment))
                             .ifPresent(step::add);
                     // A step has each partition once: further events are decided on the result of these.
                     if (!pending.isEmpty()) {

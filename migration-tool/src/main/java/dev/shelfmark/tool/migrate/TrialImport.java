@@ -1,14 +1,18 @@
 package dev.shelfmark.tool.migrate;
 
 import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cluster.CutoverMarker;
+import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
+import dev.shelfmark.tool.support.kafka.MetadataReader;
 import dev.shelfmark.tool.support.kafka.MetadataRecord;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.util.LinkedHashSet;
@@ -16,23 +20,33 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
+import org.jspecify.annotations.Nullable;
 
 /** Imports the metadata topic into a scratch store, as {@code migrate} would. Writes nothing to Kafka or to a file. */
-public final class TrialImport {
+public final class TrialImport implements AutoCloseable {
 
     private static final int NAMED_RECORDS = 100;
 
     private final Migration run;
     private final SkippedEvents skipped = new SkippedEvents(null);
     private final EventDecoder decoder;
+    private final BiConsumer<PartitionKey, SegmentRecord> deleted;
     private final Set<String> unreadable = new LinkedHashSet<>();
+
+    /** Kept between imports, because a new consumer would first have to connect and log in. */
+    private @Nullable MetadataReader reader;
+
+    /** The topic as far as it is imported; null before the first import. */
+    private @Nullable MetadataTopic imported;
 
     /**
      * Prepares the import, and registers the cluster in the store.
      *
      * @param scratch an empty store that no broker uses
+     * @param deleted receives each segment that the import drops because its deletion has finished
      * @param observer sees each event, in the order of its metadata partition; after a failed read, some twice
      */
     public TrialImport(
@@ -40,12 +54,14 @@ public final class TrialImport {
             CatalogueStore scratch,
             ToolContext context,
             ProgressDisplay progress,
+            BiConsumer<PartitionKey, SegmentRecord> deleted,
             BiConsumer<MetadataRecord, RemoteLogMetadata> observer) {
         this.run = new Migration(kafka, scratch, scratch.administration(), new MigrationOptions(), progress, context);
         this.decoder = new EventDecoder(this::skip, observer);
+        this.deleted = deleted;
         run.register();
         // Checks compare a catalogue with the brokers' logs only if it is the source of truth.
-        run.move(ClusterState.READY, "shelfmark assess");
+        run.move(ClusterState.READY, "a copy in memory");
     }
 
     private boolean skip(MetadataRecord record) {
@@ -83,28 +99,52 @@ public final class TrialImport {
         if (!fatal.isEmpty()) {
             throw fatal.get(0).toFailure(fatal.stream().map(Obstacle::text).collect(Collectors.joining(". Also, ")));
         }
-        if (run.countMarkers() > 0) {
-            throw alreadyMigrated();
-        }
         return found;
     }
 
-    /** Imports the whole topic with a progress bar. */
-    public void importAll() {
-        try (BulkLoader loader = run.claim()) {
-            importer(loader).runWithProgressBar();
+    /** Fails if this login cannot read the metadata topic, or if the topic is out of date. Other topics do not matter. */
+    public void requireReadableTopic(ClusterLayout layout) {
+        checkLayout(new ClusterLayout(
+                layout.registeredBrokers(),
+                layout.metadataTopic().stream().toList(),
+                layout.metadataTopicPresence(),
+                layout.seesAllTopics()));
+        if (run.countMarkers() > 0) {
+            throw alreadyMigrated();
         }
     }
 
-    /** Imports what brokers have written since the last import. */
+    /** Imports what brokers have written since the last call. The first call imports the whole topic, and says so. */
     public void catchUp() {
-        try (BulkLoader loader = run.claim()) {
-            importer(loader).run();
+        if (reader == null) {
+            reader = run.kafka.reader();
+        }
+        if (imported == null) {
+            MetadataTopic topic = run.topic();
+            run.progress.startBar(topic.records(), announcement(topic));
+            importUpTo(topic, reader, run.progress::advance);
+            run.progress.end();
+        } else {
+            MetadataTopic grown = reader.withCurrentEnds(imported);
+            if (!grown.equals(imported)) {
+                importUpTo(grown, reader, records -> {});
+            }
         }
     }
 
-    private TopicImport importer(BulkLoader loader) {
-        return new TopicImport(run, loader, run.topic(), decoder, skipped, TopicImport.Limits.DEFAULT);
+    /** A cluster that was new when it got the plugin may have an empty topic without a cutover marker. */
+    private static String announcement(MetadataTopic topic) {
+        return "note: working without a database, so the segments come from " + MetadataTopic.NAME + " ("
+                + Formats.count(topic.records(), "record") + ")"
+                + (topic.records() == 0 ? ". If the brokers run Shelfmark, name its store with --config" : "");
+    }
+
+    private void importUpTo(MetadataTopic topic, MetadataReader from, LongConsumer progress) {
+        try (BulkLoader loader = run.claim()) {
+            new TopicImport(run, loader, topic, decoder, skipped, TopicImport.Limits.DEFAULT)
+                    .run(from, progress, deleted);
+        }
+        imported = topic;
     }
 
     /** Returns the number of events that changed nothing, such as the deletion of an unknown segment. */
@@ -133,5 +173,12 @@ public final class TrialImport {
     /** Returns an obstacle if some tiered offsets have no segment. Needs every tiered partition's leader. */
     public Optional<Obstacle> missingOffsets() {
         return run.missingOffsets(this::catchUp);
+    }
+
+    @Override
+    public void close() {
+        if (reader != null) {
+            reader.close();
+        }
     }
 }

@@ -94,7 +94,7 @@ final class ExplainWithoutStoreTest {
         assertThat(explain()).contains("the upload of offsets 200 to 299 hangs on broker 1");
 
         upload(200, 1_000, DELETE_SEGMENT_STARTED, DELETE_SEGMENT_FINISHED);
-        assertThat(explain()).contains("has failed 4 times", "Error occurred while copying");
+        assertThat(explain()).contains("has failed at least 4 times", "Error occurred while copying");
     }
 
     @Test

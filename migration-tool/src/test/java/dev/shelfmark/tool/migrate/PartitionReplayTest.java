@@ -58,7 +58,7 @@ class PartitionReplayTest {
         }
         SkippedEvents skipped = new SkippedEvents(null);
         PartitionLoad load = new PartitionReplay(new ImportedSegments(fixture.store), loader, KEY, pending)
-                .fold(skipped)
+                .fold(skipped, dropped -> {})
                 .orElseThrow();
         assertThat(skipped.count()).isZero();
         assertThat(loader.load(List.of(load))).isEqualTo(LoadResult.LOADED);

@@ -238,9 +238,11 @@ public final class PartitionUpdate {
      * Drops the record that the events have made for a segment, so that later events start from the stored records again.
      * The head keeps its version, count and highest offsets. This is for a bulk load, which keeps no deleted segments and
      * writes {@link #head} and {@link #segments}. Do not {@link #commit} afterwards.
+     *
+     * @return the record; null if no event has changed the segment
      */
-    public void forget(UUID segmentId) {
-        changed.remove(segmentId);
+    public @Nullable SegmentRecord forget(UUID segmentId) {
+        return changed.remove(segmentId);
     }
 
     private @Nullable SegmentRecord current(UUID segmentId) {

@@ -32,8 +32,9 @@ import picocli.CommandLine.Option;
         description = {
             "Prints the tiered records of one topic as JSON lines, partition by partition. It reads them through the"
                     + " brokers' storage plugin, so no broker needs to run. Records that are not tiered yet are missing.",
-            "Changes nothing. Needs an auditor's privileges, and the plugin's credentials and keys. Kafka's ACLs do not"
-                    + " apply. docs/reading.md has more."
+            "Without a store it finds the segments in __remote_log_metadata, and so needs the brokers but no database.",
+            "Changes nothing. Needs the plugin's credentials and keys, and with a store an auditor's privileges. Kafka's ACLs do not"
+                    + " apply to the records. docs/reading.md has more."
         },
         footer = {
             "",
@@ -77,6 +78,11 @@ public final class DumpCommand extends InspectCommand {
 
     @Mixin
     private final PluginOptions plugin = new PluginOptions();
+
+    @Override
+    protected void chooseSource() {
+        useMetadataTopicIfNoStore(brokers);
+    }
 
     @Override
     protected void run(CatalogueReader catalogue) {

@@ -4,6 +4,7 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.tool.audit.CatalogueReader;
 import dev.shelfmark.tool.audit.TopicPresence;
+import dev.shelfmark.tool.check.Advice;
 import dev.shelfmark.tool.check.Finding;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.ResultFile;
@@ -18,12 +19,17 @@ import org.jspecify.annotations.Nullable;
 /** Collects the findings and warnings of an HTML report, and then reads the catalogue's figures for it. */
 public final class Report {
 
-    private final ReportFindings findings = new ReportFindings();
+    private final ReportFindings findings;
     private final List<String> warnings = new ArrayList<>();
     private final List<Section> summary = new ArrayList<>();
 
     /** Lines of plain text under a title. */
     public record Section(String title, List<String> lines) {}
+
+    /** Creates an empty report that gives this advice about its findings. */
+    public Report(Advice advice) {
+        this.findings = new ReportFindings(advice);
+    }
 
     /** Adds a section to the summary at the top of the page. */
     public void summarize(Section section) {

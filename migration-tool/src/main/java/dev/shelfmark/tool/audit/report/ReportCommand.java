@@ -3,6 +3,7 @@ package dev.shelfmark.tool.audit.report;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.tool.audit.CatalogueReader;
 import dev.shelfmark.tool.audit.InspectCommand;
+import dev.shelfmark.tool.check.Advice;
 import dev.shelfmark.tool.check.CheckOptions;
 import dev.shelfmark.tool.check.CheckSummary;
 import dev.shelfmark.tool.check.ConsistencyChecker;
@@ -61,7 +62,7 @@ public final class ReportCommand extends InspectCommand {
     private ReportPage readPage(CatalogueReader reader, @Nullable Brokers brokers) {
         Instant now = context().now();
         CatalogueListing listing = reader.listing();
-        Report report = new Report();
+        Report report = new Report(Advice.WITH_CATALOGUE);
         SourceOfTruthNotice.ofAll(listing.clusters(), filter().cluster(), now).forEach(report::warn);
         noteIfUnregistered(brokers).ifPresent(report::warn);
 

@@ -5,6 +5,7 @@ import com.google.common.collect.Multiset;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.tool.check.Advice;
 import dev.shelfmark.tool.check.Finding;
 import dev.shelfmark.tool.check.FindingCause;
 import dev.shelfmark.tool.support.console.Formats;
@@ -25,10 +26,15 @@ final class ReportFindings {
 
     record Row(String cluster, String place, String detail) {}
 
+    private final Advice advice;
     private final Map<FindingCause, List<Row>> shown = new EnumMap<>(FindingCause.class);
     private final Multiset<FindingCause> causes = HashMultiset.create();
     private final Multiset<PartitionKey> keys = HashMultiset.create();
     private final Map<PartitionKey, PartitionSummary> partitions = new HashMap<>();
+
+    ReportFindings(Advice advice) {
+        this.advice = advice;
+    }
 
     void add(Finding finding) {
         Finding.Place place = finding.place();
@@ -61,13 +67,13 @@ final class ReportFindings {
     List<Section> sections() {
         List<Section> sections = new ArrayList<>();
         shown.forEach((cause, rows) -> {
-            String command = cause.command().isEmpty() ? "" : cause.command() + ": ";
+            String command = advice.command(cause).isEmpty() ? "" : advice.command(cause) + ": ";
             int count = causes.count(cause);
             sections.add(new Section(
                     cause.kind().name(),
                     Formats.count(count),
-                    (cause.kind().meaning() + " " + cause.meaning()).strip() + " " + command
-                            + cause.kind().advice(),
+                    (advice.meaning(cause.kind()) + " " + advice.meaning(cause)).strip() + " " + command
+                            + advice.nextStep(cause.kind()),
                     rows,
                     count > rows.size()));
         });

@@ -80,8 +80,9 @@ public final class AssessCommand implements Callable<Integer> {
         ProgressDisplay progress =
                 new ProgressDisplay(spec.commandLine().getErr(), context.terminal(), System::nanoTime);
         try (BucketComparison objects = bucket.given() ? new BucketComparison(bucket, context) : null;
-                Brokers kafka = context.brokers().connect(connection)) {
-            Assessor assessor = new Assessor(kafka, context, progress);
+                Brokers kafka = context.brokers().connect(connection);
+                MetadataTopicCopy copy = MetadataTopicCopy.open(kafka, context, progress)) {
+            Assessor assessor = new Assessor(kafka, copy, context, progress);
             Assessor.Result result = assessor.assess(thresholds, objects);
             if (file.isPresent()) {
                 assessor.writeReport(result, file.get());

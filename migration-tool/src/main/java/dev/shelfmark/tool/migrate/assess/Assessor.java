@@ -1,10 +1,6 @@
 package dev.shelfmark.tool.migrate.assess;
 
-import dev.shelfmark.store.CatalogueStore;
-import dev.shelfmark.store.Retention;
-import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import dev.shelfmark.tool.audit.CatalogueReader;
 import dev.shelfmark.tool.audit.report.Report;
 import dev.shelfmark.tool.check.BucketComparison;
@@ -38,26 +34,20 @@ final class Assessor {
     private final Brokers kafka;
     private final ToolContext context;
     private final ProgressDisplay progress;
-    private final CatalogueStore copy;
+    private final MetadataTopicCopy copy;
     private final EventCounter events;
     private final TrialImport trial;
 
     /** An assessment, and the findings for its HTML report. */
     record Result(Assessment assessment, Report report) {}
 
-    Assessor(Brokers kafka, ToolContext context, ProgressDisplay progress) {
+    Assessor(Brokers kafka, MetadataTopicCopy copy, ToolContext context, ProgressDisplay progress) {
         this.kafka = kafka;
         this.context = context;
         this.progress = progress;
-        this.copy = new InMemoryCatalogueStore(
-                new InMemoryCatalogueStore.Database(context.clock()), Retention.NONE, StoreListener.NONE);
-        EventCounter counter = new EventCounter(context.now());
-        HeapGuard heap = new HeapGuard();
-        this.events = counter;
-        this.trial = new TrialImport(kafka, copy, context, progress, (record, event) -> {
-            counter.count(record, event);
-            heap.check(counter.events());
-        });
+        this.copy = copy;
+        this.events = copy.events();
+        this.trial = copy.trial();
     }
 
     /**
@@ -69,9 +59,9 @@ final class Assessor {
         ClusterLayout layout = kafka.layout();
         List<Obstacle> obstacles = new ArrayList<>(trial.checkLayout(layout));
         long began = System.nanoTime();
-        trial.importAll();
+        copy.catchUp();
         Duration readTime = Duration.ofNanos(System.nanoTime() - began);
-        progress.end();
+
         if (events.events() == 0 && layout.topics().stream().noneMatch(ClusterLayout.Topic::tiered)) {
             throw CommandException.refused(
                     "the cluster does not tier: " + MetadataTopic.NAME
@@ -82,13 +72,16 @@ final class Assessor {
             trial.missingOffsets().ifPresent(obstacles::add);
         }
         ConsistencyChecker checker = checker(options, bucket);
-        FindingTally findings = FindingTally.of(checker, trial::catchUp);
+        FindingTally findings = FindingTally.of(checker);
+        RecentLeftovers recent = RecentLeftovers.of(checker);
         trial.unreadableRecords().ifPresent(obstacles::add);
 
         List<PartitionTotals> partitions = new ArrayList<>();
-        copy.listing()
+        // From the store, which stands still, so that the totals agree with the numbers of events.
+        copy.store()
+                .listing()
                 .partitions(kafka.clusterId())
-                .forEach(partition -> partitions.add(PartitionTotals.read(copy, partition)));
+                .forEach(partition -> partitions.add(PartitionTotals.read(copy.store(), partition)));
         Assessment.Counts counts = counts(partitions, readTime);
         List<Assessment.BrokerHeap> heaps = Estimates.heaps(kafka.clusterId(), layout, partitions);
         Assessment assessment = new Assessment(
@@ -99,7 +92,7 @@ final class Assessor {
                 Estimates.catalogue(layout, counts.liveSegments(), events.uploadsPerDay()),
                 bucket != null,
                 findings.counts(),
-                RecentLeftovers.of(checker),
+                recent,
                 findings.notExamined(),
                 obstacles,
                 Estimates.defaultSuffices(counts.events(), heaps));
@@ -109,7 +102,7 @@ final class Assessor {
     private ConsistencyChecker checker(CheckOptions options, @Nullable BucketComparison bucket) {
         progress.line("checking the segments");
         ConsistencyChecker.Sources sources = new ConsistencyChecker.Sources(
-                kafka.clusterId(), PartitionFilter.ALL, copy.listing(), copy.administration(), kafka);
+                kafka.clusterId(), PartitionFilter.ALL, copy, copy.store().administration(), kafka);
         ConsistencyChecker checker = new ConsistencyChecker(sources, options, context, progress);
         if (bucket != null) {
             bucket.listFor(checker);
@@ -151,9 +144,7 @@ final class Assessor {
     void writeReport(Result result, ResultFile file) {
         Report report = result.report();
         new AssessmentPrinter(result.assessment()).sections().forEach(report::summarize);
-        report.warn(
-                "This is a copy of Kafka's metadata topic, made by 'shelfmark assess'. Commands that the findings name need a"
-                        + " migrated cluster.");
-        report.write(file, new CatalogueReader(copy.listing(), context, progress), kafka, context.now());
+        report.warn("This is a copy of Kafka's metadata topic, made by 'shelfmark assess'.");
+        report.write(file, new CatalogueReader(copy.store().listing(), context, progress), kafka, context.now());
     }
 }

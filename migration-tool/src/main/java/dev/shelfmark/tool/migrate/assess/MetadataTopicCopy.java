@@ -1,68 +1,82 @@
 package dev.shelfmark.tool.migrate.assess;
 
-import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.CatalogueListing.Kept;
+import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.Prefetched;
+import dev.shelfmark.store.admin.RecordedChange;
+import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
-import dev.shelfmark.tool.audit.SegmentSource;
 import dev.shelfmark.tool.migrate.Obstacle;
 import dev.shelfmark.tool.migrate.TrialImport;
 import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.cli.TopicCopy;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
-import dev.shelfmark.tool.support.kafka.TopicInfo;
-import java.util.HashMap;
+import dev.shelfmark.tool.support.kafka.TopicStatus;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Objects;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.apache.kafka.common.Uuid;
-import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
-import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
-import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
-import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
+import org.jspecify.annotations.Nullable;
 
-/** Kafka's metadata topic in memory, for {@code explain} on a cluster that has no catalogue. */
-public final class MetadataTopicCopy implements SegmentSource {
+/**
+ * Kafka's metadata topic in memory, for every command that works without a database.
+ *
+ * <p>Each request first asks the brokers for the topic's end offsets, and imports whatever is new. That takes one round
+ * trip, as a request to a database does. It keeps the checks from mistaking a concurrent upload or deletion for damage,
+ * because they rely on rows that are newer than what the leaders and the bucket have told them. Not thread-safe.
+ */
+public final class MetadataTopicCopy implements TopicCopy {
+    private static final int ROWS_PER_PREFETCH = 20_000;
 
-    private final String clusterId;
-    private final CatalogueStore copy;
+    private final CatalogueStore store;
+    private final CatalogueListing imported;
+    private final EventCounter events;
+    private final RecentDeletions deletions;
     private final TrialImport trial;
     private final boolean topicExists;
-    private final HeapGuard heap = new HeapGuard();
-    private long events;
 
-    /** Each partition's uploads since the last one that finished. The import drops those that Kafka has deleted. */
-    private final Map<PartitionKey, Map<Uuid, SegmentRecord>> attempts = new HashMap<>();
-
-    private MetadataTopicCopy(Brokers kafka, ToolContext context, ProgressDisplay progress) {
-        this.clusterId = kafka.clusterId();
-        this.topicExists = kafka.hasMetadataTopic();
-        this.copy = new InMemoryCatalogueStore(
+    private MetadataTopicCopy(Brokers kafka, boolean topicExists, ToolContext context, ProgressDisplay progress) {
+        EventCounter counter = new EventCounter(context.now());
+        HeapGuard heap = new HeapGuard();
+        this.topicExists = topicExists;
+        this.store = new InMemoryCatalogueStore(
                 new InMemoryCatalogueStore.Database(context.clock()), Retention.NONE, StoreListener.NONE);
-        this.trial = new TrialImport(kafka, copy, context, progress, (record, event) -> observe(event));
+        this.imported = store.listing();
+        this.events = counter;
+        this.deletions = new RecentDeletions(context.now());
+        this.trial = new TrialImport(kafka, store, context, progress, deletions::add, (record, event) -> {
+            counter.count(record, event);
+            heap.check(counter.events());
+        });
     }
 
     /**
-     * Reads the whole topic.
+     * Checks that the topic can be read, without reading it yet. The caller closes the brokers after the copy.
      *
-     * @throws CommandException if topics are tiered, but the metadata topic cannot tell how
+     * @throws CommandException if the topic cannot be read, is out of date, or is missing although topics are tiered
      */
-    public static SegmentSource read(Brokers kafka, ToolContext context, ProgressDisplay progress) {
-        MetadataTopicCopy source = new MetadataTopicCopy(kafka, context, progress);
-        if (source.topicExists) {
-            source.trial.importAll();
-        } else if (kafka.topics().values().stream().anyMatch(TopicInfo::tiered)) {
+    public static MetadataTopicCopy open(Brokers kafka, ToolContext context, ProgressDisplay progress) {
+        ClusterLayout layout = kafka.layout();
+        boolean topicExists = layout.metadataTopicPresence() != TopicStatus.Presence.GONE;
+        MetadataTopicCopy copy = new MetadataTopicCopy(kafka, topicExists, context, progress);
+        if (topicExists) {
+            copy.trial.requireReadableTopic(layout);
+        } else if (layout.topics().stream().anyMatch(ClusterLayout.Topic::tiered)) {
             throw CommandException.refused(
                     "the cluster has tiered topics, but no topic " + MetadataTopic.NAME
                             + ". If its brokers run Shelfmark, name the store with --config. Otherwise nothing is tiered, because Kafka's"
@@ -70,63 +84,37 @@ public final class MetadataTopicCopy implements SegmentSource {
                             + " rlmm.config.remote.log.metadata.common.client.*, and that"
                             + " rlmm.config.remote.log.metadata.topic.replication.factor (3 by default) does not exceed the number of brokers");
         }
-        return source;
+        return copy;
     }
 
-    private void observe(RemoteLogMetadata event) {
-        heap.check(++events);
-        PartitionKey key = KafkaMapping.key(clusterId, event.topicIdPartition());
-        if (event instanceof RemoteLogSegmentMetadata added) {
-            attempts.computeIfAbsent(key, unused -> new LinkedHashMap<>())
-                    .put(added.remoteLogSegmentId().id(), KafkaMapping.record(added));
-        } else if (event instanceof RemoteLogSegmentMetadataUpdate update) {
-            if (update.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED) {
-                attempts.remove(key);
-            } else if (attempts.get(key) != null) {
-                attempts.get(key)
-                        .computeIfPresent(
-                                update.remoteLogSegmentId().id(),
-                                (id, attempt) -> attempt.toBuilder()
-                                        .state(KafkaMapping.state(update.state()))
-                                        .eventTimestampMs(update.eventTimestampMs())
-                                        .build());
-            }
-        }
-    }
-
-    @Override
-    public CatalogueListing listing() {
-        return copy.listing();
-    }
-
-    @Override
-    public void catchUp() {
+    /** Imports what is not in the copy yet, which at the first call is the whole topic. */
+    void catchUp() {
         if (topicExists) {
             trial.catchUp();
+            deletions.keepAllFromNow();
         }
     }
 
-    /** Gives each failed upload the version of the last live segment before it, which puts it in its place among them. */
+    TrialImport trial() {
+        return trial;
+    }
+
+    EventCounter events() {
+        return events;
+    }
+
     @Override
-    public Iterable<SegmentRecord> deletedSegments(PartitionKey key) {
-        NavigableMap<Long, Long> versionsByTime = new TreeMap<>(Map.of(Long.MIN_VALUE, 0L));
-        listing()
-                .segments(key, Kept.LIVE)
-                .forEach(live -> versionsByTime.merge(live.eventTimestampMs(), live.version(), Math::max));
-        return attempts.getOrDefault(key, Map.of()).values().stream()
-                .filter(attempt -> !attempt.state().live())
-                .map(failed -> failed.toBuilder()
-                        .version(Objects.requireNonNull(versionsByTime.floorEntry(failed.eventTimestampMs()))
-                                .getValue())
-                        .build())
-                .toList();
+    public CatalogueStore store() {
+        return store;
     }
 
     @Override
     public List<String> problems() {
         if (!topicExists) {
-            return List.of("the cluster has no such topic. Brokers need remote.log.storage.system.enable=true to tier");
+            return List.of("the cluster has no topic " + MetadataTopic.NAME
+                    + ". Brokers need remote.log.storage.system.enable=true to tier");
         }
+        catchUp();
         return Stream.concat(
                         trial.limitedRetention().map(Obstacle::text).stream(),
                         trial
@@ -134,5 +122,73 @@ public final class MetadataTopicCopy implements SegmentSource {
                                 .map(found -> found.problem() + ". Kafka's own manager stops at such a record")
                                 .stream())
                 .toList();
+    }
+
+    @Override
+    public void verify() {
+        imported.verify();
+    }
+
+    @Override
+    public List<ClusterRecord> clusters() {
+        return imported.clusters();
+    }
+
+    @Override
+    public Page<PartitionSummary> partitions(String clusterId, @Nullable String after, int limit) {
+        catchUp();
+        return imported.partitions(clusterId, after, limit);
+    }
+
+    @Override
+    public Page<SegmentRecord> segments(PartitionKey key, Kept kept, @Nullable String after, int limit) {
+        if (after == null) {
+            catchUp();
+        }
+        return kept == Kept.LIVE ? imported.segments(key, kept, after, limit) : deletedSegments(key);
+    }
+
+    /** Returns them as one page. Events can be repeated, so a segment may have been deleted twice, or added again. */
+    private Page<SegmentRecord> deletedSegments(PartitionKey key) {
+        Map<UUID, Listed<SegmentRecord>> deleted = new LinkedHashMap<>();
+        deletions.of(key).forEach(segment -> deleted.put(segment.segmentId(), new Found<>(segment)));
+        imported.read(key, new Selection.ById(Set.copyOf(deleted.keySet())), live -> deleted.remove(live.segmentId()));
+        return new Page<>(List.copyOf(deleted.values()), null);
+    }
+
+    @Override
+    public List<Prefetched> prefetch(List<PartitionKey> keys, Prefetched.Scope scope) {
+        catchUp();
+        List<Prefetched> set = new ArrayList<>();
+        int rows = 0;
+        while (set.size() < keys.size() && rows < ROWS_PER_PREFETCH) {
+            Prefetched next = prefetch(keys.get(set.size()));
+            set.add(next);
+            rows += next.rows();
+        }
+        return set;
+    }
+
+    private Prefetched prefetch(PartitionKey key) {
+        Page<SegmentRecord> live = imported.segments(key, Kept.LIVE, null, MAX_PAGE);
+        return live.next() == null
+                ? new Prefetched(live, deletedSegments(key), imported.head(key))
+                : new Prefetched(live, null, null);
+    }
+
+    @Override
+    public Page<RecordedChange> history(PartitionKey key, @Nullable String after, int limit) {
+        return imported.history(key, after, limit);
+    }
+
+    @Override
+    public PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
+        catchUp();
+        return imported.read(key, selection, segments);
+    }
+
+    @Override
+    public void close() {
+        trial.close();
     }
 }

@@ -38,7 +38,7 @@ public final class TopicRows {
                 .toList();
         if (topics.isEmpty()) {
             throw CommandException.refused(
-                    "the catalogue has no segments of this topic; 'shelfmark topics' lists what it has");
+                    "this topic has no tiered segments; 'shelfmark topics' lists the topics that have some");
         }
         if (topics.size() > 1) {
             throw CommandException.usage("several topics match, such as " + topics.get(0) + " and " + topics.get(1)

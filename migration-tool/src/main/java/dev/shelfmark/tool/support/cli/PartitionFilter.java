@@ -66,7 +66,7 @@ public record PartitionFilter(
                 ? "; 'shelfmark topics --by-partition' lists them"
                 : CommandException.didYouMean(
                         topic, topicNames, "; 'shelfmark explain' tells why a topic is not tiered");
-        return CommandException.refused("no partition in the catalogue matches " + this + hint);
+        return CommandException.refused("no partition with tiered data matches " + this + hint);
     }
 
     private static boolean matches(String pattern, String name) {

@@ -64,6 +64,11 @@ public final class SelectionOptions {
         store.warnOfRefusals();
         // No broker needs the capacity of a closed catalogue, and all brokers wait for its recovery.
         boolean closed = listing.clusters().stream().allMatch(cluster -> cluster.state() == ClusterState.RESTORING);
-        return closed && rowsPerSecond == ROWS_PER_SECOND ? listing : PacedListing.of(listing, rowsPerSecond);
+        return closed && rowsPerSecond == ROWS_PER_SECOND ? listing : paced(listing, rowsPerSecond);
+    }
+
+    /** Limits the rate at which a catalogue is read. A copy in memory needs no limit. */
+    public static CatalogueListing paced(CatalogueListing listing, double rowsPerSecond) {
+        return listing instanceof TopicCopy ? listing : PacedListing.of(listing, rowsPerSecond);
     }
 }

@@ -11,20 +11,23 @@ import dev.shelfmark.tool.support.cluster.ClusterRecords;
 import dev.shelfmark.tool.support.cluster.Refusals;
 import dev.shelfmark.tool.support.cluster.SchemaUpgrade;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.io.PrintWriter;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store that a configuration file names. It is opened once, at the first call, and stays open until the command
- * ends: callers close nothing. Not thread-safe.
+ * The store that a configuration file names, or the {@link TopicCopy} that stands in for it. It is opened once, at the
+ * first call, and stays open until the command ends: callers close nothing. Not thread-safe.
  */
 public final class StoreHandle {
 
-    private final StoreProvider provider;
-    private final Map<String, Object> settings;
+    private final String name;
+    private final Supplier<CatalogueStore> opener;
+    private final @Nullable TopicCopy copy;
     private final Retention retention;
     private final ToolContext context;
     private final PrintWriter err;
@@ -37,8 +40,29 @@ public final class StoreHandle {
             Retention retention,
             ToolContext context,
             PrintWriter err) {
-        this.provider = provider;
-        this.settings = settings;
+        this(
+                provider.name(),
+                () -> provider.open(new StoreContext(settings, retention, "shelfmark-command", StoreListener.NONE)),
+                null,
+                retention,
+                context,
+                err);
+    }
+
+    StoreHandle(TopicCopy copy, ToolContext context, PrintWriter err) {
+        this(MetadataTopic.NAME, copy::store, copy, Retention.NONE, context, err);
+    }
+
+    private StoreHandle(
+            String name,
+            Supplier<CatalogueStore> opener,
+            @Nullable TopicCopy copy,
+            Retention retention,
+            ToolContext context,
+            PrintWriter err) {
+        this.name = name;
+        this.opener = opener;
+        this.copy = copy;
         this.retention = retention;
         this.context = context;
         this.err = err;
@@ -46,7 +70,7 @@ public final class StoreHandle {
 
     /** Returns the store's name, such as {@code jdbc}. */
     public String storeName() {
-        return provider.name();
+        return name;
     }
 
     /** Returns the administration of a store that may have no schema yet. */
@@ -81,7 +105,7 @@ public final class StoreHandle {
     public CatalogueStore store() {
         if (store == null) {
             try {
-                store = provider.open(new StoreContext(settings, retention, "shelfmark-command", StoreListener.NONE));
+                store = opener.get();
             } catch (ConfigException e) {
                 throw CommandException.usage("the store's settings are inconsistent: " + e.getMessage(), e);
             }
@@ -96,10 +120,11 @@ public final class StoreHandle {
 
     /** Returns the listings, which need an auditor's privileges. */
     public CatalogueListing listing() {
-        return store().listing();
+        return copy == null ? store().listing() : copy;
     }
 
     void close() {
+        Optional.ofNullable(copy).ifPresent(TopicCopy::close);
         Optional.ofNullable(store).ifPresent(CatalogueStore::close);
     }
 }

@@ -25,6 +25,7 @@ final class StoreOptions {
 
     private static final String PASSWORD_VARIABLE = "SHELFMARK_PASSWORD";
     private static final String STORE = "store";
+    private static final String NEEDS_CATALOGUE = "this command needs Shelfmark's catalogue, but ";
     private static final Duration BROKERS_RETENTION = Duration.ofDays(7);
 
     /** What the JVM makes of a byte in the environment that the locale's character set does not have. */
@@ -43,12 +44,27 @@ final class StoreOptions {
                     + PASSWORD_VARIABLE + " works too. Both override the configuration file.")
     private @Nullable Path passwordFile;
 
+    /**
+     * Returns whether the operator means to use a store. A file that describes one counts even if its key {@code store} is
+     * missing or misspelt, so that the mistake is reported.
+     */
+    boolean namesStore(ConfigOption config, ToolContext context) {
+        Set<String> keys =
+                config.file().map(file -> file.pluginSettings().keySet()).orElse(Set.of());
+        return user != null
+                || passwordFile != null
+                || keys.contains(STORE)
+                || context.providers().stream()
+                        .anyMatch(provider -> keys.stream().anyMatch(key -> key.startsWith(provider.name() + ".")));
+    }
+
     /** Returns the store that the options name, without connecting. */
     // --config is checked here: as a required option, picocli would demand it twice for a command with subcommands.
     StoreHandle target(ConfigOption config, ToolContext context, PrintWriter err) {
         ConfigFile file = config.file()
-                .orElseThrow(() -> CommandException.usage("no configuration file is named: give --config FILE, or set "
-                        + ConfigOption.VARIABLE + ". It names the store; a broker's server.properties serves"));
+                .orElseThrow(() -> CommandException.usage(NEEDS_CATALOGUE
+                        + "no configuration file is named. Give --config FILE, or set " + ConfigOption.VARIABLE
+                        + ". The file names the store; a broker's server.properties serves"));
         StoreProvider provider = provider(file, context.providers());
         Map<String, String> fromFile = storeSettings(file, file.pluginSettings(), provider);
         Map<String, String> login = login(provider, context);
@@ -98,8 +114,8 @@ final class StoreOptions {
             String meant = NearestName.of(STORE, settings.keySet())
                     .map(key -> " (it has '" + key + "')")
                     .orElse("");
-            throw CommandException.usage(file + " does not say which store: set '" + STORE + "' (with the prefix "
-                    + "'rlmm.config.' in a broker's file) to one of " + names + meant);
+            throw CommandException.usage(NEEDS_CATALOGUE + file + " does not say which store: set '" + STORE
+                    + "' (with the prefix " + "'rlmm.config.' in a broker's file) to one of " + names + meant);
         }
         String chosen = file.resolve(STORE, written);
         return providers.stream()

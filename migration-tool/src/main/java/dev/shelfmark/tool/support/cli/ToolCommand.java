@@ -1,8 +1,9 @@
 package dev.shelfmark.tool.support.cli;
 
-import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.tool.support.console.EscapingWriter;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Brokers;
 import java.io.PrintWriter;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -25,6 +26,7 @@ public abstract class ToolCommand implements Callable<Integer> {
 
     private int exitCode;
     private @Nullable StoreHandle target;
+    private @Nullable Brokers brokersOfCopy;
     private @Nullable ProgressDisplay progress;
 
     /** Does the work. The store is closed afterwards. */
@@ -39,6 +41,9 @@ public abstract class ToolCommand implements Callable<Integer> {
             progress().end();
             if (target != null) {
                 target.close();
+            }
+            if (brokersOfCopy != null) {
+                brokersOfCopy.close();
             }
         }
     }
@@ -57,11 +62,23 @@ public abstract class ToolCommand implements Callable<Integer> {
         return config.setting(key);
     }
 
-    /** Returns whether a configuration file is given, and chooses a store. */
-    protected final boolean namesStore() {
-        return config.file()
-                .filter(file -> file.pluginSettings().containsKey(RlmmConfig.STORE))
-                .isPresent();
+    /**
+     * For a command that only reads: if brokers are named and no store is, {@link #target} becomes a copy of Kafka's
+     * metadata topic. Call it before {@link #target}.
+     */
+    protected final void useMetadataTopicIfNoStore(BrokerOptions brokers) {
+        if (targetOptions.namesStore(config, context())) {
+            return;
+        }
+        brokersOfCopy = brokers.connect(context(), null);
+        if (brokersOfCopy == null) {
+            throw CommandException.usage("neither brokers nor a store are named. Give --bootstrap-server HOST:PORT to"
+                    + " read Kafka's metadata topic, or --config FILE (or " + ConfigOption.VARIABLE
+                    + ") with a file that sets"
+                    + " 'store' to read Shelfmark's catalogue");
+        }
+        TopicCopy.Opener opener = (TopicCopy.Opener) spec.root().userObject();
+        target = new StoreHandle(opener.copyMetadataTopic(brokersOfCopy, progress()), context(), err());
     }
 
     /** Returns the store that the options name, without connecting. */

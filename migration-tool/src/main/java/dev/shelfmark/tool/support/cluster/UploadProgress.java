@@ -191,7 +191,8 @@ public final class UploadProgress {
         boolean running = last.state() == SegmentState.COPY_SEGMENT_STARTED;
         if (last.eventTimestampMs() > dueMs) {
             long failures = running ? attempts.size() - 1 : attempts.size();
-            String detail = upload + " has failed " + Formats.count(failures) + " times, last on broker " + broker;
+            String detail =
+                    upload + " has failed at least " + Formats.count(failures) + " times, last on broker " + broker;
             String advice =
                     "Search the log of broker " + broker + " for 'Error occurred while copying' and 'Copy failed'.";
             // A restart or a leader change leaves one unfinished attempt.
@@ -222,10 +223,9 @@ public final class UploadProgress {
                     "Let its producer commit or abort it. 'kafka-transactions.sh find-hanging' finds it if it hangs.";
             return Optional.of(new Stall(Cause.OPEN_TRANSACTION, log.leader(), since, detail, advice));
         }
-        String advice =
-                "Search the log of broker " + log.leader() + " for 'catalogue is not ready' and 'Custom metadata size',"
-                        + " and check its copy quota and threads; else restart it or move the leader. A lowered segment.ms or segment.bytes"
-                        + " applies only with the next record.";
+        String advice = "Search the log of broker " + log.leader() + " for 'is not ready' and 'Custom metadata size',"
+                + " and check its copy quota and threads; else restart it or move the leader. A lowered segment.ms or segment.bytes"
+                + " applies only with the next record.";
 
         String detail = what + ", and broker " + log.leader() + " begins no upload";
         return Optional.of(new Stall(Cause.NOT_STARTED, log.leader(), since, detail, advice));

@@ -35,11 +35,16 @@ public final class ProgressDisplay {
 
     /** Begins a bar for this many records. */
     public void startBar(long records) {
+        startBar(records, "reading " + Formats.count(records) + " records");
+    }
+
+    /** Begins a bar for this many records, below a line of the caller's. */
+    public void startBar(long records, String announcement) {
         total = records;
         done = 0;
         startedAt = nanoTime.getAsLong();
         shownAt = startedAt;
-        line("reading " + Formats.count(records) + " records");
+        line(announcement);
     }
 
     /** Counts records that were processed. */

@@ -3,7 +3,10 @@ package dev.shelfmark.tool.support.kafka;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.ObjLongConsumer;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -67,6 +70,22 @@ public final class MetadataReader implements AutoCloseable {
             }
             step.accept(records, position);
         }
+    }
+
+    /** Returns the topic with the end offsets that its leaders report now. */
+    public MetadataTopic withCurrentEnds(MetadataTopic topic) {
+        Map<TopicPartition, MetadataTopic.Offsets> before = new LinkedHashMap<>();
+        topic.partitions().forEach(each -> before.put(new TopicPartition(MetadataTopic.NAME, each.partition()), each));
+        Map<TopicPartition, Long> ends;
+        try {
+            ends = consumer.endOffsets(before.keySet());
+        } catch (KafkaException e) {
+            throw BrokerErrors.translate(connection, "list the offsets of " + MetadataTopic.NAME, e);
+        }
+        List<MetadataTopic.Offsets> now = new ArrayList<>();
+        before.forEach((partition, offsets) -> now.add(new MetadataTopic.Offsets(
+                offsets.partition(), offsets.start(), Objects.requireNonNull(ends.get(partition)))));
+        return new MetadataTopic(topic.id(), now, topic.settings());
     }
 
     @Override

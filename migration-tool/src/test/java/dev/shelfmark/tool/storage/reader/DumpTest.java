@@ -2,6 +2,7 @@ package dev.shelfmark.tool.storage.reader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -191,6 +193,21 @@ final class DumpTest {
 
         assertThat(offsets(result)).containsExactly(3, 4, 5);
         assertThat(result.err()).doesNotContain("note");
+    }
+
+    @Test
+    void withoutAStoreTheMetadataTopicNamesTheSegments() throws IOException {
+        TopicIdPartition partition =
+                new TopicIdPartition(KafkaMapping.uuid(orders.rows.key().topicId()), 0, "orders");
+        SegmentRecord segment = orders.write(3).upload();
+        orders.shell.brokers.report(
+                partition, segment, SegmentState.COPY_SEGMENT_STARTED, SegmentState.COPY_SEGMENT_FINISHED);
+
+        Shell.Result result =
+                orders.shell.run("dump --topic orders --bootstrap-server b:1 --broker-config " + orders.brokerFile);
+
+        assertThat(offsets(result.exits(0))).hasSize(6);
+        assertThat(result.out()).isEqualTo(dump("").out());
     }
 
     @Test

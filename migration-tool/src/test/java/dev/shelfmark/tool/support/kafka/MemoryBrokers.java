@@ -1,6 +1,9 @@
 package dev.shelfmark.tool.support.kafka;
 
+import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.MetadataTopic.Offsets;
 import java.time.Duration;
@@ -13,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
@@ -37,6 +41,8 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.server.log.remote.metadata.storage.RemoteLogMetadataTopicPartitioner;
 import org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteLogMetadataSerde;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
 import org.jspecify.annotations.Nullable;
 
 /** A cluster whose metadata topic stands in memory, written with Kafka's own serde. */
@@ -152,6 +158,23 @@ public final class MemoryBrokers implements Brokers {
         TopicIdPartition partition = metadata.topicIdPartition();
         topics.putIfAbsent(partition.topicId(), tiered(partition.topic()));
         write(partitioner.metadataPartition(partition), serde.serialize(metadata));
+    }
+
+    /** Reports that a segment has reached these states, one after the other. */
+    public void report(TopicIdPartition partition, SegmentRecord segment, SegmentState... states) {
+        for (SegmentState state : states) {
+            RemoteLogSegmentMetadata now = KafkaMapping.segment(
+                    partition, segment.toBuilder().state(state).build());
+            write(
+                    state == SegmentState.COPY_SEGMENT_STARTED
+                            ? now
+                            : new RemoteLogSegmentMetadataUpdate(
+                                    now.remoteLogSegmentId(),
+                                    now.eventTimestampMs(),
+                                    now.customMetadata(),
+                                    now.state(),
+                                    now.brokerId()));
+        }
     }
 
     /** Appends these bytes to a metadata partition. */
@@ -411,6 +434,15 @@ public final class MemoryBrokers implements Brokers {
     private final class Reader extends MockConsumer<byte[], byte[]> {
         Reader() {
             super("none");
+        }
+
+        @Override
+        public synchronized Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> asked) {
+            Map<Integer, Long> ends = metadataTopic().orElseThrow().ends();
+            return asked.stream()
+                    .collect(Collectors.toMap(
+                            partition -> partition,
+                            partition -> Objects.requireNonNull(ends.get(partition.partition()))));
         }
 
         @Override

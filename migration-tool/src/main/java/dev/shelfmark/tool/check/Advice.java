@@ -1,0 +1,85 @@
+package dev.shelfmark.tool.check;
+
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.tool.support.cli.TopicCopy;
+
+/**
+ * What to tell the operator about findings. On a cluster that runs Kafka's own manager, {@code repair} and {@code clean}
+ * cannot help, because they need a catalogue, so the advice says what can be done by hand.
+ */
+public enum Advice {
+    WITH_CATALOGUE,
+    WITHOUT_CATALOGUE;
+
+    private static final String LIST = " 'shelfmark segments --layout NAME' shows the keys of the objects.";
+
+    /** Returns the advice for findings in this listing. */
+    public static Advice of(CatalogueListing listing) {
+        return listing instanceof TopicCopy ? WITHOUT_CATALOGUE : WITH_CATALOGUE;
+    }
+
+    /** Returns what is wrong and what follows from it, in whole sentences. */
+    public String meaning(FindingType kind) {
+        return this == WITHOUT_CATALOGUE && kind == FindingType.OUTDATED_ROWS
+                ? "Kafka's metadata topic lacks events of a partition, so brokers do not know all of its segments."
+                : kind.meaning();
+    }
+
+    /** Returns what sets a cause apart from the others of its kind; may be empty. */
+    public String meaning(FindingCause cause) {
+        boolean namesRemedy = cause == FindingCause.ROW_OUTSIDE_LOG || cause == FindingCause.SEGMENT_NOT_FOUND;
+        return this == WITHOUT_CATALOGUE && namesRemedy ? "" : cause.meaning();
+    }
+
+    /** Returns the command that repairs a finding with this cause; empty if there is none. */
+    public String command(FindingCause cause) {
+        return this == WITH_CATALOGUE ? cause.command() : "";
+    }
+
+    /** Returns what the operator should do, in whole sentences. */
+    public String nextStep(FindingType kind) {
+        return this == WITH_CATALOGUE ? kind.advice() : byHand(kind);
+    }
+
+    private static String byHand(FindingType kind) {
+        return switch (kind) {
+            case DAMAGED_ROW ->
+                "Kafka's own manager cannot correct a segment's metadata. If it is the objects that are"
+                        + " wrong, restore them from an earlier version or a copy.";
+            case OUTDATED_ROWS ->
+                "Keep the objects, because they may be the only copy of their records. Kafka's own"
+                        + " manager cannot add the segments again, but a migration to Shelfmark can"
+                        + " (docs/migration.md#metadata-is-missing).";
+            case MISSING_OBJECT ->
+                "Check the bucket and the prefix, and restore the objects if you can. Otherwise"
+                        + " move consumers past the segment's offsets." + LIST;
+            case DAMAGED_SEGMENT ->
+                "Restore the objects from the archive, an earlier version or a copy. If you"
+                        + " cannot, move consumers past the segment's offsets.";
+            case OUTSIDE_LOG ->
+                "If these brokers are a copy of a cluster, the segment belongs to the original: give"
+                        + " the copy a bucket or prefix of its own. Otherwise bring the newest disks back if you can, and"
+                        + " keep the objects, because they may be the only copy of their records.";
+            case ONLY_LOCAL ->
+                "Set the topic's local.retention.ms and local.retention.bytes to -2 now, and keep its"
+                        + " leaders where they are. Then copy the records to another topic.";
+            case GAP ->
+                "'shelfmark check' with the bucket finds the objects if they exist; do not delete them."
+                        + " Otherwise it prints how to move consumers past the gap.";
+            case LEFTOVER_SEGMENT ->
+                "You pay for the objects until you delete them with your storage's own tools."
+                        + " First make sure that no copy of this cluster uses them." + LIST;
+            case INCOMPLETE_ROW ->
+                "Usually nothing needs to be done, because Kafka removes unfinished segments when"
+                        + " retention reaches their offsets. Until then you pay for their objects.";
+            case ORPHAN ->
+                "You pay for the objects until you delete them with your storage's own tools."
+                        + " 'shelfmark check --each' with the bucket names the first object of each segment.";
+            case UNDELETED_SEGMENT -> "Delete the objects with your storage's own tools if nobody needs the records.";
+            case OBJECT_OF_UNKNOWN_TOPIC ->
+                "The topic may have been deleted. Delete the objects with your storage's"
+                        + " own tools, but only if no other cluster uses this bucket and prefix.";
+            default -> kind.advice();
+        };
+    }
+}

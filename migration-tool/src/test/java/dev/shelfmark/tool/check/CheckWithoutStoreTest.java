@@ -1,0 +1,153 @@
+package dev.shelfmark.tool.check;
+
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.Shell.Result;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code check} on a cluster that runs Kafka's own manager, and has no database. */
+final class CheckWithoutStoreTest extends TieredCluster {
+    private final TopicIdPartition partition;
+
+    CheckWithoutStoreTest(@TempDir Path directory) throws IOException {
+        super(directory);
+        partition = new TopicIdPartition(KafkaMapping.uuid(orders.key().topicId()), 7, TOPIC);
+    }
+
+    private Result checkTopic(String more) {
+        return shell.run("check" + BROKERS + " --prefix prod --bucket " + bucket + more);
+    }
+
+    private SegmentRecord tier(long start) {
+        SegmentRecord segment = upload(segment(start, start + 99));
+        shell.brokers.report(partition, segment, COPY_SEGMENT_STARTED, COPY_SEGMENT_FINISHED);
+        return segment;
+    }
+
+    /** Deletes a segment as retention does. */
+    private void expire(SegmentRecord segment) {
+        shell.logStart(TOPIC, 7, segment.endOffset() + 1, 2);
+        shell.brokers.report(partition, at(Shell.NOW, segment), DELETE_SEGMENT_STARTED);
+        for (String file : List.of("log", "indexes", "rsm-manifest")) {
+            try {
+                Files.delete(object(orders, segment, file));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+        shell.brokers.report(partition, at(Shell.NOW, segment), DELETE_SEGMENT_FINISHED);
+    }
+
+    private void failUpload(long start, Duration ago) {
+        SegmentState[] states = {COPY_SEGMENT_STARTED, DELETE_SEGMENT_STARTED, DELETE_SEGMENT_FINISHED};
+        shell.brokers.report(partition, at(Shell.NOW.minus(ago), segment(start, start + 99)), states);
+    }
+
+    @Test
+    void aHealthyClusterHasNoFindingsAndOneLineNamesTheSource() {
+        failUpload(0, Duration.ofDays(30));
+        tier(0);
+        shell.brokers.denied.addAll(List.of(AclOperation.WRITE, AclOperation.DELETE));
+
+        assertThat(checkTopic("").exits(0).err().lines())
+                .containsExactly(
+                        "note: working without a database, so the segments come from __remote_log_metadata (5 records)",
+                        "no findings: 1 partition, 1 segment");
+    }
+
+    @Test
+    void stalledUploadsAndLeakedObjectsBecomeMetrics() throws IOException {
+        upload(segment(0, 99));
+        tier(100);
+        shell.logStart(TOPIC, 7, 100, 2);
+        // Far more failures than the copy keeps, of which the latest hundreds are younger than --stalled-after.
+        for (int seconds = 700; seconds > 0; seconds--) {
+            failUpload(200, Duration.ofSeconds(seconds));
+        }
+        Path metrics = directory.resolve("check.prom");
+
+        Result result = checkTopic(" --wide --metrics " + metrics).exits(1);
+
+        assertThat(Files.readAllLines(metrics))
+                .filteredOn(line -> line.startsWith("shelfmark_findings"))
+                .map(line -> line.replaceAll(".*kind=.(\\w+).*} ", "$1 "))
+                .containsExactly("ORPHAN 1", "STALLED_UPLOAD 1");
+        assertThat(result.terminal())
+                .contains("has failed at least 10 times", "your storage's own tools")
+                .doesNotContain("shelfmark clean");
+    }
+
+    @Test
+    void noAdviceNeedsACatalogue() {
+        Set<FindingType> ofSegments = EnumSet.range(FindingType.DAMAGED_ROW, FindingType.OBJECT_OF_UNKNOWN_TOPIC);
+        Advice advice = Advice.WITHOUT_CATALOGUE;
+
+        assertThat(List.of(FindingCause.values()))
+                .filteredOn(cause -> ofSegments.contains(cause.kind()))
+                .map(cause -> advice.meaning(cause.kind()) + advice.nextStep(cause.kind()) + advice.command(cause))
+                .noneMatch(text -> text.matches(".*(catalogue|retire|shelfmark (repair|clean|restore)).*"));
+    }
+
+    @Test
+    void uploadsAndDeletionsDuringTheCheckAreNoFindings() {
+        AtomicInteger next = new AtomicInteger();
+        List<SegmentRecord> old = List.of(tier(0), tier(100), tier(200), tier(300), tier(400), tier(500));
+        // By now the topic has been read, and the bucket listed.
+        shell.brokers.onTieredOffsets = () -> {
+            int round = next.getAndIncrement();
+            expire(old.get(round));
+            tier(600 + 100L * round);
+            localStart(700 + 100L * round);
+        };
+
+        assertThat(checkTopic(" --compare").exits(0).err()).contains("no findings");
+        assertThat(next).hasPositiveValue();
+    }
+
+    @Test
+    void aTopicThatIsDeletedDuringTheCheckLeavesNothingBehind() {
+        SegmentRecord only = tier(0);
+        AtomicInteger questions = new AtomicInteger();
+        shell.brokers.onTopicStatuses = () -> {
+            if (questions.incrementAndGet() == 2) {
+                expire(only);
+                shell.topic(UUID.randomUUID(), "other", -1);
+                shell.brokers.topics.remove(partition.topicId());
+            }
+        };
+
+        assertThat(checkTopic("").exits(0).err()).contains("no findings");
+        assertThat(questions).hasValueGreaterThan(1);
+    }
+
+    @Test
+    void anUnreadableRecordMakesEveryAnswerIncomplete() {
+        tier(0);
+        shell.brokers.write(1, "hello".getBytes(StandardCharsets.UTF_8));
+
+        assertThat(checkTopic("").exits(1).out()).contains("NOT_EXAMINED", "cannot be read (partition:offset): 1:");
+        assertThat(shell.run("topics" + BROKERS).exits(1).err()).contains("the result may be incomplete");
+    }
+}

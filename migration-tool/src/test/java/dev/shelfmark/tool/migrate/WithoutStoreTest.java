@@ -1,0 +1,77 @@
+package dev.shelfmark.tool.migrate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.tool.Shell.Result;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.apache.kafka.common.acl.AclOperation;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Which commands work without a database, and that they then answer as they do after a migration. */
+final class WithoutStoreTest extends MigratingCluster {
+    private static final String BROKERS = " --bootstrap-server broker:9092";
+
+    private final Path directory;
+
+    WithoutStoreTest(@TempDir Path directory) throws IOException {
+        super(directory);
+        this.directory = directory;
+    }
+
+    @Test
+    void listingsAreTheSameBeforeAndAfterAMigration() {
+        List<String> commands = List.of("topics --by-partition --output json", "segments --output json");
+        List<Result> before = commands.stream()
+                .map(command -> shell.run(command + BROKERS).exits(0))
+                .toList();
+        migrate().exits(0);
+
+        for (int i = 0; i < commands.size(); i++) {
+            assertThat(before.get(i).err())
+                    .startsWith("note: working without a database")
+                    .hasLineCount(1);
+            assertThat(before.get(i).out())
+                    .contains("topicId")
+                    .isEqualTo(shell.runConfigured(commands.get(i) + BROKERS)
+                            .exits(0)
+                            .out());
+            assertThat(shell.run(commands.get(i) + BROKERS).exits(1).err())
+                    .contains("is migrated already")
+                    .hasLineCount(1);
+        }
+    }
+
+    @Test
+    void aFileMayNameOnlyTheBrokersButAForgottenStoreKeyIsAMistake() throws IOException {
+        Path file = Files.writeString(directory.resolve("reader.properties"), "kafka.bootstrap.servers=broker:9092\n");
+        assertThat(shell.run("segments --config " + file).exits(0).out()).contains("COPY_SEGMENT_FINISHED");
+
+        Files.writeString(file, "kafka.bootstrap.servers=broker:9092\nmemory.url=here\n");
+        assertThat(shell.run("segments --config " + file).exits(2).err()).contains("does not say which store");
+    }
+
+    @Test
+    void whatNeedsACatalogueSaysSo() {
+        for (String command : List.of("repair --yes" + BROKERS, "clean --bucket " + directory + BROKERS, "history")) {
+            assertThat(shell.run(command).exits(2).err()).contains("needs Shelfmark's catalogue");
+        }
+        assertThat(shell.run("segments --state DELETE_SEGMENT_FINISHED" + BROKERS)
+                        .exits(2)
+                        .err())
+                .contains("only Shelfmark's catalogue keeps deleted segments");
+        assertThat(shell.run("topics").exits(2).err()).contains("--bootstrap-server", "--config");
+    }
+
+    @Test
+    void aLoginThatMayNotReadTheTopicGetsOneLine() {
+        shell.brokers.denied.add(AclOperation.READ);
+
+        assertThat(shell.run("check" + BROKERS).exits(4).err())
+                .contains("lacks Read")
+                .hasLineCount(1);
+    }
+}
