@@ -88,7 +88,8 @@ record Statement(Situation situation, String text, String next, List<Integer> pa
         NEXT_DELETION(Subject.RETENTION),
         REMOTE_FUTURE_TIMESTAMP(Subject.RETENTION),
         PREVIEW(Subject.PREVIEW),
-        BROKERS_NOT_ASKED(Subject.UNKNOWN);
+        BROKERS_NOT_ASKED(Subject.UNKNOWN),
+        OLD_KAFKA(Subject.UNKNOWN);
 
         private final Subject subject;
 

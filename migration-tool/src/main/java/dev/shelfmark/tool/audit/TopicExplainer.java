@@ -8,6 +8,7 @@ import dev.shelfmark.tool.audit.Statement.Situation;
 import dev.shelfmark.tool.audit.TopicExplanation.Preview;
 import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.cluster.Expiry;
+import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
@@ -24,6 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +45,8 @@ record TopicExplainer(
         TopicSizes sizes = new TopicSizes(now);
         List<PartitionNote> notes = new ArrayList<>();
         List<RetentionPass> passes = new ArrayList<>();
-        Map<TopicPartition, Long> latestTiered = readLatestTieredOffsets();
+        List<Statement> statements = new ArrayList<>();
+        Map<TopicPartition, Long> latestTiered = readLatestTieredOffsets(statements::add);
         Map<TopicPartition, Map<Integer, Long>> replicaSizes =
                 brokers == null ? Map.of() : brokers.replicaSizes(topic.name());
 
@@ -56,7 +59,7 @@ record TopicExplainer(
             notes.addAll(explainDisks(partition, replicaSizes));
             passes.add(RetentionPass.of(partition, overrides, now));
         }
-        List<Statement> statements = explainTopic(sizes);
+        statements.addAll(explainTopic(sizes));
         statements.addAll(PartitionNote.merge(notes));
         return new TopicExplanation(
                 statements,
@@ -64,14 +67,24 @@ record TopicExplainer(
     }
 
     /** Asks the leaders that have answered before, if the catalogue's rows can be compared with their answers. */
-    private Map<TopicPartition, Long> readLatestTieredOffsets() {
+    private Map<TopicPartition, Long> readLatestTieredOffsets(Consumer<Statement> unknown) {
         if (brokers == null || !catalogue.isSourceOfTruth()) {
             return Map.of();
         }
-        return brokers.latestTieredOffsets(topic.logs().values().stream()
-                .filter(log -> log.topic().tiered() && log.start() >= 0 && log.localStart() >= 0)
-                .map(PartitionLog::partition)
-                .collect(Collectors.toSet()));
+        try {
+            return brokers.latestTieredOffsets(topic.logs().values().stream()
+                    .filter(log -> log.topic().tiered() && log.start() >= 0 && log.localStart() >= 0)
+                    .map(PartitionLog::partition)
+                    .collect(Collectors.toSet()));
+        } catch (CommandException e) {
+            if (!(e.getCause() instanceof UnsupportedVersionException)) {
+                throw e;
+            }
+            unknown.accept(Statement.of(
+                    Situation.OLD_KAFKA,
+                    "Whether segments are missing was not examined, because " + e.getMessage() + "."));
+            return Map.of();
+        }
     }
 
     private List<Coverage.Gap> gaps(

@@ -118,7 +118,9 @@ public final class CheckPass {
             brokers.tieredOffsets(id -> isExamined(id) && !leaderless.contains(id))
                     .forEach((id, tiered) -> offsets.put(keyOf(id), tiered));
         } catch (CommandException e) {
-            whyOffsetsAreUnknown = "the brokers' tiered offsets are unknown: " + e.getMessage();
+            whyOffsetsAreUnknown =
+                    "records may be missing before a partition's first segment or after its last, because the brokers' tiered offsets are unknown: "
+                            + e.getMessage();
             omit(Unexamined.COVERAGE, whyOffsetsAreUnknown);
         }
         return offsets;

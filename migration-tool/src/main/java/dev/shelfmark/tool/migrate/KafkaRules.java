@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.migrate;
 
 import dev.shelfmark.tool.migrate.Obstacle.Kind;
+import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.ClusterLayout.Partition;
 import dev.shelfmark.tool.support.kafka.ClusterLayout.Topic;
@@ -10,6 +11,7 @@ import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.kafka.common.acl.AclOperation;
 
@@ -74,6 +76,18 @@ final class KafkaRules {
                 problem,
                 "--create-topic PARTITIONS creates it. Give the brokers' remote.log.metadata.topic.num.partitions (50"
                         + " unless you set it)"));
+    }
+
+    /** Finds brokers that are too old for the plugin. They cannot say which offsets are tiered either. */
+    static Optional<Obstacle> oldBrokers(Brokers kafka, ClusterLayout layout) {
+        Set<Integer> old = kafka.brokersBefore39(layout);
+        if (old.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(Obstacle.error(
+                Kind.OLD_KAFKA,
+                "a migration needs Kafka 3.9 or newer, but broker " + Obstacles.some(old) + " runs an older release",
+                "Upgrade Kafka before you give any broker the plugin"));
     }
 
     /** Returns the obstacle of a login that is asked to create the metadata topic, and may not. */

@@ -25,6 +25,7 @@ public record Obstacle(Kind kind, Severity severity, String problem, String cure
         NO_DELETE_ACL,
         NO_CREATE_ACL,
         HIDDEN_TOPICS,
+        OLD_KAFKA,
         NO_METADATA_TOPIC,
         TOPIC_COMPACTED,
         TOPIC_RETENTION,

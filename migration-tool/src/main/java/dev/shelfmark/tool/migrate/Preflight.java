@@ -130,6 +130,9 @@ final class Preflight {
     private List<Obstacle> checkCluster(ClusterLayout layout, @Nullable ClusterRecord record) {
         List<Obstacle> ofKafka = new KafkaRules(layout, goal, run.options).evaluate();
         found.addAll(ofKafka);
+        if (goal == Goal.IMPORT || goal == Goal.CUTOVER) {
+            KafkaRules.oldBrokers(run.kafka, layout).ifPresent(found::add);
+        }
         if (createsTopic(layout) && !run.kafka.mayCreateMetadataTopic()) {
             found.add(KafkaRules.noCreateAcl());
         }

@@ -152,6 +152,11 @@ public final class TrialImport implements AutoCloseable {
         return skipped.count();
     }
 
+    /** Returns an obstacle if brokers are older than Kafka 3.9. */
+    public Optional<Obstacle> oldBrokers(ClusterLayout layout) {
+        return KafkaRules.oldBrokers(run.kafka, layout);
+    }
+
     /** Returns an obstacle if the metadata topic does not keep all records. */
     public Optional<Obstacle> limitedRetention() {
         return KafkaRules.retention(run.topic().settings());
@@ -170,7 +175,7 @@ public final class TrialImport implements AutoCloseable {
                         "If a newer Kafka wrote them, use a newer Shelfmark. Otherwise give 'shelfmark migrate' --skip-record for each"));
     }
 
-    /** Returns an obstacle if some tiered offsets have no segment. Needs every tiered partition's leader. */
+    /** Returns an obstacle if some tiered offsets have no segment. Needs every tiered partition's leader, on Kafka 3.9 or newer. */
     public Optional<Obstacle> missingOffsets() {
         return run.missingOffsets(this::catchUp);
     }

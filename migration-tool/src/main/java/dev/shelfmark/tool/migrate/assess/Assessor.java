@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class Assessor {
 
     private static final int LARGEST_TOPICS = 5;
+private static final Set<Obstacle.Kind> HIDE_TIERED_OFFSETS = Set.of(Obstacle.Kind.PARTITION_WITHOUT_LEADER, Obstacle.Kind.OLD_KAFKA);
 
     private final Brokers kafka;
     private final ToolContext context;
@@ -58,7 +60,8 @@ final class Assessor {
     Result assess(CheckOptions options, @Nullable BucketComparison bucket) {
         ClusterLayout layout = kafka.layout();
         List<Obstacle> obstacles = new ArrayList<>(trial.checkLayout(layout));
-        long began = System.nanoTime();
+        trial.oldBrokers(layout).ifPresent(obstacles::add);
+long began = System.nanoTime();
         copy.catchUp();
         Duration readTime = Duration.ofNanos(System.nanoTime() - began);
 
@@ -68,7 +71,7 @@ final class Assessor {
                             + " is empty, and no topic has remote.storage.enable=true. To begin with Shelfmark, run 'shelfmark init'");
         }
 
-        if (obstacles.stream().noneMatch(each -> each.kind() == Obstacle.Kind.PARTITION_WITHOUT_LEADER)) {
+        if (obstacles.stream().map(Obstacle::kind).noneMatch(HIDE_TIERED_OFFSETS::contains)) {
             trial.missingOffsets().ifPresent(obstacles::add);
         }
         ConsistencyChecker checker = checker(options, bucket);

@@ -52,9 +52,15 @@ public interface Brokers extends AutoCloseable {
 
     /**
      * The last offset that the leader of each partition counts as uploaded, or -1. Leaves out partitions that do not exist
-     * any more, and fails if a partition has no leader.
+     * any more, and fails if a partition has no leader, or a leader is {@linkplain #brokersBefore39 too old}.
      */
     Map<TopicPartition, Long> latestTieredOffsets(Set<TopicPartition> partitions);
+
+    /**
+     * Returns the brokers that are older than Kafka 3.9, and so cannot tell their {@link #latestTieredOffsets}. Leaves out
+     * brokers that do not answer, or that lead no partition of the layout.
+     */
+    Set<Integer> brokersBefore39(ClusterLayout layout);
 
     /** What the leaders of the wanted partitions in {@link #localStarts} expect the remote storage to hold. */
     default Map<TopicIdPartition, TieredOffsets> tieredOffsets(Predicate<TopicIdPartition> wanted) {

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.support.kafka;
 
+import com.google.common.collect.Maps;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -26,6 +28,8 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.DescribeConfigsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -57,7 +61,7 @@ public final class KafkaBrokers implements Brokers {
      */
     private static final Map<String, Object> READER = Map.of("max.poll.records", 5_000, "fetch.max.wait.ms", 1);
 
-    private static final int BROKER_SETTINGS_TIMEOUT_MS = 5_000;
+    private static final int ONE_BROKER_TIMEOUT_MS = 5_000;
     private static final int MOST_UNCONFIRMED = 50_000;
     private static final Duration STALL = Duration.ofSeconds(60);
 
@@ -207,9 +211,47 @@ public final class KafkaBrokers implements Brokers {
     @Override
     public Map<TopicPartition, Long> latestTieredOffsets(Set<TopicPartition> partitions) {
         Map<TopicPartition, Long> latest = new HashMap<>();
-        kafka.offsets(partitions, OffsetSpec.latestTiered())
-                .forEach((partition, last) -> latest.put(partition, last.offset()));
+        try {
+            kafka.offsets(partitions, OffsetSpec.latestTiered())
+                    .forEach((partition, last) -> latest.put(partition, last.offset()));
+        } catch (CommandException e) {
+            if (e.getCause() instanceof UnsupportedVersionException tooOld) {
+                throw CommandException.kafka(
+                        "only Kafka 3.9 and newer can say which offsets are tiered, and the brokers at " + connection
+                                + " are older",
+                        tooOld);
+            }
+            throw e;
+        }
         return latest;
+    }
+
+    @Override
+    public Set<Integer> brokersBefore39(ClusterLayout layout) {
+        // Brokers do not tell clients their release, so each is asked the question that only 3.9 understands.
+        Map<Integer, TopicPartition> oneLedByEach = new TreeMap<>();
+        for (ClusterLayout.Topic topic : layout.topics()) {
+            topic.partitions().stream()
+                    .filter(partition -> partition.leader() != null)
+                    .forEach(partition -> oneLedByEach.putIfAbsent(
+                            partition.leader(), new TopicPartition(topic.name(), partition.number())));
+        }
+        ListOffsetsResult answers = admin.listOffsets(
+                Maps.toMap(oneLedByEach.values(), partition -> OffsetSpec.latestTiered()),
+                new ListOffsetsOptions().timeoutMs(ONE_BROKER_TIMEOUT_MS));
+        Set<Integer> old = new TreeSet<>();
+        oneLedByEach.forEach((broker, partition) -> {
+            try {
+                kafka.get("list the offsets of " + partition, answers.partitionResult(partition));
+            } catch (CommandException e) {
+                if (e.getCause() instanceof UnsupportedVersionException) {
+                    old.add(broker);
+                } else if (!(e.getCause() instanceof RetriableException)) {
+                    throw e;
+                }
+            }
+        });
+        return old;
     }
 
     @Override
@@ -234,7 +276,7 @@ public final class KafkaBrokers implements Brokers {
                 .map(id -> new ConfigResource(ConfigResource.Type.BROKER, id.toString()))
                 .toList();
         Map<Integer, Config> settings = new TreeMap<>();
-        admin.describeConfigs(resources, new DescribeConfigsOptions().timeoutMs(BROKER_SETTINGS_TIMEOUT_MS))
+        admin.describeConfigs(resources, new DescribeConfigsOptions().timeoutMs(ONE_BROKER_TIMEOUT_MS))
                 .values()
                 .forEach((broker, answer) -> {
                     try {

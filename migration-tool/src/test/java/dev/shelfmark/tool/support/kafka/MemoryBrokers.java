@@ -302,6 +302,11 @@ public final class MemoryBrokers implements Brokers {
     }
 
     @Override
+    public Set<Integer> brokersBefore39(ClusterLayout layout) {
+        return Set.of();
+    }
+
+    @Override
     public Map<TopicIdPartition, PartitionLog> logs(Collection<String> names) {
         Map<TopicIdPartition, PartitionLog> asked = new HashMap<>(logs);
         asked.keySet().removeIf(partition -> !names.contains(partition.topic()));

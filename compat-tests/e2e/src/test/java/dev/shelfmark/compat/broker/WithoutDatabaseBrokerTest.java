@@ -1,0 +1,151 @@
+package dev.shelfmark.compat.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.compat.broker.ShelfmarkCommand.Result;
+import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
+import dev.shelfmark.compat.harness.SkippedBackEnds;
+import dev.shelfmark.retry.Backoff;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The commands that need no database, on real brokers that run Kafka's own manager. */
+@Tag("long")
+@Timeout(900)
+final class WithoutDatabaseBrokerTest {
+    private static final int CHECKS = 10;
+
+    @TempDir
+    private Path directory = Path.of("");
+
+    @Test
+    void aReaderFindsNothingWrongWhileSegmentsAreUploadedAndDeleted() {
+        try (TestCluster cluster = TestCluster.builder()
+                .users(Map.of("ada", "secret"))
+                .brokerConfig(NodeProperties.authorizer())
+                .start()) {
+            Kafka.answer(
+                    cluster.admin()
+                            .createAcls(List.of(
+                                    allow("*", AclOperation.DESCRIBE),
+                                    allow("*", AclOperation.DESCRIBE_CONFIGS),
+                                    allow("__remote_log_metadata", AclOperation.READ)))
+                            .all(),
+                    "granting");
+            Map<String, String> settings = new HashMap<>();
+            settings.put("kafka.bootstrap.servers", cluster.securedBootstrapServers());
+            settings.put("kafka.security.protocol", "SASL_PLAINTEXT");
+            settings.put("kafka.sasl.mechanism", "PLAIN");
+            settings.put(
+                    "kafka.sasl.jaas.config",
+                    "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"ada\" password=\"secret\";");
+            settings.put("bucket", cluster.remoteTier().toString());
+            Path file = directory.resolve("reader.properties");
+            FileTrees.writeProperties(file, settings);
+            TieredTopic topic = cluster.create(
+                    TopicSpec.named("busy", 1).with("retention.bytes", Integer.toString(8 * TopicSpec.SEGMENT_BYTES)));
+
+            AtomicBoolean writing = new AtomicBoolean(true);
+            try (Ledger ledger = new Ledger(topic, 0)) {
+                CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
+                    while (writing.get()) {
+                        ledger.write(100);
+                        Backoff.sleep(Duration.ofMillis(200));
+                    }
+                });
+                try {
+                    long start =
+                            topic.await(0, "shortened", now -> now.start() > 0).start();
+                    for (int checks = 0; checks < CHECKS || topic.offsets(0).start() == start; checks++) {
+                        assertThat(run("check", "--compare", "--config", file.toString())
+                                        .exits(0)
+                                        .output())
+                                .contains("no findings");
+                    }
+                } finally {
+                    writing.set(false);
+                    writer.join();
+                }
+            }
+            assertThat(run("topics", "--config", file.toString()).exits(0).output())
+                    .contains("busy", "working without a database");
+            assertThat(run("segments", "--config", file.toString()).exits(0).output())
+                    .contains("COPY_SEGMENT_FINISHED");
+        }
+    }
+
+    private static AclBinding allow(String topic, AclOperation operation) {
+        return new AclBinding(
+                new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL),
+                new AccessControlEntry("User:ada", "*", operation, AclPermissionType.ALLOW));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"3.7.1", "3.8.1"})
+    void oldBrokersAreAssessedButNotMigrated(String version) throws IOException {
+        SkippedBackEnds.abortIfNamed("postgres");
+        try (JdbcCatalogue catalogue = JdbcCatalogue.start();
+                TestCluster cluster = TestCluster.builder()
+                        .kafka(KafkaDistribution.release(version))
+                        .start()) {
+            TieredTopic topic = cluster.create(TopicSpec.named("old", 1).before41());
+            try (Ledger ledger = new Ledger(topic, 0)) {
+                ledger.write(200);
+            }
+            TwoBrokers.eventually(
+                    "two uploads", () -> assertThat(topic.remoteSegments(0)).hasSizeGreaterThan(1));
+            String unexamined = "only Kafka 3.9 and newer can say which offsets are tiered";
+            String obstacle = "a migration needs Kafka 3.9 or newer";
+
+            assertThat(ask(cluster, 1, "assess")).contains("old: ", "Verdict", obstacle, unexamined);
+            assertThat(ask(cluster, 0, "explain", "old")).contains("The last upload finished", unexamined);
+            assertThat(ask(cluster, 1, "check", "--bucket", cluster.remoteTier().toString()))
+                    .contains("1 x NOT_EXAMINED", unexamined);
+            assertThat(ask(cluster, 0, "topics")).contains(" old ");
+            assertThat(ask(cluster, 0, "segments")).contains("COPY_SEGMENT_FINISHED");
+            ask(cluster, 0, "backup", "--file", directory.resolve("backup.json").toString());
+
+            Path owner = directory.resolve("owner.properties");
+            FileTrees.writeProperties(owner, catalogue.ownerSettings());
+            assertThat(ask(cluster, 1, "migrate", "--dry-run", "--config", owner.toString()))
+                    .contains(obstacle);
+            assertThat(ask(cluster, 1, "migrate", "--yes", "--config", owner.toString()))
+                    .contains(obstacle, "Nothing was changed");
+            assertThat(ask(cluster, 4, "init", "--config", owner.toString())).contains("Kafka 3.9");
+        }
+    }
+
+    /** Runs a command with the cluster's address, and returns its output without the line breaks. */
+    private static String ask(TestCluster cluster, int exit, String... command) {
+        Stream<String> brokers = Stream.of("--bootstrap-server", cluster.bootstrapServers());
+        return run(Stream.concat(Stream.of(command), brokers).toArray(String[]::new))
+                .exits(exit)
+                .output()
+                .replaceAll("\\s+", " ");
+    }
+
+    private static Result run(String... command) {
+        return ShelfmarkCommand.inProcess(Clock.systemUTC(), command);
+    }
+}
