@@ -106,6 +106,20 @@ class AssessCommandTest extends MigratingCluster {
     }
 
     @Test
+    void retentionBySizeIsARiskEvenIfTheDefaultWillDo() throws IOException {
+        smallCluster();
+        shell.brokers.topics.put(
+                Uuid.randomUuid(),
+                MemoryBrokers.tiered("local", "retention.bytes=1000", "remote.storage.enable=false"));
+        assertThat(assess().exits(0).out()).doesNotContain("Risk");
+
+        shell.brokers.topics.put(ORDERS.topicId(), MemoryBrokers.tiered("orders", "retention.bytes=1000000"));
+        assertThat(assess().exits(0).out())
+                .contains("Kafka's default will do", "Risk: retention.bytes is set on 1 tiered topic");
+        assertThat(json(0).get("topicsWithRetentionBytes").asLong()).isEqualTo(1);
+    }
+
+    @Test
     void countsEqualThoseAfterAMigration() throws IOException {
         JsonNode counts = json(0).get("counts");
         migrate().exits(0);

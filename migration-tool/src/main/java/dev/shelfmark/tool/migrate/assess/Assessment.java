@@ -11,6 +11,7 @@ import java.util.List;
  *
  * @param bucketCompared whether the findings include the bucket's objects
  * @param notExamined what the findings leave out, as clauses
+ * @param topicsWithRetentionBytes how many tiered topics have a retention by size, by which Kafka can delete too much
  */
 record Assessment(
         String clusterId,
@@ -23,7 +24,8 @@ record Assessment(
         RecentLeftovers recent,
         List<String> notExamined,
         List<Obstacle> obstacles,
-        boolean defaultSuffices) {
+        boolean defaultSuffices,
+        long topicsWithRetentionBytes) {
 
     /**
      * What the metadata topic holds.

@@ -42,7 +42,7 @@ final class AssessmentPrinter {
                 new Report.Section("Catalogue", catalogue()),
                 new Report.Section("Findings", findings()),
                 new Report.Section("Migration", migration()),
-                new Report.Section("Verdict", List.of(verdict())));
+                new Report.Section("Verdict", verdict()));
     }
 
     private List<String> largestTopics() {
@@ -134,9 +134,18 @@ final class AssessmentPrinter {
         return lines;
     }
 
-    private String verdict() {
-        return assessment.defaultSuffices()
+    private List<String> verdict() {
+        String advice = assessment.defaultSuffices()
                 ? "Kafka's default will do at this size. Migrate only if you want queries, audits, or a restore from the bucket."
                 : "Shelfmark would save the brokers heap, or time at each start. docs/migration.md has the steps.";
+        if (assessment.topicsWithRetentionBytes() == 0) {
+            return List.of(advice);
+        }
+        return List.of(
+                advice,
+                "Risk: retention.bytes is set on "
+                        + Formats.count(assessment.topicsWithRetentionBytes(), "tiered topic")
+                        + ". If remote deletions keep failing, Kafka with its own manager can delete all of their tiered records. Shelfmark"
+                        + " prevents that (docs/design/kafka-retention-bug.md).");
     }
 }

@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 final class Assessor {
 
     private static final int LARGEST_TOPICS = 5;
-private static final Set<Obstacle.Kind> HIDE_TIERED_OFFSETS = Set.of(Obstacle.Kind.PARTITION_WITHOUT_LEADER, Obstacle.Kind.OLD_KAFKA);
+    private static final Set<Obstacle.Kind> HIDE_TIERED_OFFSETS =
+            Set.of(Obstacle.Kind.PARTITION_WITHOUT_LEADER, Obstacle.Kind.OLD_KAFKA);
 
     private final Brokers kafka;
     private final ToolContext context;
@@ -61,7 +62,7 @@ private static final Set<Obstacle.Kind> HIDE_TIERED_OFFSETS = Set.of(Obstacle.Ki
         ClusterLayout layout = kafka.layout();
         List<Obstacle> obstacles = new ArrayList<>(trial.checkLayout(layout));
         trial.oldBrokers(layout).ifPresent(obstacles::add);
-long began = System.nanoTime();
+        long began = System.nanoTime();
         copy.catchUp();
         Duration readTime = Duration.ofNanos(System.nanoTime() - began);
 
@@ -98,7 +99,11 @@ long began = System.nanoTime();
                 recent,
                 findings.notExamined(),
                 obstacles,
-                Estimates.defaultSuffices(counts.events(), heaps));
+                Estimates.defaultSuffices(counts.events(), heaps),
+                layout.topics().stream()
+                        .map(ClusterLayout.Topic::settings)
+                        .filter(topic -> topic != null && topic.tiered() && topic.retentionBytes() >= 0)
+                        .count());
         return new Result(assessment, findings.report());
     }
 
