@@ -8,6 +8,7 @@ import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The heap in which a short history is imported and verified is enough for a long one, most of whose segments were deleted. {@code
+ * The heap in which a short history is imported and verified is enough for a long one, most of whose segments were deleted, also for the commands that read the topic without a database. {@code
  * -Dcompat.import.deleted=3000000} makes it longer; the heap stays the same.
  */
 @Tag("long")
@@ -48,6 +49,13 @@ final class ImportHeapTest {
 
             topic.fill(new Layout("long", 1, DELETED, LIVE));
             runImport(command(catalogue, cluster, "long"), 2 * LIVE);
+
+            ShelfmarkCommand withoutStore =
+                    ShelfmarkCommand.in(directory.resolve("none"), Map.of(), cluster.bootstrapServers());
+            assertThat(inSmallHeap(withoutStore, "assess").exits(0).output()).contains("40,000 live segments");
+            assertThat(inSmallHeap(withoutStore, "topics").exits(0).output()).contains("long", "20,000");
+            // The brokers have no such topics, so every segment is a finding.
+            assertThat(inSmallHeap(withoutStore, "check").exits(1).output()).contains("40,000 x LEFTOVER_SEGMENT");
         }
     }
 
@@ -61,10 +69,14 @@ final class ImportHeapTest {
         return ShelfmarkCommand.in(directory.resolve(name), catalogue.ownerSettings(name), cluster.bootstrapServers());
     }
 
-    private static void runImport(ShelfmarkCommand command, int live) {
-        ShelfmarkCommand.Result result = command.withJavaOptions(HEAP + " -XX:+ExitOnOutOfMemoryError")
-                .start("migrate", "--import-only")
+    private static ShelfmarkCommand.Result inSmallHeap(ShelfmarkCommand command, String... arguments) {
+        return command.withJavaOptions(HEAP + " -XX:+ExitOnOutOfMemoryError")
+                .start(arguments)
                 .await(Duration.ofMinutes(8));
+    }
+
+    private static void runImport(ShelfmarkCommand command, int live) {
+        ShelfmarkCommand.Result result = inSmallHeap(command, "migrate", "--import-only");
         assertThat(result.exits(0).output()).contains("verified: " + live / LIVE + " partitions match");
     }
 }
