@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -52,6 +53,10 @@ public final class Bench implements Callable<Integer> {
     private static final Duration LIMIT = Duration.ofMinutes(20);
     private static final int MIN_SIZE = 10_000;
     private static final int QUICK_SIZE = 1_000;
+
+    /** How many deleted segments the aged shape has for each live one. */
+    private static final List<Integer> AGES = List.of(0, 10, 100);
+
     private static final Pattern COLLECTION = Pattern.compile("Pause .*->(\\d+)M\\(");
 
     @Option(
@@ -67,7 +72,8 @@ public final class Bench implements Callable<Integer> {
             names = "--shape",
             description =
                     "Measures only this shape, at the full size and three times: standard (1,000 partitions), wide (ten"
-                            + " segments in each) or deep (one partition). Default: standard once, and the start of the others"
+                            + " segments in each), deep (one partition) or aged (only the start, with a hundredth of the size live, after"
+                            + " 0, 10 and 100 times as many deleted segments). Default: standard once, and the start of wide and deep"
                             + " at a tenth of the size.")
     private @Nullable Shape shape;
 
@@ -111,6 +117,7 @@ public final class Bench implements Callable<Integer> {
         static final Series ONCE = new Series(1, 100_000, 5, 5_000);
         static final Series READS_ONLY = new Series(1, 100_000, 0, 0);
         static final Series STARTS = new Series(3, 0, 0, 0);
+        static final Series ONE_START = new Series(1, 0, 0, 0);
         static final Series QUICK = new Series(1, 5_000, 1, 200);
     }
 
@@ -142,6 +149,8 @@ public final class Bench implements Callable<Integer> {
                 Fleet.measure(fleetSize(), directory, results);
             } else if (commands) {
                 measureCommands(directory);
+            } else if (shape == Shape.AGED) {
+                measureAges(directory);
             } else if (shape != null) {
                 compare(shape, shape.layout(quick ? QUICK_SIZE : size), series(), directory, results);
             } else {
@@ -183,6 +192,17 @@ public final class Bench implements Callable<Integer> {
         }
     }
 
+    /** Measures the start with the same live segments after ever longer histories. */
+    private void measureAges(Path directory) throws IOException {
+        Layout young = Shape.AGED.layout((quick ? QUICK_SIZE : size) / Collections.max(AGES));
+        Series series = quick || readsOnly ? Series.ONE_START : Series.STARTS;
+        for (int age : AGES) {
+            Layout layout = young.aged(age);
+            String heading = "aged, " + layout.liveSegments() + " live and " + layout.deletedSegments() + " deleted";
+            compare(Shape.AGED, layout, series, directory, results.under(heading));
+        }
+    }
+
     private void measureCommands(Path directory) throws Exception {
         step("repair from a bucket");
         try (JdbcCatalogue database = JdbcCatalogue.startDurable()) {
@@ -221,8 +241,8 @@ public final class Bench implements Callable<Integer> {
     }
 
     private void fillTopic(TestCluster kafka, Layout layout, Results into) throws IOException {
-        step("write " + layout.liveSegments() + " segments of " + layout.partitions()
-                + " partitions into Kafka's topic");
+        step("write " + layout.liveSegments() + " live and " + layout.deletedSegments() + " deleted segments of "
+                + layout.partitions() + " partitions into Kafka's topic");
         TopicFiller.create(kafka.admin());
         // A request takes one batch for each metadata partition, so a single partition would take many minutes.
         Batching batching = quick || layout.partitions() == 1 ? Batching.LARGE : Batching.ONE_RECORD_EACH;
@@ -304,6 +324,7 @@ public final class Bench implements Callable<Integer> {
         Map<String, String> probe = new HashMap<>(settings);
         probe.put(Probe.RESULTS, file.toString());
         probe.put(ManagerMeasurement.PARTITIONS, Integer.toString(layout.partitions()));
+        probe.put(ManagerMeasurement.HISTORY, Integer.toString(layout.deleted()));
         probe.put(ManagerMeasurement.SEGMENTS, Integer.toString(layout.live()));
         probe.put(ManagerMeasurement.LOOKUPS, Integer.toString(series.lookups()));
 

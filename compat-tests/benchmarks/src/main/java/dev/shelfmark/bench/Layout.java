@@ -34,8 +34,23 @@ record Layout(String topic, int partitions, int deleted, int live) {
     private static final long MIX = 0x9E3779B97F4A7C15L;
 
     /** The catalogue that both sides are measured with. */
-    static Layout measured(int partitions, int live) {
-        return new Layout("measured", partitions, 0, live);
+    static Layout measured(int partitions, int deleted, int live) {
+        return new Layout("measured", partitions, deleted, live);
+    }
+
+    /** The same live segments, after so many times as many deleted ones. */
+    Layout aged(int factor) {
+        return new Layout(topic, partitions, factor * live, live);
+    }
+
+    /** The first offset of each partition's live segments. */
+    long firstOffset() {
+        return startOffset(deleted);
+    }
+
+    /** The total number of deleted segments. */
+    long deletedSegments() {
+        return (long) partitions * deleted;
     }
 
     /** The total number of live segments. */

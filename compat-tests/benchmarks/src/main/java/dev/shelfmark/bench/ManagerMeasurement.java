@@ -46,6 +46,7 @@ final class ManagerMeasurement {
 
     static final String PARTITIONS = "partitions";
     static final String SEGMENTS = "segments";
+    static final String HISTORY = "history";
     static final String LOOKUPS = "lookups";
 
     static final String WRITE_SECONDS = "write.seconds";
@@ -81,7 +82,7 @@ final class ManagerMeasurement {
 
     ManagerMeasurement(Map<String, ?> settings) {
         this.settings = settings;
-        this.layout = Layout.measured(number(PARTITIONS), number(SEGMENTS));
+        this.layout = Layout.measured(number(PARTITIONS), number(HISTORY), number(SEGMENTS));
         this.partitions = layout.all();
         this.lookups = number(LOOKUPS);
     }
@@ -193,7 +194,8 @@ final class ManagerMeasurement {
         long deadline = System.nanoTime() + LIMIT.toNanos();
         while (true) {
             try {
-                layout.check(manager.remoteLogSegmentMetadata(partition, Layout.EPOCH, 0), partition, 0);
+                long offset = layout.firstOffset();
+                layout.check(manager.remoteLogSegmentMetadata(partition, Layout.EPOCH, offset), partition, offset);
                 return;
             } catch (KafkaException | RemoteStorageException | IllegalStateException e) {
                 if (System.nanoTime() - deadline > 0) {
@@ -222,7 +224,7 @@ final class ManagerMeasurement {
         for (int i = 0; i < 2 * count; i++) {
             long question = questions.applyAsLong(i);
             TopicIdPartition partition = partitions.get((int) (question / perPartition));
-            long offset = question % perPartition * (Layout.OFFSETS / LOOKUPS_PER_SEGMENT);
+            long offset = layout.firstOffset() + question % perPartition * (Layout.OFFSETS / LOOKUPS_PER_SEGMENT);
             long begin = System.nanoTime();
             var answer = manager.remoteLogSegmentMetadata(partition, Layout.EPOCH, offset);
             nanos[i % count] = System.nanoTime() - begin;
@@ -264,7 +266,7 @@ final class ManagerMeasurement {
             }
             RemoteLogSegmentMetadata first =
                     manager.listRemoteLogSegments(partition, Layout.EPOCH).next();
-            layout.checkListed(first, partition, 0);
+            layout.checkListed(first, partition, layout.firstOffset());
         }
     }
 

@@ -11,18 +11,20 @@ enum Shape {
     WIDE,
 
     /** A single partition. */
-    DEEP;
+    DEEP,
+    /** Like {@link #STANDARD}, but measured at several ages, at which most segments have been deleted again. */
+    AGED;
 
     private static final int FEWEST_SEGMENTS = 10;
 
-    /** Returns a catalogue of this shape with about so many segments. */
+    /** Returns a catalogue of this shape with about so many live segments, and no deleted ones. */
     Layout layout(int segments) {
         int partitions = switch (this) {
-            case STANDARD -> Math.min(1_000, segments / FEWEST_SEGMENTS);
+            case STANDARD, AGED -> Math.min(1_000, segments / FEWEST_SEGMENTS);
             case WIDE -> segments / FEWEST_SEGMENTS;
             case DEEP -> 1;
         };
-        return Layout.measured(partitions, segments / partitions);
+        return Layout.measured(partitions, 0, segments / partitions);
     }
 
     @Override

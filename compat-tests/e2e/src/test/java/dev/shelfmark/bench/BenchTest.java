@@ -31,6 +31,14 @@ final class BenchTest {
     }
 
     @Test
+    void theAgedShapeIsMeasuredAtThreeAges() {
+        assertThat(rowsOf("--quick", "--shape", "aged"))
+                .filteredOn(row -> row.contains("until every partition answers"))
+                .map(row -> row.replaceAll(".*aged, |: .*", ""))
+                .containsExactly("10 live and 0 deleted", "10 live and 100 deleted", "10 live and 1000 deleted");
+    }
+
+    @Test
     void theFleetIsMeasured() {
         assertThat(rowsOf("--quick", "--fleet"))
                 .filteredOn(row -> row.contains("fleet, running"))
