@@ -146,6 +146,8 @@
     <error-prone.version>2.42.0</error-prone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
+    <pitest.version>1.30.2</pitest.version>
+    <pitest-junit5.version>1.2.3</pitest-junit5.version>
   </properties>
 
   <dependencyManagement>
@@ -935,6 +937,50 @@
       <modules>
         <module>compat-tests/kafka-integration-suite</module>
       </modules>
+    </profile>
+    <profile>
+      <!-- Mutation tests of the safety rules. A module takes part by naming its targetClasses and targetTests. -->
+      <id>mutations</id>
+      <properties>
+        <!-- PIT runs the tests itself, and would not run at all with skipTests. -->
+        <test>NoTest</test>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.pitest</groupId>
+              <artifactId>pitest-maven</artifactId>
+              <version>${pitest.version}</version>
+              <configuration>
+                <excludedGroups>long</excludedGroups>
+                <outputFormats>HTML,CSV</outputFormats>
+                <parseSurefireConfig>false</parseSurefireConfig>
+                <jvmArgs>-Xmx1g,-XX:+UseSerialGC,-XX:TieredStopAtLevel=1</jvmArgs>
+                <!-- A mutant that times out counts as found, so a busy machine must not cause that. -->
+                <timeoutConstant>15000</timeoutConstant>
+              </configuration>
+              <dependencies>
+                <dependency>
+                  <groupId>org.pitest</groupId>
+                  <artifactId>pitest-junit5-plugin</artifactId>
+                  <version>${pitest-junit5.version}</version>
+                </dependency>
+              </dependencies>
+              <executions>
+                <execution>
+                  <goals>
+                    <goal>mutationCoverage</goal>
+                  </goals>
+                  <!-- After package, the plugin would be on the class path twice, and refuse to start. -->
+                  <phase>test</phase>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
     </profile>
     <profile>
       <!-- What bin/release adds to a build: for each download the list of what is in it, and of its licences. -->

@@ -221,4 +221,23 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- The rules of clean. -->
+      <id>mutations</id>
+      <properties>
+        <targetClasses>*.OrphanRules,*.Cleanup,*.ObjectDeleter</targetClasses>
+        <targetTests>*.CleanCommandTest</targetTests>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -73,4 +73,29 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- The plugin's rules, against its own unit tests and the simulation's scenarios together. -->
+      <id>mutations</id>
+      <properties>
+        <targetClasses>*.plugin.failover.*,*.plugin.guard.*,*.plugin.broker.*</targetClasses>
+        <targetTests>*.plugin.failover.*,*.plugin.guard.*,*.plugin.broker.*,*.ScenariosTest</targetTests>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <configuration>
+              <crossModule>true</crossModule>
+              <!-- The simulation logs nothing, but one unit test reads this warning. -->
+              <argLine>-Dorg.slf4j.simpleLogger.log.dev.shelfmark.plugin.guard.IdentityCheck=warn</argLine>
+              <additionalClasspathElements>${project.basedir}/../../api/plugin/target/test-classes</additionalClasspathElements>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
