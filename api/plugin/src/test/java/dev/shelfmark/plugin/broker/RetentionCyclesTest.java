@@ -150,6 +150,17 @@ final class RetentionCyclesTest {
     }
 
     @Test
+    void anInnerSegmentThatStartsWithTheOuterOneDeletesNoExtraRecords() {
+        RemoteLogSegmentMetadata inner = rows.get(0);
+        replaceTheFirstSegmentByAnOuterOne(COPY_SEGMENT_FINISHED);
+        rows.add(rows.size() - 1, inner);
+        logStart = 1;
+        limit = 9 * BYTES;
+
+        assertThat(run(5)).isEqualTo(1);
+    }
+
+    @Test
     void aSegmentBelowTheLogStartThatAnOuterSegmentHidesDeletesNoExtraRecords() {
         replaceTheFirstSegmentByAnOuterOne(COPY_SEGMENT_FINISHED);
         logStart = 2;

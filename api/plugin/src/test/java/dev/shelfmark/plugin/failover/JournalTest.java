@@ -99,7 +99,41 @@ class JournalTest {
     void aJournalOfAnotherCatalogueIsDropped() throws IOException {
         start().append(ORDERS, upload(10));
 
-        assertThat(start("catalogue-2").watermark(ORDERS)).isEqualTo(Watermark.NONE);
+        Journal journal = start("catalogue-2");
+
+        assertThat(journal.watermark(ORDERS)).isEqualTo(Watermark.NONE);
+        assertThat(journal.uploads(ORDERS)).isEmpty();
+    }
+
+    /** Returns the deletion that ends a partition's tiering in the same second as its last upload. */
+    private static JournalEntry.Deletions endOfTiering() {
+        return new JournalEntry.Deletions(Watermark.atVersion(Generations.firstVersion(77)), 0, 0, Map.of());
+    }
+
+    @Test
+    void theBrokerThatEndsAPartitionsTieringWithdrawsItsOffsetsWhateverTheClockSays() throws IOException {
+        Journal journal = start();
+        journal.append(ORDERS, upload(10));
+
+        journal.append(ORDERS, new JournalEntry.Deletions(Watermark.NONE, 0, 0, Map.of()));
+        assertThat(journal.watermark(ORDERS)).isEqualTo(at(19));
+
+        journal.append(ORDERS, endOfTiering());
+        assertThat(journal.watermark(ORDERS)).isEqualTo(endOfTiering().watermark());
+    }
+
+    @Test
+    void aStoppedPartitionLosesItsUploadsAndKeepsItsDeletions() throws IOException {
+        Journal journal = start();
+        journal.append(ORDERS, upload(10));
+        journal.append(ORDERS, endOfTiering());
+
+        journal.onStopped(ORDERS);
+
+        Journal restarted = start();
+        assertThat(restarted.partitionsWith(JournalLine.Kind.UPLOADS)).isEmpty();
+        assertThat(restarted.partitionsWith(JournalLine.Kind.DELETIONS)).containsExactly(ORDERS);
+        assertThat(restarted.watermark(ORDERS)).isEqualTo(endOfTiering().watermark());
     }
 
     @Test
@@ -254,6 +288,7 @@ class JournalTest {
 
         journal.onStopped(ORDERS);
         journal.expire(key -> true);
+        assertThat(journal.uploads(gone)).hasSize(1);
 
         Journal restarted = start();
         assertThat(restarted.watermark(ORDERS)).isEqualTo(Watermark.NONE);

@@ -4,6 +4,7 @@ import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.catalogue.BoundedReads;
 import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
@@ -12,7 +13,9 @@ import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.catalogue.rules.PartitionUpdate;
 import dev.shelfmark.plugin.config.PluginEnvironment;
 import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.LeaderEpochs;
+import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.Retention;
@@ -146,6 +149,98 @@ class JournalWriterTest {
         assertThat(lastEntry().segments())
                 .extracting(SegmentRecord::startOffset)
                 .containsExactly(0L, 151L);
+    }
+
+    private void uploadSegmentsOfTenOffsets(int count) {
+        for (long i = 0; i < count; i++) {
+            upload(1, 10 * i, 10 * i + 9);
+        }
+    }
+
+    @Test
+    void theFirstEntryHasFiftyRowsAndSaysWhereTheyBegin() {
+        uploadSegmentsOfTenOffsets(60);
+
+        writer.beforeAnswering(ORDERS, 1, 599);
+
+        assertThat(lastEntry().from()).isEqualTo(Map.of(1, 99L));
+        assertThat(lastEntry().segments()).hasSize(50);
+        assertThat(lastEntry().segments().get(0).startOffset()).isEqualTo(100);
+    }
+
+    @Test
+    void anUploadThatDoesNotContinueTheWatermarkBringsAllRowsInBetween() {
+        uploadSegmentsOfTenOffsets(60);
+        tell(1, 9);
+
+        writer.beforeAcknowledging(ORDERS, upload(1, 600, 609));
+
+        assertThat(lastEntry().from()).isEqualTo(Map.of(1, 9L));
+        assertThat(lastEntry().segments()).hasSize(60);
+    }
+
+    /** A replay would otherwise put these rows into a catalogue that has lost the expired ones too. */
+    @Test
+    void anEntryStartsAtTheWatermarkEvenIfRetentionHasDeletedTheRowThere() {
+        tell(1, 9);
+        upload(1, 20, 29);
+
+        writer.beforeAnswering(ORDERS, 1, 29);
+
+        assertThat(lastEntry().from()).isEqualTo(Map.of(1, 9L));
+    }
+
+    @Test
+    void anOffsetThatTheDatabaseHasJustLostIsNotAnswered() {
+        upload(1, 0, 9);
+
+        assertThatThrownBy(() -> writer.beforeAnswering(ORDERS, 1, 19)).hasMessageContaining("has just lost commits");
+
+        assertThat(journal.watermark(ORDERS)).isEqualTo(Watermark.NONE);
+    }
+
+    @Test
+    void anOffsetIsNotAnsweredIfItsPartitionsDeletionHasJustBegun() {
+        upload(1, 0, 9);
+        commit(new MetadataEvent.MarkSegments(List.of(new UUID(1, 0)), 1));
+
+        assertThatThrownBy(() -> writer.beforeAnswering(ORDERS, 1, 9)).hasMessageContaining("has just begun");
+    }
+
+    @Test
+    void aDeletionThatLeavesOtherSegmentsLeavesTheWatermark() {
+        uploadSegmentsOfTenOffsets(2);
+        store.commit(ORDERS, newGeneration());
+        writer.beforeAnswering(ORDERS, 1, 19);
+
+        writer.beforeAcknowledging(
+                ORDERS, commit(report(new UUID(1, 0), DELETE_SEGMENT_STARTED, StateChangeReason.TOPIC_DELETION)));
+
+        assertThat(journal.watermark(ORDERS).offsets()).isEqualTo(Map.of(1, 19L));
+    }
+
+    private PartitionCommit newGeneration() {
+        PartitionHead head = store.listing().head(ORDERS);
+        return new PartitionCommit(
+                head.lastCommit(),
+                head.with(Generations.firstVersionAfter(head.version()), head.storedOffsets()),
+                List.of(),
+                List.of());
+    }
+
+    @Test
+    void aSegmentCountsInTheLastEpochThatHasRecordsInIt() {
+        SegmentRecord segment = SegmentRecord.builder(new UUID(3, 3), 0, 9, LeaderEpochs.of(new int[] {1, 2}, new long[] {0, 10}))
+                .state(COPY_SEGMENT_STARTED)
+                .build();
+
+        writer.beforeAcknowledging(
+                ORDERS,
+                commit(
+                        new MetadataEvent.AddSegment(segment),
+                        report(segment.segmentId(), COPY_SEGMENT_FINISHED, StateChangeReason.WRITTEN_AGAIN)));
+
+        assertThat(journal.watermark(ORDERS).offsets()).isEqualTo(Map.of(1, 9L));
     }
 
     /** A follower is told the earlier epoch again while the catalogue lacks the first upload of the later one. */
