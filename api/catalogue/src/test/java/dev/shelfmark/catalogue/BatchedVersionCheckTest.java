@@ -110,6 +110,9 @@ class BatchedVersionCheckTest {
 
     @Test
     void aReadFailsWhenTheStoreIsDownAndTheCacheIsUnconfirmed() {
+        broker.onBecomeFollower(Set.copyOf(PARTITIONS));
+        PARTITIONS.forEach(this::list);
+        reelect();
         store.down = true;
 
         assertThatThrownBy(() -> list(PARTITIONS.get(0))).isInstanceOf(StoreException.Unavailable.class);

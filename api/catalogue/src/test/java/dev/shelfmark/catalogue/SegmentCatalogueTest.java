@@ -282,7 +282,7 @@ class SegmentCatalogueTest {
                 throw new StoreException.Unavailable("cut", null);
             };
             broker.onBecomeLeader(Set.of(PARTITION));
-            assertUnanswered(broker);
+            assertThat(list(broker)).as("the last complete load").containsExactly(id(1), id(2), id(3));
             store.beforeNextSegment = () -> {};
 
             // As many segments are purged as the load missed, so the count alone would match.
@@ -467,6 +467,7 @@ class SegmentCatalogueTest {
 
         @Test
         void isNotServedFromACacheLoadedBeforeTheElection() {
+            broker.onBecomeFollower(Set.of(PARTITION));
             list(broker);
             broker.onBecomeLeader(Set.of(PARTITION));
             store.down = true;
