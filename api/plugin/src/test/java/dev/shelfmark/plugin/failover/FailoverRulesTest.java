@@ -131,7 +131,8 @@ class FailoverRulesTest {
     }
 
     private void lockUntil(long version) {
-        locks.adopt(new RepairLock(1, List.of(new QuarantinedPartition(ORDERS, "orders", Quarantine.rolledBack(version)))));
+        locks.adopt(
+                new RepairLock(1, List.of(new QuarantinedPartition(ORDERS, "orders", Quarantine.rolledBack(version)))));
     }
 
     private void examine() {
@@ -242,7 +243,9 @@ class FailoverRulesTest {
 
     @Test
     void aReplayBringsBackNoRowThatTheCatalogueHasPassed() {
-        store.commit(ORDERS, new PartitionCommit(0, head(0, 4, 9).with(1, head(0, 4, 9).storedOffsets()), List.of(), List.of()));
+        store.commit(
+                ORDERS,
+                new PartitionCommit(0, head(0, 4, 9).with(1, head(0, 4, 9).storedOffsets()), List.of(), List.of()));
         journal.append(
                 ORDERS, new JournalEntry.Uploads(watermark(0, 4, 19), Map.of(), List.of(segment(0), segment(10))));
 

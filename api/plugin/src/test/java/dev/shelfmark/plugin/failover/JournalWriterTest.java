@@ -230,7 +230,8 @@ class JournalWriterTest {
 
     @Test
     void aSegmentCountsInTheLastEpochThatHasRecordsInIt() {
-        SegmentRecord segment = SegmentRecord.builder(new UUID(3, 3), 0, 9, LeaderEpochs.of(new int[] {1, 2}, new long[] {0, 10}))
+        SegmentRecord segment = SegmentRecord.builder(
+                        new UUID(3, 3), 0, 9, LeaderEpochs.of(new int[] {1, 2}, new long[] {0, 10}))
                 .state(COPY_SEGMENT_STARTED)
                 .build();
 

@@ -48,7 +48,8 @@ class AdmissionRulesTest {
         ClusterRecord cluster = new ClusterRecord("c", state, revision, Instant.EPOCH, "ada", "");
         Observation now = new Observation(cluster, catalogue(id), address, 0, Instant.EPOCH);
 
-        assertThat(AdmissionRules.admit(seen(source), now).getClass().getSimpleName()).isEqualTo(expected);
+        assertThat(AdmissionRules.admit(seen(source), now).getClass().getSimpleName())
+                .isEqualTo(expected);
     }
 
     @ParameterizedTest
