@@ -275,20 +275,23 @@ class SegmentCatalogueTest {
         @Test
         void discardsAPartialLoad() {
             WatchedStore forgetful = new WatchedStore(database, Duration.ofMillis(-1));
-            write(broker, add(3, 20, 29));
-            list(broker);
+            SegmentCatalogue strict = catalogue(
+                    store,
+                    new CatalogueSettings(1_000, Duration.ZERO, Duration.ZERO, Duration.ZERO, Duration.ofSeconds(10)));
+            strict.onBecomeLeader(Set.of(PARTITION));
+            write(strict, add(3, 20, 29));
+            list(strict);
             forget(forgetful, 3);
             store.beforeNextSegment = () -> {
                 throw new StoreException.Unavailable("cut", null);
             };
-            broker.onBecomeLeader(Set.of(PARTITION));
-            assertThat(list(broker)).as("the last complete load").containsExactly(id(1), id(2), id(3));
+            assertUnanswered(strict);
             store.beforeNextSegment = () -> {};
 
             // As many segments are purged as the load missed, so the count alone would match.
             forget(forgetful, 1);
 
-            assertThat(list(broker)).containsExactly(id(2));
+            assertThat(list(strict)).containsExactly(id(2));
         }
 
         private void forget(WatchedStore forgetful, int segment) {
