@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
@@ -80,9 +79,9 @@ final class BrokerAcknowledgements {
         Map<Integer, String> objections = new TreeMap<>();
         // Kafka 3.9 does not list brokers that are down.
         Map<Integer, Boolean> known = new TreeMap<>(run.kafka.registeredBrokers());
-        run.knownBrokers.addAll(known.keySet());
-        run.knownBrokers.addAll(beats.keySet());
-        run.knownBrokers.forEach(id -> known.putIfAbsent(id, false));
+        run.rememberBrokers(known.keySet());
+        run.rememberBrokers(beats.keySet());
+        run.knownBrokers().forEach(id -> known.putIfAbsent(id, false));
         known.forEach((id, serves) -> {
             BrokerHeartbeat beat = beats.get(id);
             if (!serves) {
@@ -104,7 +103,7 @@ final class BrokerAcknowledgements {
 
     /** Returns the known brokers that were not running when the brokers were last awaited. */
     Set<Integer> notRunning() {
-        Set<Integer> brokers = new TreeSet<>(run.knownBrokers);
+        Set<Integer> brokers = run.knownBrokers();
         brokers.removeAll(running);
         return brokers;
     }
@@ -262,7 +261,7 @@ final class BrokerAcknowledgements {
                 missing.forEach(line -> run.progress.line("waiting: " + line));
                 told = names;
             }
-            if (run.stopped()) {
+            if (run.cancellation.stopped()) {
                 throw CommandException.refused("stopped while waiting: " + String.join("; ", missing));
             }
             if (deadline.passed()) {
@@ -270,7 +269,7 @@ final class BrokerAcknowledgements {
                 Exception unasked = found.get(0).unasked();
                 throw unasked == null ? CommandException.refused(passed) : CommandException.as(unasked, passed);
             }
-            Deadline.in(Migration.POLL).await(run::stopped);
+            Deadline.in(Migration.POLL).await(run.cancellation::stopped);
         }
     }
 
@@ -328,7 +327,7 @@ final class BrokerAcknowledgements {
             });
             if (question == Question.ACKNOWLEDGED) {
                 // No broker acknowledges a revision that the database has lost.
-                run.requireUnchangedRecord();
+                run.state.requireUnchangedRecord();
                 missing.addAll(goneWithoutAcknowledgement(beats, registered, record, waitedNanos));
             }
             return missing;

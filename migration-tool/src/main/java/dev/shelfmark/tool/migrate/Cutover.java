@@ -47,8 +47,8 @@ final class Cutover implements Switchover.Work {
         if (!CutoverMarker.is(unreadable)) {
             return garbage.contains(unreadable.partition() + ":" + unreadable.offset());
         }
-        if (run.record().state() != ClusterState.DRAINING_TO_READY) {
-            throw CommandException.refused(run.outdatedTopic().text());
+        if (run.state.record().state() != ClusterState.DRAINING_TO_READY) {
+            throw CommandException.refused(run.topic.outdated().text());
         }
         isMarked = true;
         return true;
@@ -56,14 +56,14 @@ final class Cutover implements Switchover.Work {
 
     /** Imports and checks everything, while brokers may write. Takes as long as it needs. */
     void prepare() {
-        try (BulkLoader loader = run.claim()) {
-            MetadataTopic imported = run.topic();
+        try (BulkLoader loader = run.state.claim()) {
+            MetadataTopic imported = run.topic.describe();
             prepareImport(loader, imported).runWithProgressBar();
             skipped.summary().forEach(line -> run.progress.line("note     " + line));
             verify(loader, imported);
         }
         hidden.find().ifPresent(warning -> run.progress.line("warning  " + warning.text()));
-        run.requireCoverage(this::catchUp);
+        MissingOffsets.requireNone(run, this::catchUp);
         catchUp();
     }
 
@@ -80,9 +80,9 @@ final class Cutover implements Switchover.Work {
     @Override
     public void finish() {
         if (resumed) {
-            run.requireCoverage(this::catchUp);
+            MissingOffsets.requireNone(run, this::catchUp);
         }
-        try (BulkLoader loader = run.claim()) {
+        try (BulkLoader loader = run.state.claim()) {
             MetadataTopic imported = catchUp(loader);
             if (verifying.multipliedBy(2).compareTo(run.options.deadline()) < 0) {
                 verify(loader, imported);
@@ -98,7 +98,7 @@ final class Cutover implements Switchover.Work {
         boolean before = isMarked;
         isMarked = true;
         try {
-            run.putMarkers();
+            run.topic.putMarkers();
         } catch (CommandException e) {
             // After any other failure, some partitions may have the record.
             isMarked = before || !(e.getCause() instanceof AuthorizationException);
@@ -108,7 +108,7 @@ final class Cutover implements Switchover.Work {
         // Kafka's manager acknowledges only what it has read back. So this finds all that anybody has acknowledged,
         // even a broker that the controller did not list.
         MetadataTopic imported;
-        try (BulkLoader loader = run.claim()) {
+        try (BulkLoader loader = run.state.claim()) {
             imported = catchUp(loader);
         }
         requireDurable(imported);
@@ -119,7 +119,7 @@ final class Cutover implements Switchover.Work {
      * that loses a part of the import from here on loses this revision too, on which the last move depends.
      */
     private void requireDurable(MetadataTopic imported) {
-        run.move(ClusterState.DRAINING_TO_READY, "shelfmark migrate: the topic is marked and imported");
+        run.state.move(ClusterState.DRAINING_TO_READY, "shelfmark migrate: the topic is marked and imported");
         Map<Integer, Long> reached = new HashMap<>();
         run.administration
                 .checkpoints(run.clusterId)
@@ -131,19 +131,19 @@ final class Cutover implements Switchover.Work {
 
     @Override
     public boolean reversible() {
-        return !isMarked && !(resumed && run.countMarkers() > 0);
+        return !isMarked && !(resumed && run.topic.countMarkers() > 0);
     }
 
     @Override
     public void catchUp() {
-        try (BulkLoader loader = run.claim()) {
+        try (BulkLoader loader = run.state.claim()) {
             catchUp(loader);
         }
     }
 
     /** Imports up to the topic's present end offsets, and returns the topic with those. */
     private MetadataTopic catchUp(BulkLoader loader) {
-        MetadataTopic topic = run.topic();
+        MetadataTopic topic = run.topic.describe();
         prepareImport(loader, topic).run();
         return topic;
     }
@@ -188,7 +188,7 @@ final class Cutover implements Switchover.Work {
         run.progress.line("comparing the catalogue with Kafka's own cache");
         long began = System.nanoTime();
         Verification verification = new Verification(run, decoder, () -> {
-            run.checkCancelled();
+            run.cancellation.check();
             if (renewal.passed()) {
                 TopicImport.require(loader.renew());
                 renewal = Deadline.in(RENEWAL);

@@ -37,14 +37,14 @@ final class HiddenTopics {
         HiddenTopics hidden = new HiddenTopics(run);
         // Unreadable records are for the import to report.
         EventDecoder decoder = new EventDecoder(unreadable -> true, hidden::observe);
-        MetadataTopic topic = run.topic();
+        MetadataTopic topic = run.topic.describe();
         run.progress.startBar(topic.records());
         try (MetadataReader reader = run.kafka.reader()) {
             for (Offsets offsets : topic.partitions()) {
                 reader.read(offsets.partition(), offsets.start(), offsets.end(), (records, position) -> {
                     records.forEach(record -> decoder.decode(record, reason -> {}));
                     run.progress.advance(records.size());
-                    run.checkCancelled();
+                    run.cancellation.check();
                 });
             }
         }
@@ -53,7 +53,7 @@ final class HiddenTopics {
     }
 
     private static boolean hasNoAuthorizer(Migration run) {
-        return run.kafka.brokerSettings(run.knownBrokers).values().stream()
+        return run.kafka.brokerSettings(run.knownBrokers()).values().stream()
                 .flatMap(settings -> Optional.ofNullable(settings.get(AUTHORIZER)).stream())
                 .anyMatch(setting -> setting.value() == null || setting.value().isEmpty());
     }

@@ -96,7 +96,7 @@ public final class MigrateCommand extends ToolCommand {
             Path standard = Path.of("shelfmark-skipped-" + run.clusterId.replaceAll("[^A-Za-z0-9_-]", "_") + ".jsonl");
             SkippedEvents skipped = new SkippedEvents(skippedEvents != null ? skippedEvents : standard);
             begin(run, hasSchema);
-            if (run.record().state() == ClusterState.IMPORTING) {
+            if (run.state.record().state() == ClusterState.IMPORTING) {
                 requireUsable(run, brokerFiles);
             }
             migrate(run, new Cutover(run, skipped, garbage));
@@ -146,10 +146,10 @@ public final class MigrateCommand extends ToolCommand {
     }
 
     private void migrate(Migration run, Cutover work) {
-        ClusterState state = run.record().state();
+        ClusterState state = run.state.record().state();
         if (importOnly) {
             if (state != ClusterState.IMPORTING) {
-                throw run.wrongState();
+                throw run.state.wrongState();
             }
             work.prepare();
             progress().line("next     'shelfmark topics' shows what was imported; 'shelfmark migrate' continues");
@@ -168,20 +168,20 @@ public final class MigrateCommand extends ToolCommand {
             }
             case DRAINING_TO_READY -> {
                 if (options.prepareOnly) {
-                    throw run.wrongState();
+                    throw run.state.wrongState();
                 }
-                progress().line(Migration.describe(run.record()) + ": continuing that cutover");
+                progress().line(StateChanges.describe(run.state.record()) + ": continuing that cutover");
                 work.resume();
                 switchover.move(work);
             }
             case READY -> {
-                run.restoreLongLease("shelfmark migrate: a rollback was abandoned");
+                run.state.restoreLongLease("shelfmark migrate: a rollback was abandoned");
                 // The brokers first: if they use the topic, the record is outdated, and a marker would stop them.
                 switchover.confirmAgain();
                 checkMarker(run);
                 return;
             }
-            default -> throw run.wrongState();
+            default -> throw run.state.wrongState();
         }
         switchover.confirm();
         progress().line("done     the migration is complete, and no broker needs another restart");
@@ -189,13 +189,13 @@ public final class MigrateCommand extends ToolCommand {
 
     /** Looks for obstacles, and makes the cluster importing if its migration has not begun. */
     private void begin(Migration run, boolean hasSchema) {
-        Optional<ClusterState> stored = hasSchema ? run.storedState() : Optional.empty();
+        Optional<ClusterState> stored = hasSchema ? run.state.stored() : Optional.empty();
         if (stored.isPresent()) {
             target().warnOfRefusals();
         }
         if (stored.equals(Optional.of(ClusterState.DRAINING_TO_READY))) {
             // Uploads are paused, and only finishing or giving up that cutover ends the pause.
-            run.requireUsableStore();
+            Preflight.requireUsableStore(run);
             return;
         }
         Preflight.require(run, goal());
@@ -203,14 +203,16 @@ public final class MigrateCommand extends ToolCommand {
         // Also if the schema exists: a run that was killed may have left it without its grants.
         run.administration.migrate().forEach(step -> progress().line("done: " + step));
         if (run.administration.cluster(run.clusterId).isEmpty()) {
-            run.register();
+            run.state.register();
         } else if (run.registeredByMistake()) {
             MistakenInit.undo(run);
-        } else if (run.record().state() == ClusterState.BRIDGED) {
-            run.move(ClusterState.IMPORTING, "shelfmark migrate");
+        } else if (run.state.record().state() == ClusterState.BRIDGED) {
+            run.state.move(ClusterState.IMPORTING, "shelfmark migrate");
         }
         // An operator who gives a broker's new file has added these lines already.
-        if (run.record().state() == ClusterState.IMPORTING && brokerConfigs.isEmpty() && !brokersRunThePlugin(run)) {
+        if (run.state.record().state() == ClusterState.IMPORTING
+                && brokerConfigs.isEmpty()
+                && !brokersRunThePlugin(run)) {
             BrokerInstructions.print(target(), out());
             progress().line("note     restart no broker with these settings until 'shelfmark migrate' tells you to");
         }
@@ -225,10 +227,10 @@ public final class MigrateCommand extends ToolCommand {
     }
 
     private void checkMarker(Migration run) {
-        run.createTopicIfAsked();
-        if (run.countMarkers() < run.topic().partitions().size()) {
-            run.move(ClusterState.READY, "shelfmark migrate: marking the topic as out of date");
-            run.putMarkers();
+        run.topic.createIfAsked(run.options);
+        if (run.topic.countMarkers() < run.topic.describe().partitions().size()) {
+            run.state.move(ClusterState.READY, "shelfmark migrate: marking the topic as out of date");
+            run.topic.putMarkers();
         }
         progress().line(CutoverMarker.IN_PLACE);
     }

@@ -22,7 +22,8 @@ final class MistakenInit {
 
     /** Closes the cluster, waits for its brokers, and makes it importing if the catalogue is still empty. Repeatable. */
     static void undo(Migration run) {
-        run.move(ClusterState.RESTORING, CatalogueCondition.REGISTERED_AS_NEW, "shelfmark migrate: undoing 'init'");
+        run.state.move(
+                ClusterState.RESTORING, CatalogueCondition.REGISTERED_AS_NEW, "shelfmark migrate: undoing 'init'");
         Deadline deadline = Deadline.in(run.options.deadline());
         for (List<Integer> open = openBrokers(run); !open.isEmpty(); open = openBrokers(run)) {
             if (deadline.passed()) {
@@ -30,14 +31,14 @@ final class MistakenInit {
                         + " may still write to the catalogue, so the cluster stays closed. Start it with the plugin, or confirm with --absent"
                         + " that its last process with the plugin has ended, and run 'shelfmark migrate' again");
             }
-            run.pause(Migration.POLL);
+            run.cancellation.pause(Migration.POLL);
         }
         if (!run.registeredByMistake()) {
             throw CommandException.refused(
                     "a broker has written to the catalogue meanwhile, so nothing can be imported, and"
                             + " the cluster stays closed; " + Migration.RECOVERY);
         }
-        run.move(ClusterState.IMPORTING, "shelfmark migrate");
+        run.state.move(ClusterState.IMPORTING, "shelfmark migrate");
     }
 
     /**
@@ -46,7 +47,8 @@ final class MistakenInit {
      */
     private static List<Integer> openBrokers(Migration run) {
         Set<Integer> closed = run.administration.heartbeats(run.clusterId).stream()
-                .filter(beat -> beat.acknowledgedRevision() == run.record().revision())
+                .filter(beat ->
+                        beat.acknowledgedRevision() == run.state.record().revision())
                 .map(BrokerHeartbeat::brokerId)
                 .collect(Collectors.toSet());
         return run.administration.coordination(run.clusterId).stream()

@@ -7,6 +7,8 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
 import dev.shelfmark.tool.migrate.Obstacle.Kind;
+import dev.shelfmark.tool.support.cluster.QuarantineStatus;
+import dev.shelfmark.tool.support.cluster.Refusals;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
@@ -53,6 +55,25 @@ final class Preflight {
                 check(run, wanted).stream().filter(each -> !each.isAwaited()).toList();
         Obstacles.requireNone(found, run.progress);
         found.forEach(warning -> run.progress.line("warning  " + warning.text()));
+    }
+
+    /** Fails if the store's schema is older than this build needs, or brokers refuse the catalogue. */
+    static void requireUsableStore(Migration run) {
+        SchemaStatus schema = run.administration.schema();
+        Optional<Obstacle> obstacle =
+                schema.pending().isEmpty() ? refusalOfBrokers(run) : Optional.of(outdated(schema));
+        Obstacles.requireNone(obstacle.stream().toList(), run.progress);
+    }
+
+    private static Optional<Obstacle> refusalOfBrokers(Migration run) {
+        return Refusals.read(run.administration, run.clusterId, run.context.now(), run.kafka).ofCatalogue().stream()
+                .findFirst()
+                .or(() -> run.administration
+                        .cluster(run.clusterId)
+                        .filter(cluster -> cluster.state() == ClusterState.READY)
+                        .flatMap(ready -> QuarantineStatus.read(run.administration, run.clusterId)
+                                .describeQuarantines(run.store.listing())))
+                .map(refusal -> Obstacle.error(Obstacle.Kind.CATALOGUE_REFUSED, refusal, Migration.RECOVERY));
     }
 
     /** Fails if a rollback lacks an ACL on the topic that it has created. Brokers tell them only for a topic that exists. */
@@ -115,11 +136,11 @@ final class Preflight {
 
     private void checkStore() {
         try {
-            run.tryOwnersPrivileges();
+            run.state.tryOwnersPrivileges();
         } catch (StoreException.AccessDenied e) {
             found.add(unusable(e));
         }
-        run.refusalOfBrokers().ifPresent(found::add);
+        refusalOfBrokers(run).ifPresent(found::add);
     }
 
     /**
@@ -166,9 +187,9 @@ final class Preflight {
         if (wrongState.isPresent()) {
             found.add(wrongState.get());
         } else if (goal == Goal.ROLLBACK) {
-            run.missingOffsets(() -> {}).ifPresent(found::add);
-        } else if (goal != Goal.MARKER && !isCuttingOver(record) && run.countMarkers() > 0) {
-            found.add(run.outdatedTopic());
+            MissingOffsets.find(run, () -> {}).ifPresent(found::add);
+        } else if (goal != Goal.MARKER && !isCuttingOver(record) && run.topic.countMarkers() > 0) {
+            found.add(run.topic.outdated());
         }
     }
 
@@ -194,7 +215,7 @@ final class Preflight {
         };
         return fits
                 ? Optional.empty()
-                : Optional.of(Obstacle.error(Kind.WRONG_STATE, Migration.describe(record), STATE));
+                : Optional.of(Obstacle.error(Kind.WRONG_STATE, StateChanges.describe(record), STATE));
     }
 
     private Optional<Obstacle> stateForRollback(@Nullable ClusterRecord record) {
@@ -214,7 +235,7 @@ final class Preflight {
         }
         return record.state().sourceOfTruth() == SourceOfTruth.CATALOGUE
                 ? Optional.empty()
-                : Optional.of(Obstacle.error(Kind.WRONG_STATE, Migration.describe(record), STATE));
+                : Optional.of(Obstacle.error(Kind.WRONG_STATE, StateChanges.describe(record), STATE));
     }
 
     /** Brokers try Kafka's own manager only once a rollback has begun. */

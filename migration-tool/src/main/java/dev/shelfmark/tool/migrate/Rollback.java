@@ -55,7 +55,7 @@ final class Rollback implements Switchover.Work {
 
     /** Writes the catalogue to the topic while brokers change it. Takes as long as it needs. */
     static Rollback prepare(Migration run) {
-        Rollback work = new Rollback(run, run.putMarkers());
+        Rollback work = new Rollback(run, run.topic.putMarkers());
         run.progress.line("writing the catalogue to the topic");
         work.exportAndCompare(work.verification());
         // The second pass writes what came during the first, and shows differences early.
@@ -73,7 +73,7 @@ final class Rollback implements Switchover.Work {
     /** Commands look for the cutover marker at the end of each partition, where the export now is. */
     @Override
     public void postpone() {
-        run.putMarkers();
+        run.topic.putMarkers();
     }
 
     @Override
@@ -92,12 +92,12 @@ final class Rollback implements Switchover.Work {
 
     @Override
     public void commit() {
-        if (!run.topic().ends().equals(compared)) {
+        if (!run.topic.describe().ends().equals(compared)) {
             throw CommandException.refused(
                     "someone has written to " + MetadataTopic.NAME + " since it was compared; run this again");
         }
         lifted = true;
-        run.requireUnchangedRecord();
+        run.state.requireUnchangedRecord();
         run.kafka.deleteBefore(afterFence);
     }
 
@@ -108,11 +108,11 @@ final class Rollback implements Switchover.Work {
 
     private Verification verification() {
         EventDecoder decoder = new EventDecoder(unreadable -> {
-            run.requireUnchangedRecord();
+            run.state.requireUnchangedRecord();
             throw CommandException.refused("someone else has written to " + MetadataTopic.NAME + " (partition "
                     + unreadable.partition() + ", offset " + unreadable.offset() + "); run this again");
         });
-        return new Verification(run, decoder, run::checkCancelled);
+        return new Verification(run, decoder, run.cancellation::check);
     }
 
     /**
@@ -122,7 +122,7 @@ final class Rollback implements Switchover.Work {
      * @return whether nothing was missing, and no partition changed meanwhile
      */
     boolean exportAndCompare(Verification verification) {
-        MetadataTopic topic = run.topic().from(afterFence);
+        MetadataTopic topic = run.topic.describe().from(afterFence);
         compared = topic.ends();
         Map<Uuid, TopicInfo> topics = run.kafka.topics();
         Map<Integer, List<TopicIdPartition>> partitions = new HashMap<>();
@@ -159,9 +159,9 @@ final class Rollback implements Switchover.Work {
     /** The topic has no such mark, and no broker writes to the catalogue while a rollback drains. */
     private void liftDeletionMark(PartitionSummary partition) {
         try {
-            DeletionMarks.lift(run.store, partition.key(), run::checkCancelled);
+            DeletionMarks.lift(run.store, partition.key(), run.cancellation::check);
         } catch (StoreException.Unavailable e) {
-            if (run.record().state() == ClusterState.DRAINING_TO_BRIDGED) {
+            if (run.state.record().state() == ClusterState.DRAINING_TO_BRIDGED) {
                 throw e;
             }
             // Until the drain, a broker may be writing the same rows. No pass is complete while the mark is there.
@@ -207,8 +207,8 @@ final class Rollback implements Switchover.Work {
             // Never between a segment's first event and the next: by itself, the first sets a finished segment back.
             if (permitted.passed() && (i == 0 || event instanceof RemoteLogSegmentMetadata)) {
                 permitted = Deadline.in(PERMISSION);
-                run.checkCancelled();
-                run.requireUnchangedRecord();
+                run.cancellation.check();
+                run.state.requireUnchangedRecord();
             }
             writer.accept(target, serde.serialize(event));
         }
@@ -225,8 +225,8 @@ final class Rollback implements Switchover.Work {
 
     /** The catalogue has what was exported, so a later migration imports only what follows it. */
     private void skipInNextImport() {
-        String topicId = run.topic().id().toString();
-        try (BulkLoader loader = run.claim()) {
+        String topicId = run.topic.describe().id().toString();
+        try (BulkLoader loader = run.state.claim()) {
             compared.forEach((partition, end) ->
                     TopicImport.require(loader.checkpoint(partition, new Checkpoint(topicId, end))));
         }

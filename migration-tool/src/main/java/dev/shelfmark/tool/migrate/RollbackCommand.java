@@ -44,37 +44,37 @@ public final class RollbackCommand extends ToolCommand {
                 exitWith(CheckResult.print(Preflight.check(run, Goal.ROLLBACK), run, out()));
                 return;
             }
-            run.requireUsableStore();
-            switch (run.record().state()) {
+            Preflight.requireUsableStore(run);
+            switch (run.state.record().state()) {
                 case READY -> rollBack(run);
                 case DRAINING_TO_BRIDGED -> {
                     undo(run);
                     rollBack(run);
                 }
                 case IMPORTING, BRIDGED -> confirmTopic(run);
-                default -> throw run.wrongState();
+                default -> throw run.state.wrongState();
             }
         }
     }
 
     private void rollBack(Migration run) {
         Preflight.require(run, Goal.ROLLBACK);
-        run.createTopicIfAsked();
+        run.topic.createIfAsked(run.options);
         // The new revision also ends an earlier rollback that still runs.
-        run.move(ClusterState.READY, CatalogueCondition.PREPARING_ROLLBACK, "shelfmark rollback: preparing");
+        run.state.move(ClusterState.READY, CatalogueCondition.PREPARING_ROLLBACK, "shelfmark rollback: preparing");
         try {
             prepareAndMove(run);
         } catch (RuntimeException failure) {
             tryToRestoreLongLease(run);
             throw failure;
         }
-        run.restoreLongLease("shelfmark rollback: only prepared");
+        run.state.restoreLongLease("shelfmark rollback: only prepared");
     }
 
     private void prepareAndMove(Migration run) {
-        if (run.topic().records() == 0) {
+        if (run.topic.describe().records() == 0) {
             // A broker that is started with Kafka's manager by mistake would find nothing tiered.
-            run.putMarkers();
+            run.topic.putMarkers();
         }
         if (options.createTopic != null) {
             Preflight.requireAclsOnNewTopic(run);
@@ -95,7 +95,7 @@ public final class RollbackCommand extends ToolCommand {
     /** The failure that has ended the rollback matters more than one of this step. */
     private void tryToRestoreLongLease(Migration run) {
         try {
-            run.restoreLongLease("shelfmark rollback: stopped");
+            run.state.restoreLongLease("shelfmark rollback: stopped");
             // Another run's record, or an earlier one of this run that a failover has brought back.
             run.administration
                     .cluster(run.clusterId)
@@ -109,22 +109,22 @@ public final class RollbackCommand extends ToolCommand {
 
     /** Lets brokers write again after a run that was interrupted, and that may have deleted the cutover marker. */
     private void undo(Migration run) {
-        progress().line(Migration.describe(run.record()) + ": undoing that rollback, and starting again");
-        run.move(ClusterState.DRAINING_TO_BRIDGED, "shelfmark rollback: undoing an interrupted run");
-        run.putMarkers();
-        run.move(ClusterState.READY, "shelfmark rollback: an interrupted run was undone");
+        progress().line(StateChanges.describe(run.state.record()) + ": undoing that rollback, and starting again");
+        run.state.move(ClusterState.DRAINING_TO_BRIDGED, "shelfmark rollback: undoing an interrupted run");
+        run.topic.putMarkers();
+        run.state.move(ClusterState.READY, "shelfmark rollback: an interrupted run was undone");
     }
 
     private void confirmTopic(Migration run) {
-        String state = Migration.describe(run.record());
-        if (run.countMarkers() > 0) {
+        String state = StateChanges.describe(run.state.record());
+        if (run.topic.countMarkers() > 0) {
             throw CommandException.refused(
                     state + ", but its topic is marked as out of date: this database is an older copy. "
                             + Migration.RECOVERY);
         }
-        if (run.record().state() == ClusterState.IMPORTING) {
+        if (run.state.record().state() == ClusterState.IMPORTING) {
             // The new revision ends a migration that still waits to cut over.
-            run.move(ClusterState.IMPORTING, "shelfmark rollback");
+            run.state.move(ClusterState.IMPORTING, "shelfmark rollback");
         } else {
             new TopicManagers(run)
                     .awaitRunning(Deadline.in(run.options.deadline().multipliedBy(2)));

@@ -104,9 +104,9 @@ final class Switchover {
             brokers.poll();
             Map<Integer, String> objections;
             do {
-                run.pause(Migration.POLL);
-                run.requireUnchangedRecord();
-                objections = brokers.objections(run.record());
+                run.cancellation.pause(Migration.POLL);
+                run.state.requireUnchangedRecord();
+                objections = brokers.objections(run.state.record());
             } while (!objections.isEmpty() && !deadline.passed());
             return objections.isEmpty() || route.to() == ClusterState.BRIDGED
                     ? objections.values().stream()
@@ -117,7 +117,7 @@ final class Switchover {
             if (!Migration.isRetriable(e)) {
                 throw e;
             }
-            run.pause(Migration.POLL);
+            run.cancellation.pause(Migration.POLL);
             return List.of("waiting: " + e.getMessage() + brokers.silentBrokers());
         }
     }
@@ -137,7 +137,7 @@ final class Switchover {
             run.progress.line("Type 'yes' to " + route.step() + " now, or anything else to stop:");
             String answer = run.context
                     .keyboard()
-                    .flatMap(keyboard -> keyboard.readLine(FOR_AN_ANSWER, run::stopped))
+                    .flatMap(keyboard -> keyboard.readLine(FOR_AN_ANSWER, run.cancellation::stopped))
                     .orElse("");
             if (!answer.strip().equalsIgnoreCase("yes")) {
                 work.postpone();
@@ -153,26 +153,26 @@ final class Switchover {
 
     /** Drains the cluster, or takes over from a run that has, and moves it. */
     void move(Work work) {
-        run.requireUsableTopic();
-        run.move(route.draining(), route.command());
-        ClusterRecord drained = run.record();
+        run.topic.requireUsable();
+        run.state.move(route.draining(), route.command());
+        ClusterRecord drained = run.state.record();
         run.progress.line(StateMeaning.name(route.draining())
                 + ": uploads and remote deletions pause; the command begins to give up after "
                 + run.options.deadline().toSeconds() + " s");
         long began = System.nanoTime();
         try {
-            Deadline deadline = run.endIn(run.options.deadline());
+            Deadline deadline = run.cancellation.endIn(run.options.deadline());
             brokers.await(drained, deadline);
             run.progress.line("no broker writes metadata any more");
             work.finish();
             // A broker may have joined meanwhile, or may have restarted without the plugin. So each must write another
             // heartbeat.
             brokers.await(drained, deadline);
-            run.checkCancelled();
+            run.cancellation.check();
             // Giving up from here on would pause uploads even longer.
-            run.endIn(run.options.deadline());
+            run.cancellation.endIn(run.options.deadline());
             work.commit();
-            run.move(route.to(), route.command());
+            run.state.move(route.to(), route.command());
         } catch (RuntimeException e) {
             throw givenUp(work, e);
         }
@@ -191,11 +191,13 @@ final class Switchover {
 
     /** Fails unless every running broker uses the source of truth to which this run has moved the cluster. */
     void confirm() {
-        String state = Migration.describe(run.record());
+        String state = StateChanges.describe(run.state.record());
         String source = route.to() == ClusterState.READY ? "the catalogue" : "Kafka's own manager";
         try {
             // In a ready cluster a broker writes a heartbeat once a minute, which is the default deadline.
-            brokers.awaitServing(run.record(), run.endIn(run.options.deadline().multipliedBy(2)));
+            brokers.awaitServing(
+                    run.state.record(),
+                    run.cancellation.endIn(run.options.deadline().multipliedBy(2)));
         } catch (CommandException e) {
             throw CommandException.as(
                     e,
@@ -241,8 +243,8 @@ final class Switchover {
                 return CommandException.as(failure, reason + nextStep);
             }
             // A failover may have taken the cluster back already.
-            if (!run.storedState().equals(Optional.of(route.from()))) {
-                run.move(route.from(), "given up: " + reason);
+            if (!run.state.stored().equals(Optional.of(route.from()))) {
+                run.state.move(route.from(), "given up: " + reason);
             }
         } catch (RuntimeException e) {
             return CommandException.as(

@@ -124,7 +124,7 @@ final class TopicImport {
                     throw e;
                 }
                 run.progress.line("no answer (" + e.getMessage() + "); trying again");
-                run.pause(limits.pauses().pause(failures));
+                run.cancellation.pause(limits.pauses().pause(failures));
             }
         }
     }
@@ -186,7 +186,7 @@ final class TopicImport {
 
         void readAll(MetadataReader reader) {
             reader.read(offsets.partition(), offsets.start(), offsets.end(), (records, position) -> {
-                run.checkCancelled();
+                run.cancellation.check();
                 records.forEach(this::decode);
                 if (position >= offsets.end() || position - windowBegins >= windowSize) {
                     loadWindow(position);
@@ -244,7 +244,7 @@ final class TopicImport {
          */
         private void awaitEarlierSteps() {
             writes.awaitAllButLast();
-            run.checkCancelled();
+            run.cancellation.check();
         }
 
         /** Queues a step that more of the same window will follow. */

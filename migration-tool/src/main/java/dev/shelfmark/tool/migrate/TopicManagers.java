@@ -65,7 +65,7 @@ final class TopicManagers {
             case NOT_ENOUGH_HEAP -> "Give the broker the heap that its log names" + restart;
             case NO_TOPIC -> "If the cluster is ready, --create-topic PARTITIONS creates it";
             case WRONG_PARTITION_COUNT ->
-                "The topic has " + run.topic().partitions().size() + ". Set " + SETTINGS
+                "The topic has " + run.topic.describe().partitions().size() + ". Set " + SETTINGS
                         + "topic.num.partitions (50 by default) to that" + restart;
         };
     }
@@ -105,7 +105,7 @@ final class TopicManagers {
         }
         Deadline probed = Deadline.in(FOR_A_PROBE);
         while (!reporting(status -> status == TopicManagerStatus.CHECKING).isEmpty() && !probed.passed()) {
-            run.pause(Migration.POLL);
+            run.cancellation.pause(Migration.POLL);
         }
         Map<Integer, Boolean> registered = run.kafka.registeredBrokers();
         List<String> failures = failing().stream()
@@ -131,7 +131,7 @@ final class TopicManagers {
             }
             if (deadline.passed()
                     || late.stream().anyMatch(beat -> beat.topicManager().isFailure())) {
-                throw CommandException.refused(Migration.describe(run.record())
+                throw CommandException.refused(StateChanges.describe(run.state.record())
                         + ", but tiered data is not served everywhere: "
                         + String.join("; ", late.stream().map(this::explain).toList())
                         + ". Then run 'shelfmark rollback' again");
@@ -150,7 +150,7 @@ final class TopicManagers {
         found.forEach(beat -> first.put(beat.brokerId(), beat));
         Deadline renewed = Deadline.in(FOR_NEW_REPORTS);
         while (!found.isEmpty() && !renewed.passed()) {
-            run.pause(Migration.POLL);
+            run.cancellation.pause(Migration.POLL);
             found = reporting(such);
         }
         return found.stream()

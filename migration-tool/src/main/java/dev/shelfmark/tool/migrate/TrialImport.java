@@ -59,9 +59,9 @@ public final class TrialImport implements AutoCloseable {
         this.run = new Migration(kafka, scratch, scratch.administration(), new MigrationOptions(), progress, context);
         this.decoder = new EventDecoder(this::skip, observer);
         this.deleted = deleted;
-        run.register();
+        run.state.register();
         // Checks compare a catalogue with the brokers' logs only if it is the source of truth.
-        run.move(ClusterState.READY, "a copy in memory");
+        run.state.move(ClusterState.READY, "a copy in memory");
     }
 
     private boolean skip(MetadataRecord record) {
@@ -109,7 +109,7 @@ public final class TrialImport implements AutoCloseable {
                 layout.metadataTopic().stream().toList(),
                 layout.metadataTopicPresence(),
                 layout.seesAllTopics()));
-        if (run.countMarkers() > 0) {
+        if (run.topic.countMarkers() > 0) {
             throw alreadyMigrated();
         }
     }
@@ -120,7 +120,7 @@ public final class TrialImport implements AutoCloseable {
             reader = run.kafka.reader();
         }
         if (imported == null) {
-            MetadataTopic topic = run.topic();
+            MetadataTopic topic = run.topic.describe();
             run.progress.startBar(topic.records(), announcement(topic));
             importUpTo(topic, reader, run.progress::advance);
             run.progress.end();
@@ -140,7 +140,7 @@ public final class TrialImport implements AutoCloseable {
     }
 
     private void importUpTo(MetadataTopic topic, MetadataReader from, LongConsumer progress) {
-        try (BulkLoader loader = run.claim()) {
+        try (BulkLoader loader = run.state.claim()) {
             new TopicImport(run, loader, topic, decoder, skipped, TopicImport.Limits.DEFAULT)
                     .run(from, progress, deleted);
         }
@@ -159,7 +159,7 @@ public final class TrialImport implements AutoCloseable {
 
     /** Returns an obstacle if the metadata topic does not keep all records. */
     public Optional<Obstacle> limitedRetention() {
-        return KafkaRules.retention(run.topic().settings());
+        return KafkaRules.retention(run.topic.describe().settings());
     }
 
     /** Returns an obstacle if the import has met records that cannot be read. */
@@ -177,7 +177,7 @@ public final class TrialImport implements AutoCloseable {
 
     /** Returns an obstacle if some tiered offsets have no segment. Needs every tiered partition's leader, on Kafka 3.9 or newer. */
     public Optional<Obstacle> missingOffsets() {
-        return run.missingOffsets(this::catchUp);
+        return MissingOffsets.find(run, this::catchUp);
     }
 
     @Override

@@ -17,12 +17,14 @@ import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
 import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.cluster.Expiry;
+import dev.shelfmark.tool.support.cluster.Heartbeats;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -166,8 +168,14 @@ record OfflineRepair(
         return recovery;
     }
 
+    /**
+     * Waits until all running brokers have paused, or one has rejected the catalogue, which pauses all of them. That broker
+     * names the catalogue id that it expects, and the recovery must replace that id.
+     */
     private void awaitBrokers(Recovery recovery, Brokers brokers) {
-        if (recovery.awaitBrokers(brokers.registeredBrokers(), checker::refusals, brokerWait)) {
+        Map<Integer, Boolean> registered = brokers.registeredBrokers();
+        if (brokerWait.until(
+                () -> havePaused(registered, recovery) || checker.refusals().isCatalogueRefused())) {
             return;
         }
         if (brokers.hasMetadataTopic()) {
@@ -177,6 +185,12 @@ record OfflineRepair(
         }
         session.print("warning: not every broker has confirmed that it uses this database. If a broker refuses the"
                 + " catalogue later, run this again");
+    }
+
+    private boolean havePaused(Map<Integer, Boolean> brokers, Recovery recovery) {
+        var heartbeats = checker.sources().administration().heartbeats(clusterId());
+        return Heartbeats.brokersWithout(brokers, heartbeats, recovery::isAcknowledgedBy)
+                .isEmpty();
     }
 
     private void repairRows(Recovery recovery, Set<PartitionKey> leaderless) {

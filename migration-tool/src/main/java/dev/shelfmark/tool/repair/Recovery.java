@@ -1,45 +1,31 @@
 package dev.shelfmark.tool.repair;
 
-import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.store.cluster.CoordinationState;
-import dev.shelfmark.store.cluster.DatabaseServer;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
-import dev.shelfmark.tool.support.cluster.Heartbeats;
 import dev.shelfmark.tool.support.cluster.Refusals;
-import dev.shelfmark.tool.support.failure.CommandException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.UUID;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Keeps a catalogue closed to brokers and to other recoveries, until {@link #open} is called. If the recovery fails or
- * is killed, the catalogue stays closed, and the cluster's record says that the repair has not finished.
+ * Pauses tiered storage for a whole cluster while {@code repair} rewrites its catalogue, until {@link #open} is called. If the
+ * repair fails or is killed, tiered storage stays paused, and the cluster's record says that the repair has not finished.
  */
 final class Recovery implements AutoCloseable {
 
     private static final String UNFINISHED_NOTE = "'shelfmark repair' has not finished";
     private static final String RECONCILED_NOTE = "reconciled with the remote storage";
 
-    private final StoreAdministration administration;
     private final ClusterRecords records;
     private final RenewedClaim claim;
+    private final CatalogueIdentity identity;
     private ClusterRecord cluster;
-
-    /** The server that takes the recovery's writes. */
-    private final DatabaseServer server;
 
     /** Closes a cluster's catalogue. Registers the cluster if it is unknown. */
     Recovery(
@@ -48,7 +34,6 @@ final class Recovery implements AutoCloseable {
             String clusterId,
             Supplier<BulkLoader> claiming,
             Duration renewal) {
-        this.administration = administration;
         this.records = records;
         records.registerIfUnknown(
                 clusterId, ClusterState.RESTORING, CatalogueCondition.REPAIR_UNFINISHED, UNFINISHED_NOTE);
@@ -57,33 +42,18 @@ final class Recovery implements AutoCloseable {
         try {
             cluster = records.move(
                     cluster, ClusterState.RESTORING, CatalogueCondition.REPAIR_UNFINISHED, UNFINISHED_NOTE);
-            // Only after closing: the discarded state may have held quarantines, and this recovery's proof replaces
-            // them.
+            // Only now: the discarded state may have held quarantines, which this recovery's proof replaces.
             administration.discardUnreadableCoordination(clusterId);
-            if (readServer().isEmpty()) {
-                // Only a catalogue with an id reports its server. A broker may create the id first, which is as good.
-                administration.replaceCatalogueId(
-                        clusterId, Optional.empty(), TextualId.of(UUID.randomUUID()), Set.of());
-            }
-            server = readServer().orElseThrow(Recovery::failedOver);
+            identity = new CatalogueIdentity(administration, clusterId);
         } catch (RuntimeException e) {
             close();
             throw e;
         }
     }
 
-    /**
-     * Waits until all running brokers have acknowledged the closure, or one broker has refused the catalogue, which stops
-     * all of them. A refusal names the catalogue id that the broker expects, and {@link #open} must replace that id.
-     *
-     * @return false if the time ran out
-     */
-    boolean awaitBrokers(Map<Integer, Boolean> brokers, Supplier<Refusals> refusals, BrokerWait wait) {
-        Predicate<BrokerHeartbeat> stopped = beat -> beat.acknowledgedRevision() == cluster.revision();
-        return wait.until(
-                () -> Heartbeats.brokersWithout(brokers, administration.heartbeats(cluster.clusterId()), stopped)
-                                .isEmpty()
-                        || refusals.get().isCatalogueRefused());
+    /** Whether a broker has seen that it must pause. */
+    boolean isAcknowledgedBy(BrokerHeartbeat heartbeat) {
+        return heartbeat.acknowledgedRevision() == cluster.revision();
     }
 
     /** Fails if the catalogue is no longer closed, or someone else recovers it. */
@@ -99,18 +69,7 @@ final class Recovery implements AutoCloseable {
      */
     void writeBarrier() {
         cluster = records.move(cluster, ClusterState.RESTORING, CatalogueCondition.REPAIR_UNFINISHED, UNFINISHED_NOTE);
-        if (readServer().map(server::differsFrom).orElse(true)) {
-            throw failedOver();
-        }
-    }
-
-    private static CommandException failedOver() {
-        return CommandException.refused(
-                "the catalogue stays closed: the database has failed over during the repair; run this again");
-    }
-
-    private Optional<DatabaseServer> readServer() {
-        return administration.coordination(cluster.clusterId()).map(CoordinationState::server);
+        identity.requireSameServer();
     }
 
     /** Records that the catalogue agrees with the bucket, and leaves it closed. */
@@ -127,26 +86,15 @@ final class Recovery implements AutoCloseable {
      */
     void open(Refusals refusals, List<QuarantinedPartition> unproved, PartitionLocker locker) {
         writeBarrier();
-        replaceId(administration.coordination(cluster.clusterId()).orElseThrow(Recovery::failedOver), refusals);
+        if (!identity.replaceId(refusals.seenIds())) {
+            throw claim.takenOver();
+        }
         if (!unproved.isEmpty()) {
             locker.add(unproved);
         }
         // The new id and the lock must not be lost either.
         writeBarrier();
         cluster = records.move(cluster, ClusterState.READY, CatalogueCondition.RECONCILED, RECONCILED_NOTE);
-    }
-
-    private void replaceId(CoordinationState coordination, Refusals refusals) {
-        Set<String> replaced = new TreeSet<>(refusals.seenIds());
-        replaced.add(coordination.catalogueId());
-        replaced.addAll(coordination.replaces());
-        if (!administration.replaceCatalogueId(
-                cluster.clusterId(),
-                Optional.of(coordination.catalogueId()),
-                TextualId.of(UUID.randomUUID()),
-                replaced)) {
-            throw claim.takenOver();
-        }
     }
 
     @Override

@@ -1,0 +1,52 @@
+package dev.shelfmark.tool.migrate;
+
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** Ends a run of {@code migrate} or {@code rollback} when the operator stops it, or when uploads have paused for too long. */
+final class Cancellation {
+
+    private final Brokers kafka;
+    private final MigrationOptions options;
+    private final ToolContext context;
+    private @Nullable Deadline deadline;
+
+    Cancellation(Brokers kafka, MigrationOptions options, ToolContext context) {
+        this.kafka = kafka;
+        this.options = options;
+        this.context = context;
+    }
+
+    /** Limits what follows, calls to Kafka included. */
+    Deadline endIn(Duration limit) {
+        Deadline end = Deadline.in(limit);
+        deadline = end;
+        kafka.endBy(end);
+        return end;
+    }
+
+    boolean stopped() {
+        return context.stopped().getAsBoolean() || Thread.currentThread().isInterrupted();
+    }
+
+    /** Fails if the command was asked to stop, or the cluster has drained for too long. */
+    void check() {
+        if (stopped() || (deadline != null && deadline.passed())) {
+            throw CommandException.refused(
+                    stopped()
+                            ? "stopped; run the same command again to continue"
+                            : "the deadline of " + options.deadline().toSeconds()
+                                    + " s passed; give a longer --deadline");
+        }
+    }
+
+    /** Sleeps, and fails as soon as {@link #check} does. */
+    void pause(Duration length) {
+        Deadline.in(deadline == null ? length : deadline.left(length)).await(this::stopped);
+        check();
+    }
+}

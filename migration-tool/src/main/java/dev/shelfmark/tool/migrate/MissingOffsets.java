@@ -1,0 +1,56 @@
+package dev.shelfmark.tool.migrate;
+
+import dev.shelfmark.tool.support.cluster.Coverage;
+import dev.shelfmark.tool.support.failure.CommandException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.TopicIdPartition;
+
+/** Finds offsets that brokers have deleted from their disks as tiered, and for which the import has found no segment. */
+final class MissingOffsets {
+
+    private MissingOffsets() {}
+
+    /**
+     * Fails if brokers have offsets in the remote storage only for which the catalogue has no segment, beyond what the
+     * operator accepts.
+     *
+     * @param catchUp brings in what brokers have tiered meanwhile; only what is missing before and after it counts
+     */
+    static void requireNone(Migration run, Runnable catchUp) {
+        Optional<Obstacle> missing = find(run, catchUp);
+        if (missing.filter(Obstacle::blocks).isPresent()) {
+            throw CommandException.refused(missing.orElseThrow().text());
+        }
+        missing.ifPresent(accepted -> run.progress.line("warning  " + accepted.text()));
+    }
+
+    /** Returns what {@link #requireNone} refuses, or as a warning what the operator has accepted. */
+    static Optional<Obstacle> find(Migration run, Runnable catchUp) {
+        Map<TopicIdPartition, Long> lastMissing = new HashMap<>();
+        Coverage.gaps(run.kafka, run.store).forEach(gap -> lastMissing.merge(gap.partition(), gap.end(), Math::max));
+        if (lastMissing.isEmpty()) {
+            return Optional.empty();
+        }
+        catchUp.run();
+        List<Coverage.Gap> gaps = Coverage.gaps(run.kafka, run.store).stream()
+                .filter(gap -> gap.start() <= lastMissing.getOrDefault(gap.partition(), -1L))
+                .toList();
+        if (gaps.isEmpty()) {
+            return Optional.empty();
+        }
+        long offsets =
+                gaps.stream().mapToLong(gap -> gap.end() - gap.start() + 1).sum();
+        String missing = "no segment is known for " + offsets + " tiered offsets: " + Coverage.describe(gaps);
+        if (offsets <= run.options.acceptedMissing) {
+            return Optional.of(Obstacle.warning(Obstacle.Kind.MISSING_OFFSETS, missing, "You have accepted that"));
+        }
+        return Optional.of(Obstacle.error(
+                Obstacle.Kind.MISSING_OFFSETS,
+                missing,
+                "Restart no broker yet: " + Migration.RECOVERY
+                        + ". To continue without them, add --accept-missing-offsets " + offsets));
+    }
+}

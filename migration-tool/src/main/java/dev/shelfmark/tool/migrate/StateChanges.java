@@ -1,0 +1,115 @@
+package dev.shelfmark.tool.migrate;
+
+import dev.shelfmark.store.admin.BulkLoader;
+import dev.shelfmark.store.cluster.CatalogueCondition;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.support.cluster.ClusterRecords;
+import dev.shelfmark.tool.support.cluster.StateMeaning;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.console.ProgressDisplay;
+import dev.shelfmark.tool.support.failure.CommandException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes the cluster's state on behalf of one run of {@code migrate} or {@code rollback}.
+ *
+ * <p>This is optimistic locking: the run remembers the cluster's record as it last saw it, and each write requires that record.
+ * So if two operators migrate at once, the first change by one of them stops the other at its next write.
+ */
+final class StateChanges {
+
+    private final ClusterRecords records;
+    private final String clusterId;
+    private final ProgressDisplay progress;
+    private final Cancellation cancellation;
+    private @Nullable ClusterRecord record;
+
+    StateChanges(ClusterRecords records, String clusterId, ProgressDisplay progress, Cancellation cancellation) {
+        this.records = records;
+        this.clusterId = clusterId;
+        this.progress = progress;
+        this.cancellation = cancellation;
+    }
+
+    /** Fails unless this login may change clusters' records. Changes nothing: no record precedes this revision. */
+    void tryOwnersPrivileges() {
+        Optional<ClusterRecord> unused =
+                records.put(clusterId, ClusterState.IMPORTING, CatalogueCondition.ORDINARY, Long.MAX_VALUE, "");
+    }
+
+    /** Returns the cluster's state; empty if the store, which must have a schema, has no record of the cluster. */
+    Optional<ClusterState> stored() {
+        return records.find(clusterId).map(ClusterRecord::state);
+    }
+
+    /** Registers the cluster as importing. */
+    void register() {
+        boolean unused = records.registerIfUnknown(
+                clusterId, ClusterState.IMPORTING, CatalogueCondition.ORDINARY, "shelfmark migrate");
+    }
+
+    /** The cluster's record as this run first read it, or last wrote it. */
+    ClusterRecord record() {
+        if (record == null) {
+            record = records.get(clusterId);
+        }
+        return record;
+    }
+
+    /** Writes the record's next revision, unless someone else has. */
+    void move(ClusterState to, String note) {
+        move(to, record().condition().afterOtherChange(), note);
+    }
+
+    /** Same as {@link #move(ClusterState, String)}, with a condition of the caller's choice. */
+    void move(ClusterState to, CatalogueCondition condition, String note) {
+        requireUnchangedRecord();
+        record = records.put(clusterId, to, condition, record().revision() + 1, note)
+                .orElseThrow(() -> changedMeanwhile(records.get(clusterId)));
+    }
+
+    /**
+     * Fails if the record has changed. Call it before each write to the topic. The revision alone does not tell: after a
+     * failover has lost it, another run can write the same one.
+     */
+    void requireUnchangedRecord() {
+        ClusterRecord own = record();
+        ClusterRecord stored = records.get(clusterId);
+        if (!stored.equals(own)) {
+            throw changedMeanwhile(stored);
+        }
+    }
+
+    private CommandException changedMeanwhile(ClusterRecord stored) {
+        String what = stored.revision() > record().revision()
+                ? "someone else changed the cluster's record meanwhile: "
+                : "the database has lost a change of the cluster's record, as in a failover: ";
+        return CommandException.refused(what + describe(stored) + "; 'shelfmark state' shows the next step");
+    }
+
+    /** Gives the brokers the long lease again if the record says that a rollback is being prepared. That ends the rollback. */
+    void restoreLongLease(String note) {
+        if (record().preparingRollback()) {
+            move(ClusterState.READY, note);
+            progress.line("the cluster stays ready, and its brokers outlast an outage of the database as before");
+        }
+    }
+
+    /** The failure for a state from which this command cannot begin. */
+    CommandException wrongState() {
+        return CommandException.refused(describe(record()) + "; 'shelfmark state' shows the next step");
+    }
+
+    static String describe(ClusterRecord record) {
+        return "cluster " + record.clusterId() + " is " + StateMeaning.name(record.state())
+                + (record.state() == ClusterState.BRIDGED ? " (rolled back)" : "") + " since "
+                + Formats.time(record.changedAt()) + ", by " + record.changedBy();
+    }
+
+    /** Claims the right to import in the present state. */
+    BulkLoader claim() {
+        return records.claim(clusterId, record().state(), progress::line, cancellation::check);
+    }
+}

@@ -1,0 +1,75 @@
+package dev.shelfmark.tool.migrate;
+
+import dev.shelfmark.tool.support.cluster.CutoverMarker;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.MetadataTopic;
+import dev.shelfmark.tool.support.kafka.TopicInfo;
+import java.util.Map;
+import java.util.Optional;
+
+/** Kafka's metadata topic as {@code migrate} and {@code rollback} use it. Each call asks the brokers again. */
+final class TopicAccess {
+
+    private final Brokers kafka;
+    private final StateChanges state;
+    private final Cancellation cancellation;
+
+    TopicAccess(Brokers kafka, StateChanges state, Cancellation cancellation) {
+        this.kafka = kafka;
+        this.state = state;
+        this.cancellation = cancellation;
+    }
+
+    /** Describes the metadata topic. Fails if it is missing or compacted. */
+    MetadataTopic describe() {
+        MetadataTopic topic = kafka.metadataTopic()
+                .orElseThrow(() -> CommandException.refused(
+                        "the cluster has no topic " + MetadataTopic.NAME + " any more; run the same command again"));
+        refuse(KafkaRules.compaction(topic.settings()));
+        return topic;
+    }
+
+    /** Fails unless the metadata topic accepts and keeps all records. Its settings may change while brokers are restarted. */
+    void requireUsable() {
+        TopicInfo settings = describe().settings();
+        refuse(KafkaRules.retention(settings));
+        refuse(KafkaRules.messageSize(settings));
+    }
+
+    private static void refuse(Optional<Obstacle> obstacle) {
+        if (obstacle.isPresent()) {
+            throw CommandException.refused(obstacle.get().text());
+        }
+    }
+
+    /** Creates the metadata topic of a ready cluster that has none, if the operator has said how. */
+    void createIfAsked(MigrationOptions options) {
+        Integer partitions = options.createTopic;
+        if (partitions == null || kafka.hasMetadataTopic()) {
+            return;
+        }
+        CutoverMarker.createTopic(kafka, partitions, cancellation::check);
+    }
+
+    /** Counts the partitions that end with a cutover marker. */
+    int countMarkers() {
+        return CutoverMarker.count(kafka, describe());
+    }
+
+    /** Appends a cutover marker to each partition, and returns the offset after it by partition. */
+    Map<Integer, Long> putMarkers() {
+        CutoverMarker.put(kafka, describe(), state::requireUnchangedRecord);
+        return describe().ends();
+    }
+
+    /** Returns the obstacle that a cutover marker is for an import. */
+    Obstacle outdated() {
+        return Obstacle.error(
+                Obstacle.Kind.TOPIC_FENCED,
+                "cluster " + kafka.clusterId() + " was migrated before: " + MetadataTopic.NAME
+                        + " is marked as out of date, and lacks what was tiered since",
+                "If this database is another one or an older copy, check --config. If the catalogue is gone, "
+                        + Migration.RECOVERY);
+    }
+}

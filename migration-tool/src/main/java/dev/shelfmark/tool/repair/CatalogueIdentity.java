@@ -1,0 +1,62 @@
+package dev.shelfmark.tool.repair;
+
+import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.CoordinationState;
+import dev.shelfmark.store.cluster.DatabaseServer;
+import dev.shelfmark.tool.support.failure.CommandException;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+
+/** Which catalogue a recovery works on: its id, and the database server that takes the recovery's writes. */
+final class CatalogueIdentity {
+
+    private final StoreAdministration administration;
+    private final String clusterId;
+    private final DatabaseServer server;
+
+    /** Remembers the present server, and gives the catalogue an id if it has none. */
+    CatalogueIdentity(StoreAdministration administration, String clusterId) {
+        this.administration = administration;
+        this.clusterId = clusterId;
+        if (administration.coordination(clusterId).isEmpty()) {
+            // Only a catalogue with an id reports its server. A broker may create the id first, which is as good.
+            administration.replaceCatalogueId(clusterId, Optional.empty(), TextualId.of(UUID.randomUUID()), Set.of());
+        }
+        this.server = read().server();
+    }
+
+    /** Fails if the database has failed over since the recovery began. */
+    void requireSameServer() {
+        if (server.differsFrom(read().server())) {
+            throw failedOver();
+        }
+    }
+
+    /**
+     * Gives the catalogue a new id, which tells brokers to forget what they have seen under the old one.
+     *
+     * @param expectedByBrokers further ids that the new one replaces, for example that of a lost database
+     * @return false if somebody else has changed the id meanwhile
+     */
+    boolean replaceId(Collection<String> expectedByBrokers) {
+        CoordinationState coordination = read();
+        Set<String> replaced = new TreeSet<>(expectedByBrokers);
+        replaced.add(coordination.catalogueId());
+        replaced.addAll(coordination.replaces());
+        return administration.replaceCatalogueId(
+                clusterId, Optional.of(coordination.catalogueId()), TextualId.of(UUID.randomUUID()), replaced);
+    }
+
+    private CoordinationState read() {
+        return administration.coordination(clusterId).orElseThrow(CatalogueIdentity::failedOver);
+    }
+
+    private static CommandException failedOver() {
+        return CommandException.refused(
+                "the catalogue stays closed: the database has failed over during the repair; run this again");
+    }
+}
