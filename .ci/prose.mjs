@@ -21,7 +21,7 @@ const known = await linter.getLintConfig();
 await linter.setLintConfig(Object.fromEntries(Object.keys(known).map(rule => [rule, rules.includes(rule)])));
 
 // Made from the code.
-const generated = ['command.md', 'configuration.md'];
+const generated = ['reference/command.md', 'reference/configuration.md'];
 const pages = readdirSync('docs', { recursive: true })
   .filter(page => page.endsWith('.md') && !generated.includes(page))
   .sort();

@@ -1,4 +1,4 @@
-# Alerts for brokers with Shelfmark. docs/monitoring.md says what each metric is. A counter appears with its first event, so what
+# Alerts for brokers with Shelfmark. docs/guides/monitoring.md says what each metric is. A counter appears with its first event, so what
 # was not there before counts, too.
 groups:
   - name: shelfmark

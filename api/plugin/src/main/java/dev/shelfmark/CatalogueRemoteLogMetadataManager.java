@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link RemoteLogMetadataManager} that keeps the metadata of tiered storage in a database. To use it, name it in
- * {@code remote.log.metadata.manager.class.name}. Its settings are in {@code docs/configuration.md}.
+ * {@code remote.log.metadata.manager.class.name}. Its settings are in {@code docs/reference/configuration.md}.
  *
  * <p>If a read cannot be answered now, it throws {@link ReplicaNotAvailableException}, which brokers and clients retry.
  * It never returns an empty answer instead. On the broker's remote-log-reader threads, the exception is delayed by a

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 final class AccessPoliciesTest {
 
     private static final String TABLE = "arn:aws:dynamodb:eu-central-1:123456789012:table/shelfmark";
-    private static final Path PAGE = Path.of("..", "docs", "dynamodb.md");
+    private static final Path PAGE = Path.of("..", "docs", "guides", "dynamodb.md");
     private static final String BEGIN = "<!-- policies: made by AccessPoliciesTest -->\n";
     private static final String END = "<!-- end of policies -->";
     private static final String WRITE = "shelfmark.docs.write";

@@ -131,7 +131,7 @@ final class DynamoDbAdministrationTest {
     /** The page's table has a key, tags and provisioned units; it also shows what a restored table lacks. */
     @Test
     void theTableOfTheDocumentationIsAcceptedAndCompleted() throws IOException {
-        String json = Files.readString(Path.of("..", "docs", "dynamodb-table.json"));
+        String json = Files.readString(Path.of("..", "docs", "reference", "dynamodb-table.json"));
         CreateTableRequest documented = JsonMapper.builder()
                 .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_PROPERTIES)
                 .build()

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The capacity units of each operation. docs/dynamodb.md computes the monthly bill from them. */
+/** The capacity units of each operation. docs/guides/dynamodb.md computes the monthly bill from them. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class DynamoDbCapacityTest {
 

@@ -101,7 +101,7 @@ final class DynamoDbPermissionsTest {
         PartitionKey key = Commits.partition();
         asBroker(store, key);
 
-        String page = Files.readString(Path.of("..", "docs", "dynamodb.md"));
+        String page = Files.readString(Path.of("..", "docs", "guides", "dynamodb.md"));
         int begin = page.indexOf("`dynamodb:LeadingKeys`");
         String narrowing = page.substring(begin, page.indexOf("\n\n", begin));
         Set<String> named = Pattern.compile("`([^`]+)`")

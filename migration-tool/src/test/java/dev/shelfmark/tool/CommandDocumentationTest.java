@@ -24,10 +24,10 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/** {@code docs/command.md} shows the help as it is; {@code -Dshelfmark.docs=write} brings it up to date. */
+/** {@code docs/reference/command.md} shows the help as it is; {@code -Dshelfmark.docs=write} brings it up to date. */
 class CommandDocumentationTest {
 
-    private static final Path DOCUMENT = Path.of("..", "docs", "command.md");
+    private static final Path DOCUMENT = Path.of("..", "docs", "reference", "command.md");
     private static final String TABLE = "\n| argument | meaning |\n|---|---|\n";
     private static final String GENERATED = "<!-- From here on generated from the command's own help. -->\n";
 

@@ -68,7 +68,9 @@ class FailuresTest {
         Result result = shell.runConfigured("state");
 
         assertOneLine(result, 3, "'shelfmark migrate'");
-        assertThat(result.err()).contains("'shelfmark init'", "docs/restore.md").doesNotContain("upgrade-schema");
+        assertThat(result.err())
+                .contains("'shelfmark init'", "docs/guides/restore.md")
+                .doesNotContain("upgrade-schema");
     }
 
     @Test

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/output.md} has a table for each constant list of columns, with the same fields in the same order. */
+/** {@code docs/reference/output.md} has a table for each constant list of columns, with the same fields in the same order. */
 final class OutputFieldsTest {
 
     private static final Pattern FIELD = Pattern.compile("(?m)^\\| `(\\w+)` \\|");
@@ -22,7 +22,7 @@ final class OutputFieldsTest {
     @Test
     void everyFieldOfEveryCommandIsDocumented() throws Exception {
         List<List<String>> documented = Stream.of(
-                        Files.readString(Path.of("../docs/output.md")).split("\n## ", -1))
+                        Files.readString(Path.of("../docs/reference/output.md")).split("\n## ", -1))
                 .skip(1)
                 .map(section -> FIELD.matcher(section)
                         .results()

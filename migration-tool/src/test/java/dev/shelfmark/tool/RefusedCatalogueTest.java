@@ -74,7 +74,7 @@ final class RefusedCatalogueTest {
         assertThat(shell.runConfigured(command.replace("DIRECTORY", directory.toString()))
                         .err())
                 .containsOnlyOnce(WARNING)
-                .contains("the database was rolled back", "docs/restore.md");
+                .contains("the database was rolled back", "docs/guides/restore.md");
     }
 
     @Test

@@ -42,7 +42,7 @@ final class IamLoginIT {
             <SessionToken>session</SessionToken><Expiration>2999-01-01T00:00:00Z</Expiration>
             </Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>""";
 
-    /** Opens the store with the settings of docs/postgresql.md, at the port in the first argument. */
+    /** Opens the store with the settings of docs/guides/postgresql.md, at the port in the first argument. */
     static final class Broker {
 
         private Broker() {}

@@ -73,7 +73,7 @@ final class FailoverScenario implements Scenario {
         this.random = new Random(seed);
     }
 
-    /** Has the one setting that docs/postgresql.md advises. */
+    /** Has the one setting that docs/guides/postgresql.md advises. */
     private static PgBouncer startPooler(LocalPostgres server) {
         return new PgBouncer(
                 server, PgBouncer.Mode.TRANSACTION, Map.of("broker", server.password()), "query_wait_timeout = 20");

@@ -299,7 +299,7 @@ public final class Quickstart implements Callable<Integer> {
                 StandardOpenOption.APPEND);
         narrator.say("    inspect it   export SHELFMARK_CONFIG=" + config);
         narrator.say("                 bin/shelfmark explain " + TOPIC);
-        narrator.say("                 docs/tutorial.md goes on from here");
+        narrator.say("                 docs/guides/tutorial.md goes on from here");
         narrator.say("    stop it      bin/quickstart --stop");
     }
 

@@ -259,7 +259,7 @@ record Failure(Kind kind, String code) {
 
     private String explainDenial(Throwable cause) {
         if (code.startsWith("AccessDenied")) {
-            return ": " + serviceMessage(cause) + "; compare the IAM policy with docs/dynamodb.md#permissions";
+            return ": " + serviceMessage(cause) + "; compare the IAM policy with docs/guides/dynamodb.md#permissions";
         }
         // Other answers are not quoted, because one about a wrong signature contains the request's session token.
         boolean blamesCredentials = code.equals(NO_CREDENTIALS) || (DENIALS.contains(code) && !code.startsWith("KMS"));

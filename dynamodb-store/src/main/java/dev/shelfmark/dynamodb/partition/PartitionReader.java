@@ -369,7 +369,7 @@ public final class PartitionReader {
     private StoreException.Unavailable stillBeingApplied() {
         return new StoreException.PartialCommit("read of " + key + " in DynamoDB table " + table.name()
                 + ": the last commit is only partly visible. It is still being applied, or the table was "
-                + "restored to a moment in its middle; if it lasts, see \"Restoring\" in docs/dynamodb.md");
+                + "restored to a moment in its middle; if it lasts, see \"Restoring\" in docs/guides/dynamodb.md");
     }
 
     private StoreException.Unavailable removedMeanwhile() {

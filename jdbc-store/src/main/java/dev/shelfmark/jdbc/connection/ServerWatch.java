@@ -77,7 +77,7 @@ public final class ServerWatch {
             if (isIdentifiable()) {
                 LOG.info(
                         "Cannot identify the PostgreSQL server ({}). A failover is detected only if it"
-                                + " loses commits; see docs/postgresql.md#failover",
+                                + " loses commits; see docs/guides/postgresql.md#failover",
                         e.getMessage());
             }
             switchTo(DatabaseServer.UNKNOWN);

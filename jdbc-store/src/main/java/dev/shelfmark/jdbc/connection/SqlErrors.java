@@ -30,7 +30,7 @@ public final class SqlErrors {
     public static final String INSUFFICIENT_PRIVILEGE = "42501";
 
     /** The page for a schema that has lost a table. */
-    public static final String DROPPED_TABLE = "docs/troubleshooting.md#a-table-was-dropped";
+    public static final String DROPPED_TABLE = "docs/guides/troubleshooting.md#a-table-was-dropped";
 
     /** SQLSTATE: the server accepts no changes. */
     static final String READ_ONLY = "25006";

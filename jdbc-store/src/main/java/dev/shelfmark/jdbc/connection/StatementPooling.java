@@ -36,7 +36,7 @@ final class StatementPooling {
         if (!namesPassThrough && driver.getPrepareThreshold() != 0 && findsDriversNames(pooled)) {
             namesPassThrough = true;
             LOG.info("The connection pooler does not keep prepared statements apart, so none are used;"
-                    + " see docs/postgresql.md#pgbouncer");
+                    + " see docs/guides/postgresql.md#pgbouncer");
         }
         if (namesPassThrough) {
             driver.setPrepareThreshold(0);

@@ -16,7 +16,7 @@ public record BrokerLogin(String user, boolean isOwners) {
     public static final List<String> ADVICE = List.of(
             "This catalogue has no role for brokers, so they will use the same login as this command. That works, but",
             "anyone who can read a broker's password can then change a cluster's state or drop the tables. A separate",
-            "role prevents that: see docs/install.md#a-database-with-a-single-login.");
+            "role prevents that: see docs/guides/install.md#a-database-with-a-single-login.");
 
     /** The usual role may exist for another catalogue of the same server, so its privileges decide. */
     private static final String USUAL_ROLE_MAY_WRITE =

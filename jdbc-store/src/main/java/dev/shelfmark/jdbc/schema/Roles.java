@@ -152,7 +152,7 @@ public final class Roles {
             statement.execute(statements);
             List<String> warnings = new ArrayList<>();
             for (SQLWarning warning = statement.getWarnings(); warning != null; warning = warning.getNextWarning()) {
-                warnings.add("PostgreSQL warns: " + warning.getMessage() + " (docs/postgresql.md#roles)");
+                warnings.add("PostgreSQL warns: " + warning.getMessage() + " (docs/guides/postgresql.md#roles)");
             }
             return warnings;
         } catch (PSQLException e) {
@@ -163,7 +163,7 @@ public final class Roles {
             if (error != null && SqlErrors.INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
                 throw new StoreException.AccessDenied(
                         "cannot create the roles and their schemas: " + error.getMessage() + "; nothing was changed: "
-                                + ADMINISTRATOR + ", and see docs/postgresql.md#without-a-superuser",
+                                + ADMINISTRATOR + ", and see docs/guides/postgresql.md#without-a-superuser",
                         e);
             }
             throw e;

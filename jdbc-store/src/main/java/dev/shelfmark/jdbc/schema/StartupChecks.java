@@ -202,7 +202,7 @@ public final class StartupChecks {
                             + ", but behind a pooler the role's limits apply, and the statement_timeout of " + role
                             + " is "
                             + actualMillis + " ms. Run this release's roles.sql, or set the limits on the role: see"
-                            + " docs/postgresql.md#pgbouncer");
+                            + " docs/guides/postgresql.md#pgbouncer");
         }
         return risks;
     }

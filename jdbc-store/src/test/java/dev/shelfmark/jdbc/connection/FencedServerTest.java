@@ -105,7 +105,7 @@ final class FencedServerTest {
         }
     }
 
-    /** Before PostgreSQL 14, a server does not report that it became read-only; docs/postgresql.md says what to do there. */
+    /** Before PostgreSQL 14, a server does not report that it became read-only; docs/guides/postgresql.md says what to do there. */
     private void assumePostgres14() {
         assumeThat(Integer.parseInt(old.query("show server_version_num").get(0)))
                 .isGreaterThanOrEqualTo(140_000);

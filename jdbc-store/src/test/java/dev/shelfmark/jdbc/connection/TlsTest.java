@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 final class TlsTest {
 
-    private static final Path PAGE = Path.of("..", "docs", "troubleshooting.md");
+    private static final Path PAGE = Path.of("..", "docs", "guides", "troubleshooting.md");
 
     @TempDir
     static Path directory;
@@ -84,7 +84,7 @@ final class TlsTest {
         return settings;
     }
 
-    /** The connection fails with these words, and docs/troubleshooting.md quotes the message. */
+    /** The connection fails with these words, and docs/guides/troubleshooting.md quotes the message. */
     private static void refused(String parameters, String... parts) {
         try (StoreAdministration administration = new JdbcStoreProvider()
                 .open(TestDatabase.context(

@@ -182,7 +182,7 @@ final class HistoryTest {
         }
     }
 
-    /** As brokers write it, partition after partition, a row at a time; docs/postgresql.md has the number. */
+    /** As brokers write it, partition after partition, a row at a time; docs/guides/postgresql.md has the number. */
     @Test
     void aChangeTakesAbout160BytesWithItsIndexes() {
         database.execute("""

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The segment table with hash partitioning, as docs/performance.md describes it for large catalogues. A row's ctid is then not unique. */
+/** The segment table with hash partitioning, as docs/design/performance.md describes it for large catalogues. A row's ctid is then not unique. */
 final class SegmentsInPartsTest {
 
     private final TestDatabase database = TestServer.shared().database();

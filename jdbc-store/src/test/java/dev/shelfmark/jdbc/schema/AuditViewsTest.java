@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** The views for SQL users: the queries of docs/audit.md, run as an auditor, and each anomaly that is planted. */
+/** The views for SQL users: the queries of docs/guides/audit.md, run as an auditor, and each anomaly that is planted. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class AuditViewsTest {
 
@@ -128,7 +128,7 @@ final class AuditViewsTest {
     @Test
     void theDocumentedQueriesAnswerTheirQuestions() throws IOException {
         Map<String, List<Map<String, String>>> answers = new LinkedHashMap<>();
-        Matcher queries = QUERY.matcher(Files.readString(Path.of("..", "docs", "audit.md")));
+        Matcher queries = QUERY.matcher(Files.readString(Path.of("..", "docs", "guides", "audit.md")));
         while (queries.find()) {
             answers.put(queries.group(1), ask(queries.group(2)));
         }

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Database administrators read the schema in {@code docs/schema.sql}, so that file must say what the migrations create. */
+/** Database administrators read the schema in {@code docs/reference/schema.sql}, so that file must say what the migrations create. */
 final class DocumentedSchemaTest {
 
     /** A line for each table, column, constraint and index in the current schema. */
@@ -35,10 +35,10 @@ final class DocumentedSchemaTest {
     void theFileDescribesWhatTheMigrationsCreate() throws IOException {
         TestDatabase database = TestServer.shared().database();
         database.execute("create schema documented; set search_path = documented;"
-                + Files.readString(Path.of("../docs/schema.sql")));
+                + Files.readString(Path.of("../docs/reference/schema.sql")));
 
         assertThat(describe(database, "documented"))
-                .as("docs/schema.sql")
+                .as("docs/reference/schema.sql")
                 .hasSizeGreaterThan(100)
                 .containsExactlyInAnyOrderElementsOf(describe(database, "shelfmark"));
     }

@@ -153,7 +153,7 @@ final class PrivilegesTest {
         }
     }
 
-    /** As docs/postgresql.md grants them. */
+    /** As docs/guides/postgresql.md grants them. */
     @Test
     void aRoleWithOnlyTheViewsSeesNoCustomMetadata() throws SQLException {
         database.execute("create role readers login password 'readers'");
@@ -484,7 +484,7 @@ final class PrivilegesTest {
     @Test
     void theDocumentationAltersOnlyRolesThatTheScriptCreates() throws IOException {
         String script = Files.readString(Path.of("src/main/resources/dev/shelfmark/jdbc/schema/roles.sql"));
-        assertThat(Files.readAllLines(Path.of("..", "docs", "postgresql.md")))
+        assertThat(Files.readAllLines(Path.of("..", "docs", "guides", "postgresql.md")))
                 .filteredOn(line -> line.strip().startsWith("alter role "))
                 .isNotEmpty()
                 .allSatisfy(line -> assertThat(script)

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
             "Finds what is wrong with the catalogue. It compares the rows with the brokers' logs and with the"
                     + " bucket's objects, if these are named. For each finding it prints the severity and the remedy."
                     + " Run a remedy with the same brokers and bucket."
-                    + " docs/findings.md explains each kind.",
+                    + " docs/reference/findings.md explains each kind.",
             "Without a store it checks __remote_log_metadata instead, and needs neither a database nor the plugin.",
             "Changes nothing. Needs Describe on every topic, and with a store an auditor's privileges. The exit code is 1 if"
                     + " it finds something, or cannot examine something."

@@ -5,12 +5,12 @@ import java.util.stream.Stream;
 
 /**
  * The kinds of findings: one for each thing that an operator must do. A kind has one or more {@link FindingCause}s. The
- * commands, the report and docs/findings.md take their texts from here, and show findings in this order.
+ * commands, the report and docs/reference/findings.md take their texts from here, and show findings in this order.
  */
 public enum FindingType {
     CLOSED(
             "The catalogue is closed: brokers do not upload, delete or read tiered data.",
-            "Do not restart brokers. Unless a repair is already running, follow docs/restore.md."),
+            "Do not restart brokers. Unless a repair is already running, follow docs/guides/restore.md."),
     FOREIGN_BROKER(
             "A broker that is not part of this Kafka cluster uses the catalogue.",
             "If another cluster has the same id, such as a copy made from snapshots, stop that cluster: it"
@@ -46,7 +46,7 @@ public enum FindingType {
     DAMAGED_SEGMENT(
             "The objects of a segment are damaged, or cannot be read.",
             "Restore the objects from the archive, an earlier version or a copy, and run the command"
-                    + " again. If you cannot, follow docs/repair.md#give-up-a-damaged-segment."),
+                    + " again. If you cannot, follow docs/guides/repair.md#give-up-a-damaged-segment."),
     SEGMENT_NOT_DECRYPTED(
             "The storage plugin cannot decrypt a segment: a key is wrong, or the objects are damaged.",
             "Give the storage plugin every key that it has ever used. If the keys open other segments of"
@@ -61,11 +61,11 @@ public enum FindingType {
             "Brokers count offsets as tiered that no readable segment holds. The records are still on the"
                     + " brokers' disks, but are not uploaded again, and local retention will delete them.",
             "Set the topic's local.retention.ms and local.retention.bytes to -2 now, and keep its leaders"
-                    + " where they are. Then follow docs/repair.md#save-records-that-only-the-brokers-have."),
+                    + " where they are. Then follow docs/guides/repair.md#save-records-that-only-the-brokers-have."),
     GAP(
             "No readable segment holds some tiered offsets.",
             "'shelfmark check' with the bucket finds the objects if they exist; then"
-                    + " follow docs/restore.md. Otherwise it prints how to move consumers past the gap."),
+                    + " follow docs/guides/restore.md. Otherwise it prints how to move consumers past the gap."),
     STALLED_UPLOAD(
             "A partition's uploads hang, fail or do not begin, so the brokers' disks fill up.",
             "'shelfmark explain' shows the partition."),

@@ -18,7 +18,7 @@ import org.apache.kafka.common.errors.AuthorizationException;
 final class Cutover implements Switchover.Work {
     private static final Duration RENEWAL = Duration.ofSeconds(10);
     private static final String START_AGAIN =
-            "The topic is still the source of truth; import it into an empty catalogue (docs/migration.md#start-again)";
+            "The topic is still the source of truth; import it into an empty catalogue (docs/guides/migration.md#start-again)";
 
     private final Migration run;
     private final SkippedEvents skipped;

@@ -121,7 +121,7 @@ final class KafkaRules {
         if (!leaderless.isEmpty()) {
             String otherwise = goal == Goal.IMPORT || goal == Goal.CUTOVER
                     ? Migration.RECOVERY
-                    : "replace the topic (docs/migration.md#replace-the-topic)";
+                    : "replace the topic (docs/guides/migration.md#replace-the-topic)";
             return List.of(Obstacle.error(
                     Kind.TOPIC_WITHOUT_LEADER,
                     "there is no leader for " + Obstacles.some(leaderless),

@@ -20,7 +20,7 @@ import org.apache.kafka.common.errors.RetriableException;
 final class Migration {
     /** The way out wherever metadata is missing but the objects are not. */
     static final String RECOVERY = "'shelfmark repair --bucket' brings back every segment whose objects exist"
-            + " (docs/migration.md#metadata-is-missing)";
+            + " (docs/guides/migration.md#metadata-is-missing)";
 
     /** The pause between two polls. */
     static final Duration POLL = Duration.ofMillis(200);

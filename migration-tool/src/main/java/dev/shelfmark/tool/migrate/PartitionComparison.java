@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares all answers about one partition in which Kafka's cache and the catalogue could differ. The differences that
- * docs/differences.md explains do not count.
+ * docs/reference/differences.md explains do not count.
  */
 final class PartitionComparison {
 

@@ -202,8 +202,9 @@ final class Switchover {
             throw CommandException.as(
                     e,
                     refusal()
-                            .orElse(state + ", but not every broker uses " + source + ": " + e.getMessage()
-                                    + ". Check its settings and its log (docs/migration.md#the-cutover-marker)"));
+                            .orElse(
+                                    state + ", but not every broker uses " + source + ": " + e.getMessage()
+                                            + ". Check its settings and its log (docs/guides/migration.md#the-cutover-marker)"));
         }
         run.progress.line(state + "; every running broker uses " + source);
         for (int broker : brokers.notRunning()) {

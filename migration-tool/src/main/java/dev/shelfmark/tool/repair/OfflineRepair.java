@@ -96,7 +96,7 @@ record OfflineRepair(
             repairRows(recovery, Set.of());
             recovery.markReconciled();
         }
-        session.print("the catalogue stays closed, because no broker was asked; see docs/restore.md");
+        session.print("the catalogue stays closed, because no broker was asked; see docs/guides/restore.md");
     }
 
     /**
@@ -116,8 +116,9 @@ record OfflineRepair(
             try (RepairPass pass = RepairPass.previewing(session, checker, policy)) {
                 pass.showUnrepaired(scope);
             }
-            throw reason.toRefusal("The repair would have to close the catalogue, and it would stay closed: "
-                    + why.get() + ". Nothing was changed; to close the catalogue anyway, follow docs/restore.md");
+            throw reason.toRefusal(
+                    "The repair would have to close the catalogue, and it would stay closed: " + why.get()
+                            + ". Nothing was changed; to close the catalogue anyway, follow docs/guides/restore.md");
         }
     }
 

@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
             "A partition that is quarantined or has lost rows is repaired while brokers use all others: the"
                     + " command adds the missing rows from the bucket, verifies that they cover the leader's log, and ends"
                     + " the quarantine. A catalogue that is lost, or refused by brokers, is closed and recovered as a whole"
-                    + " (docs/restore.md). Both need the brokers and the bucket.",
+                    + " (docs/guides/restore.md). Both need the brokers and the bucket.",
             "Needs the owner's privileges. If a run was stopped, run it again. The exit code is 1 if something"
                     + " needs your decision, if records still cannot be read, or if something cannot be examined."
         },
@@ -138,7 +138,7 @@ public final class RepairCommand extends ToolCommand {
                     + " objects are in " + index.bucket()
                     + ". If this cluster is a copy of one that still runs, they are the"
                     + " original's, and this cluster's retention and topic deletions would delete them. A copy needs a bucket or"
-                    + " prefix of its own: see docs/lifecycle.md#copy-a-cluster");
+                    + " prefix of its own: see docs/guides/lifecycle.md#copy-a-cluster");
         }
     }
 

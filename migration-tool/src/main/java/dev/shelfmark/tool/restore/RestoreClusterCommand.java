@@ -169,7 +169,7 @@ public final class RestoreClusterCommand extends ToolCommand {
         acceptedLoss().requireCovers(restore.proposal());
         if (lost.state() == ClusterState.READY) {
             err().println("warning: this plan trusts the database. If that is a backup, later segments are lost unless"
-                    + " you first run 'shelfmark repair' with the bucket (docs/restore.md)");
+                    + " you first run 'shelfmark repair' with the bucket (docs/guides/restore.md)");
         }
         if (confirmation.isGiven()) {
             restore.execute(context(), progress());
@@ -199,7 +199,7 @@ public final class RestoreClusterCommand extends ToolCommand {
         if (scramFile == null) {
             nodes.stream().filter(Node::usesScram).findFirst().ifPresent(node -> {
                 throw CommandException.usage(node + " uses SCRAM, but its users were lost with the cluster, so nobody"
-                        + " could log in; list them in a file, and add --scram-file (docs/restore.md)");
+                        + " could log in; list them in a file, and add --scram-file (docs/guides/restore.md)");
             });
             return List.of();
         }

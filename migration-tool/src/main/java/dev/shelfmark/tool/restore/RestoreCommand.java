@@ -10,8 +10,9 @@ import picocli.CommandLine.Command;
         name = "restore",
         subcommands = {RestoreClusterCommand.class, RestoreFinishCommand.class, RestoreTopicCommand.class},
         synopsisSubcommandLabel = "COMMAND",
-        description = "Restores a Kafka cluster that has lost all its disks (docs/restore.md), or a deleted topic"
-                + " (docs/restore-topic.md), from the bucket.",
+        description =
+                "Restores a Kafka cluster that has lost all its disks (docs/guides/restore.md), or a deleted topic"
+                        + " (docs/guides/restore-topic.md), from the bucket.",
         footer = {"", "Example:", "  shelfmark restore cluster --help"})
 public final class RestoreCommand implements Callable<Integer> {
     @Override

@@ -94,7 +94,7 @@ final class RowTransfer {
         if (lost.state() != ClusterState.READY && !reconciled) {
             throw CommandException.refused(
                     "cluster " + lost.clusterId() + " is " + StateMeaning.name(lost.state())
-                            + ", so its catalogue may lack segments; first run 'shelfmark repair' with the bucket until it succeeds (docs/restore.md)");
+                            + ", so its catalogue may lack segments; first run 'shelfmark repair' with the bucket until it succeeds (docs/guides/restore.md)");
         }
         List<String> refusals =
                 Refusals.read(administration, lost.clusterId(), context.now()).ofCatalogue();
@@ -114,7 +114,7 @@ final class RowTransfer {
         if (why.isPresent()) {
             throw CommandException.refused(
                     why.get() + ". So the catalogue of cluster " + clusterId + " may lack segments;"
-                            + " first close it, and run 'shelfmark repair' with the bucket until it succeeds (docs/restore.md)");
+                            + " first close it, and run 'shelfmark repair' with the bucket until it succeeds (docs/guides/restore.md)");
         }
     }
 

@@ -9,10 +9,10 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/findings.md} has the table of kinds; {@code -Dshelfmark.docs=write} brings it up to date. */
+/** {@code docs/reference/findings.md} has the table of kinds; {@code -Dshelfmark.docs=write} brings it up to date. */
 final class FindingTypeTest {
 
-    private static final Path PAGE = Path.of("..", "docs", "findings.md");
+    private static final Path PAGE = Path.of("..", "docs", "reference", "findings.md");
     private static final String CAUSES = """
 
             ## Causes

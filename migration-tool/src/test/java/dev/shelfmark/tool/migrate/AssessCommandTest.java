@@ -88,7 +88,8 @@ class AssessCommandTest extends MigratingCluster {
         assertThat(found.findValues("defaultHeapBytes")).map(JsonNode::asLong).containsExactly(3 * 583L, 3 * 583L);
         assertThat(found.findValues("shelfmarkHeapBytes")).map(JsonNode::asLong).containsExactly(3 * 81L, 0L);
         assertThat(found.at("/catalogue/segmentsPerDay").asLong()).isEqualTo(2);
-        // By the formula of docs/dynamodb.md: 0.42 for two brokers, 0.11 for their records, and 0.35 for the rest.
+        // By the formula of docs/guides/dynamodb.md: 0.42 for two brokers, 0.11 for their records, and 0.35 for the
+        // rest.
         assertThat(found.at("/catalogue/dynamoDbDollarsPerMonth").asDouble()).isEqualTo(0.88);
         assertThat(found.get("findings").findValuesAsText("cause")).containsExactly("DANGLING_COPY");
         assertThat(found.get("obstacles")).isEmpty();
@@ -178,7 +179,7 @@ class AssessCommandTest extends MigratingCluster {
     void everyFieldOfItsJsonIsDocumented() throws IOException {
         smallCluster();
         shell.brokers.retentionMs = 1_000;
-        String page = Files.readString(Path.of("../docs/assess.md"));
+        String page = Files.readString(Path.of("../docs/guides/assess.md"));
 
         assertThat(Pattern.compile("\"(\\w+)\":").matcher(json(1).toString()).results())
                 .isNotEmpty()

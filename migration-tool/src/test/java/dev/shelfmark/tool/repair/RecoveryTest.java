@@ -48,9 +48,9 @@ final class RecoveryTest extends TieredCluster {
         super(directory);
     }
 
-    /** Runs the commands below a heading of docs/restore.md, with this test's names for its examples. */
+    /** Runs the commands below a heading of docs/guides/restore.md, with this test's names for its examples. */
     private void follow(String heading) throws IOException {
-        String page = Files.readString(Path.of("..", "docs", "restore.md"));
+        String page = Files.readString(Path.of("..", "docs", "guides", "restore.md"));
         int start = page.indexOf(heading + "\n");
         List<String> commands = page.substring(start, page.indexOf("\n## ", start))
                 .replaceAll("\\\\\n\\s*", "")
@@ -92,7 +92,7 @@ final class RecoveryTest extends TieredCluster {
         brokerRefuses();
         for (String command : List.of("state", "state --brokers", "topics", "explain orders", "check")) {
             assertThat(shell.runConfigured(command).terminal())
-                    .contains("no broker uses the catalogue", "docs/restore.md");
+                    .contains("no broker uses the catalogue", "docs/guides/restore.md");
         }
         assertThat(causes()).containsExactly("REFUSED_BY_BROKER", "MISSING_ROW", "EXPIRED_ROW");
 

@@ -74,7 +74,7 @@ public final class PartitionIndex {
             throw new StoreException.Corrupt(
                     "partition " + key + " has " + size + " live segments, but its head counts "
                             + head.liveSegments() + " at version " + head.version()
-                            + "; run 'shelfmark repair', and see docs/repair.md",
+                            + "; run 'shelfmark repair', and see docs/guides/repair.md",
                     null);
         }
     }

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 final class HeapEstimate {
 
-    /** The measurement of docs/performance.md, and an allowance for custom metadata. */
+    /** The measurement of docs/design/performance.md, and an allowance for custom metadata. */
     static final long BYTES_PER_SEGMENT = 700;
 
     /** The rest of the free heap is left to the broker and its garbage collector. */

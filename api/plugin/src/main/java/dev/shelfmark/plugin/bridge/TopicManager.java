@@ -205,7 +205,7 @@ final class TopicManager {
             LOG.warn(
                     "Kafka's own metadata manager cannot start on this broker: {}. The broker needs it before a cutover"
                             + " and for a rollback. Check {}remote.log.metadata.* and"
-                            + " remote.log.metadata.manager.listener.name (docs/migration.md)",
+                            + " remote.log.metadata.manager.listener.name (docs/guides/migration.md)",
                     result.detail(),
                     RlmmConfig.BROKER_PREFIX);
         }

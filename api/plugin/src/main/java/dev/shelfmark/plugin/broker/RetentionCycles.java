@@ -177,7 +177,7 @@ public final class RetentionCycles {
             LOG.warn(
                     "The tiered segments of {} do not count towards retention.bytes until this broker begins to copy the"
                             + " partition, because Kafka would count some of them twice. Retention by time continues."
-                            + " See docs/reliability.md",
+                            + " See docs/design/reliability.md",
                     partition.topicPartition());
         }
     }

@@ -128,7 +128,7 @@ final class HeartbeatWriter {
             hasWarned = true;
             LOG.warn(
                     "Cluster {}: this broker's heartbeat cannot be written (if its role lacks a privilege,"
-                            + " see docs/postgresql.md#roles): {}",
+                            + " see docs/guides/postgresql.md#roles): {}",
                     config.clusterId(),
                     failure instanceof StoreException ? failure.getMessage() : failure.toString());
         }

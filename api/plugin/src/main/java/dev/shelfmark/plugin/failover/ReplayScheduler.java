@@ -268,7 +268,7 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
         if (assignments.isAssigned(key) && quarantines.put(key, Quarantine.rolledBack(requiredVersion)) == null) {
             LOG.warn(
                     "Cluster {}: {}-{} ({}) is quarantined, because the database has lost commits that this broker cannot replay: {}."
-                            + " This broker cannot lead it, and other partitions continue. Run 'shelfmark repair', and see docs/repair.md",
+                            + " This broker cannot lead it, and other partitions continue. Run 'shelfmark repair', and see docs/guides/repair.md",
                     clusterId,
                     assignments.topicNameOf(key),
                     key.partition(),

@@ -61,7 +61,7 @@ final class WatermarkGuard implements PartitionGuard {
         if (locks.isLockedAt(key, head)) {
             throw new StoreException.Corrupt(
                     "partition " + key
-                            + " is quarantined, because its repair has not finished; if none is running, run 'shelfmark repair', and see docs/repair.md",
+                            + " is quarantined, because its repair has not finished; if none is running, run 'shelfmark repair', and see docs/guides/repair.md",
                     null);
         }
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class AdmissionRules {
 
     private static final String NEXT_STEP = "; nothing is answered until the broker reaches the right database, or"
-            + " 'shelfmark repair' has recovered this one: do not restart brokers, and follow docs/restore.md";
+            + " 'shelfmark repair' has recovered this one: do not restart brokers, and follow docs/guides/restore.md";
 
     private AdmissionRules() {}
 

@@ -59,7 +59,7 @@ final class IdentityCheck {
                     + stored + ", and the file " + checkpoints.path() + " says " + seen.counter() + "): another"
                     + " process runs as broker " + id + " of cluster " + broker.clusterId() + ", or the disks are an"
                     + " older copy. If this is a copy for tests, give it a catalogue and a bucket or prefix of its own"
-                    + " (docs/lifecycle.md#copy-a-cluster). If the disks were set back on purpose, remove the file";
+                    + " (docs/guides/lifecycle.md#copy-a-cluster). If the disks were set back on purpose, remove the file";
             return Optional.of(refusal(Refusal.Kind.OLDER_DISKS, now, reason));
         }
         if (seen == null && stored > 0) {

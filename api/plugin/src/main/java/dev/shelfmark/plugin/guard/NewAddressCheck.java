@@ -43,7 +43,7 @@ final class NewAddressCheck {
                 + ", and the brokers " + missing + " do not answer there. If they use the old database, one of the two"
                 + " is a copy: configure the same database on all brokers. This broker opens once all of them use it."
                 + " If they are gone permanently, run 'shelfmark state forget-broker'. See"
-                + " docs/lifecycle.md#move-the-catalogue");
+                + " docs/guides/lifecycle.md#move-the-catalogue");
     }
 
     /**

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * A cluster of the oldest Kafka loses a broker, and with it a partition of its metadata topic. It follows "Metadata is
- * missing" and "Replace the topic" of docs/migration.md.
+ * missing" and "Replace the topic" of docs/guides/migration.md.
  */
 @Tag("long")
 @Timeout(900)

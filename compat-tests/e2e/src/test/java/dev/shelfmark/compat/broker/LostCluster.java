@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Loses a test cluster's disks, and runs the commands of "The whole cluster is lost" in docs/restore.md on it. */
+/** Loses a test cluster's disks, and runs the commands of "The whole cluster is lost" in docs/guides/restore.md on it. */
 final class LostCluster {
     /** The page's commands, in their order. */
     enum Step {
@@ -56,7 +56,7 @@ final class LostCluster {
 
     /** Every command below a heading of the page. */
     static List<String> commands(String heading) throws IOException {
-        String page = Files.readString(Checkout.root().resolve("docs/restore.md"));
+        String page = Files.readString(Checkout.root().resolve("docs/guides/restore.md"));
         int start = page.indexOf("## " + heading);
         return Pattern.compile("(?s)```sh\n(.*?)```")
                 .matcher(page.substring(start, page.indexOf("\n## ", start)))

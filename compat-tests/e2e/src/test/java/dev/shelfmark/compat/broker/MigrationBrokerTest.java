@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Real brokers follow docs/migration.md from Kafka's own manager to the catalogue, back, and forth again, while records are
+ * Real brokers follow docs/guides/migration.md from Kafka's own manager to the catalogue, back, and forth again, while records are
  * produced, tiered and read. One is frozen in each direction, and one is started with wrong settings. Commands that are
  * killed need no real brokers: see the tests of the command, and {@code BridgeTest}.
  */

@@ -11,7 +11,7 @@ import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The commands and files of docs/migration.md, so that a test follows the page as an operator does. */
+/** The commands and files of docs/guides/migration.md, so that a test follows the page as an operator does. */
 final class MigrationPage {
 
     private static final Pattern COMMAND = Pattern.compile("(?m)^(?:\\w+=\\S+ )?shelfmark (.*)$");
@@ -40,13 +40,13 @@ final class MigrationPage {
     private static String firstAfter(String text, Pattern pattern) {
         String page;
         try {
-            page = Files.readString(Checkout.root().resolve("docs/migration.md"));
+            page = Files.readString(Checkout.root().resolve("docs/guides/migration.md"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         Matcher found = pattern.matcher(page);
         if (!page.contains(text) || !found.find(page.indexOf(text))) {
-            throw new IllegalStateException("docs/migration.md has no " + pattern + " after '" + text + "'");
+            throw new IllegalStateException("docs/guides/migration.md has no " + pattern + " after '" + text + "'");
         }
         return found.group(1);
     }

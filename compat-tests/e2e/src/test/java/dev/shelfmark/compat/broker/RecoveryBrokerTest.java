@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A real broker's catalogue is lost or goes back, and the commands of docs/restore.md recover it, as they are written. */
+/** A real broker's catalogue is lost or goes back, and the commands of docs/guides/restore.md recover it, as they are written. */
 @Tag("long")
 @Timeout(900)
 class RecoveryBrokerTest {
@@ -390,7 +390,7 @@ class RecoveryBrokerTest {
             return topic;
         }
 
-        /** Runs the commands of docs/repair.md for a deletion that Kafka has given up. */
+        /** Runs the commands of docs/guides/repair.md for a deletion that Kafka has given up. */
         void finishDeletionOf(TieredTopic topic) {
             String options = " --age 1m";
             assertThat(shelfmark("shelfmark check" + options).exits(1).output()).contains("DELETED_TOPIC");

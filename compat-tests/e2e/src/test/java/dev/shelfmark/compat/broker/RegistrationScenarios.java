@@ -92,7 +92,7 @@ abstract class RegistrationScenarios {
 
     /** What operators are told to search a broker's log for. */
     private static String documentedSearch() {
-        return linesOf(Checkout.root().resolve("docs/operations.md")).stream()
+        return linesOf(Checkout.root().resolve("docs/guides/operations.md")).stream()
                 .filter(line -> line.startsWith("grep -E '"))
                 .findFirst()
                 .orElseThrow()

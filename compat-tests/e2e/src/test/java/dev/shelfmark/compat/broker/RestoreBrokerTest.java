@@ -63,7 +63,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A cluster of real brokers loses every disk, and comes back by the commands of docs/restore.md. */
+/** A cluster of real brokers loses every disk, and comes back by the commands of docs/guides/restore.md. */
 @Tag("long")
 @Timeout(900)
 class RestoreBrokerTest {

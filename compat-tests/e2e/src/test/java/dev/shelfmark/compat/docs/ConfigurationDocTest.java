@@ -18,10 +18,10 @@ import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.types.Password;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/configuration.md} is generated from the definitions of the settings. */
+/** {@code docs/reference/configuration.md} is generated from the definitions of the settings. */
 class ConfigurationDocTest {
 
-    private static final Path PAGE = Pages.ROOT.resolve("docs/configuration.md");
+    private static final Path PAGE = Pages.ROOT.resolve("docs/reference/configuration.md");
     private static final String WRITE = "shelfmark.docs.write";
 
     @Test

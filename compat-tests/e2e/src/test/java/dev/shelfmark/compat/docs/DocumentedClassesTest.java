@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 final class DocumentedClassesTest {
 
     private static final List<String> PAGES = List.of(
-            "ARCHITECTURE.md", "design/why-the-bridge-is-safe.md", "design/unknown-outcomes.md", "reliability.md");
+            "ARCHITECTURE.md",
+            "design/why-the-bridge-is-safe.md",
+            "design/unknown-outcomes.md",
+            "design/reliability.md");
 
     /** Matches {@code Name}, {@code Name.member} and {@code Name.member()}, but no constants. */
     private static final Pattern CLASS = Pattern.compile("`([A-Z]\\w*[a-z]\\w*)(?:\\.(\\w+))?(?:\\([^`]*\\))?`");

@@ -28,7 +28,7 @@ final class Installation implements AutoCloseable {
     /** The password of the administrator, and of each role after {@link #choosePasswords}. */
     static final String PASSWORD = "installed";
 
-    private static final String PAGE = Pages.read(Pages.ROOT.resolve("docs/install.md"));
+    private static final String PAGE = Pages.read(Pages.ROOT.resolve("docs/guides/install.md"));
     private static final Path ROLES =
             Pages.ROOT.resolve("jdbc-store/src/main/resources/dev/shelfmark/jdbc/schema/roles.sql");
     private static final Pattern BLOCK = Pattern.compile("(?s)```(?:sh|sql)\n(.*?)```");
@@ -83,18 +83,18 @@ final class Installation implements AutoCloseable {
                 "");
     }
 
-    /** Creates a database with the roles and without tables, as docs/postgresql.md does by hand. */
+    /** Creates a database with the roles and without tables, as docs/guides/postgresql.md does by hand. */
     String createDatabaseAndRoles(String database) throws IOException {
-        String page = Pages.read(Pages.ROOT.resolve("docs/postgresql.md"));
+        String page = Pages.read(Pages.ROOT.resolve("docs/guides/postgresql.md"));
         return shell(blocksAfter(page, "### Create the roles yourself").get(0).replace("kafka", database), PASSWORD);
     }
 
-    /** Runs step 2 of docs/install.md, in its form for a cluster whose brokers do not run yet. */
+    /** Runs step 2 of docs/guides/install.md, in its form for a cluster whose brokers do not run yet. */
     String install() throws IOException {
         return install("**2. ");
     }
 
-    /** Runs the first commands after a text in docs/install.md, in their form for a cluster whose brokers do not run yet. */
+    /** Runs the first commands after a text in docs/guides/install.md, in their form for a cluster whose brokers do not run yet. */
     String install(String after) throws IOException {
         String step = blocksAfter(PAGE, after)
                 .get(0)

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The installation and the SQL of docs/postgresql.md need no superuser, on the oldest and the newest PostgreSQL. */
+/** The installation and the SQL of docs/guides/postgresql.md need no superuser, on the oldest and the newest PostgreSQL. */
 final class InstallationTest {
 
     private static final String ROLES = "psql -d %s -f sql/roles.sql";
@@ -75,7 +75,7 @@ final class InstallationTest {
     }
 
     private static void thePrintedBlockIsThatOfThePage(String printed, LocalPostgres server) {
-        String page = Pages.read(Pages.ROOT.resolve("docs/install.md"));
+        String page = Pages.read(Pages.ROOT.resolve("docs/guides/install.md"));
         String block = page.substring(page.indexOf("**3. ")).split("```(properties\\n)?", -1)[1];
         assertThat(printed)
                 .contains(block.replaceAll("\\?sslmode=.*", "")
@@ -105,7 +105,7 @@ final class InstallationTest {
     }
 
     private static void theSqlOfThePageWorks(Installation installation) throws IOException {
-        String page = Pages.read(Pages.ROOT.resolve("docs/postgresql.md"));
+        String page = Pages.read(Pages.ROOT.resolve("docs/guides/postgresql.md"));
         installation.psql("kafka", "create role readers");
         installation.psql("kafka", Installation.blocksAfter(page, "## Roles").get(0));
         installation.psql(

@@ -43,7 +43,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs the blocks of docs/lifecycle.md as they are written, but for addresses and paths. PostgreSQL and its programs are real, and
+ * Runs the blocks of docs/guides/lifecycle.md as they are written, but for addresses and paths. PostgreSQL and its programs are real, and
  * the administrator is no superuser. The plugins run in this process, and the command's few questions to Kafka get fixed answers.
  */
 @Tag("long")
@@ -52,7 +52,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("dev.shelfmark.servers.PostgresPrograms#oldestAndDefault")
 final class LifecycleTest {
 
-    private static final String PAGE = Pages.read(Pages.ROOT.resolve("docs/lifecycle.md"));
+    private static final String PAGE = Pages.read(Pages.ROOT.resolve("docs/guides/lifecycle.md"));
     private static final Pattern ARGUMENT = Pattern.compile("'[^']*'|\\S+");
     private static final String CLUSTER = Installation.CLUSTER;
     private static final String ROTATED = "rotated";
@@ -167,10 +167,10 @@ final class LifecycleTest {
 
     private void comeBackToABackupAfterATableWasDropped() throws Exception {
         server.execute("moved", "drop table shelfmark.segment cascade");
-        String troubles = Pages.read(Pages.ROOT.resolve("docs/troubleshooting.md"));
+        String troubles = Pages.read(Pages.ROOT.resolve("docs/guides/troubleshooting.md"));
         installation.psql("moved", block(troubles, "A table was dropped", 0));
         run("Load a backup", 0);
-        awaitClosed(1, "docs/restore.md");
+        awaitClosed(1, "docs/guides/restore.md");
     }
 
     private void restart(int id, String database) throws IOException {

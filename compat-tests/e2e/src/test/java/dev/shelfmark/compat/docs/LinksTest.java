@@ -15,11 +15,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Links within the documentation, and from messages in the code, have a target. */
+/** Links within the documentation, and from messages, help, scripts and alert rules, have a target. */
 final class LinksTest {
 
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)\\s]+)\\)");
     private static final Pattern NAMED_IN_CODE = Pattern.compile("docs/[\\w/-]+\\.md(?:#[\\w-]+)?");
+    private static final Pattern CONCATENATION = Pattern.compile("\"\\s*\\+\\s*\"");
     private static final Pattern HEADING = Pattern.compile("(?m)^#{1,6} +(.+?)\\s*$");
 
     private final Map<Path, Set<String>> anchors = new HashMap<>();
@@ -40,10 +41,18 @@ final class LinksTest {
     }
 
     @Test
-    void pagesNamedInTheCodeExist() {
+    void pagesNamedInMessagesHelpAndAlertsExist() {
+        List<Path> files = new ArrayList<>(Pages.sources());
+        files.addAll(Pages.files("observability", ""));
+        files.addAll(Pages.files("bin", ""));
+        files.addAll(Pages.files(".github", ""));
+        // The pages quote messages.
+        files.addAll(Pages.files("docs", ".md"));
         List<String> broken = new ArrayList<>();
-        for (Path source : Pages.sources()) {
-            Matcher named = NAMED_IN_CODE.matcher(Pages.read(source));
+        for (Path source : files) {
+            // A long message is split into several literals, possibly in the middle of a page's name.
+            Matcher named = NAMED_IN_CODE.matcher(
+                    CONCATENATION.matcher(Pages.read(source)).replaceAll(""));
             while (named.find()) {
                 if (!resolves(Pages.ROOT.resolve("README.md"), named.group())) {
                     broken.add(Pages.ROOT.relativize(source) + ": " + named.group());

@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** docs/troubleshooting.md quotes the plugin's log correctly. */
+/** docs/guides/troubleshooting.md quotes the plugin's log correctly. */
 final class LoggedMessagesTest {
 
     private static final Pattern FIRST_CELL = Pattern.compile("(?m)^\\|[^|]*");
@@ -19,7 +19,7 @@ final class LoggedMessagesTest {
                 .filter(file -> Pages.ROOT.relativize(file).toString().matches("(api/\\w+|\\w+-store)/src/main/.*"))
                 .map(file -> Pages.read(file).replaceAll("\"\\s*\\+\\s*\"", ""))
                 .collect(Collectors.joining());
-        String page = Pages.read(Pages.ROOT.resolve("docs/troubleshooting.md"));
+        String page = Pages.read(Pages.ROOT.resolve("docs/guides/troubleshooting.md"));
         List<String> quotes = FIRST_CELL
                 .matcher(page.substring(0, page.indexOf("## The database")))
                 .results()

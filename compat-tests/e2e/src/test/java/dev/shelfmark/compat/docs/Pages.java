@@ -43,9 +43,10 @@ final class Pages {
         }
     }
 
-    private static List<Path> files(String directory, String extension) {
+    static List<Path> files(String directory, String extension) {
         try (Stream<Path> files = Files.walk(ROOT.resolve(directory))) {
-            return files.filter(file -> file.toString().endsWith(extension))
+            return files.filter(
+                            file -> Files.isRegularFile(file) && file.toString().endsWith(extension))
                     .sorted(Comparator.naturalOrder())
                     .toList();
         } catch (IOException e) {

@@ -21,13 +21,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * docs/troubleshooting.md quotes the command's output correctly. {@code -Dshelfmark.docs=write} regenerates the quotes;
+ * docs/guides/troubleshooting.md quotes the command's output correctly. {@code -Dshelfmark.docs=write} regenerates the quotes;
  * review them before you commit.
  */
 @Tag("long")
 class TroublesTest {
 
-    private static final Path PAGE = Pages.ROOT.resolve("docs/troubleshooting.md");
+    private static final Path PAGE = Pages.ROOT.resolve("docs/guides/troubleshooting.md");
     private static final String EMPTY = "empty";
     private static final boolean WRITE =
             System.getProperty("shelfmark.docs", "").equals("write");

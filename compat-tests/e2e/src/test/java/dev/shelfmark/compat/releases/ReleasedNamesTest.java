@@ -65,7 +65,9 @@ class ReleasedNamesTest {
         // The tests below try these, because the pages do not show a name that only an alias keeps alive.
         gone.removeIf(name -> name.startsWith("shelfmark") || name.startsWith("setting ") || name.startsWith("kind "));
 
-        assertThat(gone).as("see docs/versions.md#what-an-upgrade-keeps").isEmpty();
+        assertThat(gone)
+                .as("see docs/reference/versions.md#what-an-upgrade-keeps")
+                .isEmpty();
     }
 
     @ParameterizedTest
@@ -173,10 +175,10 @@ class ReleasedNamesTest {
 
     private static Set<String> names() throws IOException {
         Set<String> names = new TreeSet<>();
-        found(page("configuration.md"), "(?m)^\\| `([^`]+)`").forEach(key -> names.add("setting " + key));
-        found(page("monitoring.md"), "`(shelfmark_\\w+)`").forEach(metric -> names.add("metric " + metric));
-        found(page("findings.md"), "(?m)^\\| `([A-Z_]+)`").forEach(kind -> names.add("kind " + kind));
-        for (String section : found(page("command.md"), "(?ms)^#+ `(shelfmark .*?)(?=^#+ `|\\z)")) {
+        found(page("reference/configuration.md"), "(?m)^\\| `([^`]+)`").forEach(key -> names.add("setting " + key));
+        found(page("guides/monitoring.md"), "`(shelfmark_\\w+)`").forEach(metric -> names.add("metric " + metric));
+        found(page("reference/findings.md"), "(?m)^\\| `([A-Z_]+)`").forEach(kind -> names.add("kind " + kind));
+        for (String section : found(page("reference/command.md"), "(?ms)^#+ `(shelfmark .*?)(?=^#+ `|\\z)")) {
             String command = section.substring(0, section.indexOf('`'));
             names.add(command);
             found(section, "`(--[\\w-]+)").forEach(option -> names.add(command + " " + option));

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real brokers go from the previous release to this build, as docs/lifecycle.md says, while clients write and read. */
+/** Real brokers go from the previous release to this build, as docs/guides/lifecycle.md says, while clients write and read. */
 @Tag("long")
 @Timeout(1200)
 final class RollingUpgradeBrokerTest {

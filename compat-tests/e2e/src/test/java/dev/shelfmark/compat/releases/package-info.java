@@ -1,4 +1,4 @@
-/** Keeps the promises of {@code docs/versions.md} to those who run an earlier release. */
+/** Keeps the promises of {@code docs/reference/versions.md} to those who run an earlier release. */
 @NullMarked
 package dev.shelfmark.compat.releases;
 

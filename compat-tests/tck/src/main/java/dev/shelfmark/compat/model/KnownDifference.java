@@ -2,7 +2,7 @@ package dev.shelfmark.compat.model;
 
 /**
  * The deliberate differences between our answers and those of Kafka's cache. Any other difference fails the model
- * check. {@code docs/differences.md} describes them for operators.
+ * check. {@code docs/reference/differences.md} describes them for operators.
  */
 public enum KnownDifference {
 

@@ -153,7 +153,7 @@ public abstract class GateContract extends PluginContract {
         manager.close();
 
         CatalogueRemoteLogMetadataManager restarted = start(1, onDisk);
-        awaitClosed(restarted, "docs/restore.md");
+        awaitClosed(restarted, "docs/guides/restore.md");
 
         accept(Set.of(recovered));
         awaitReady(restarted);

@@ -1,4 +1,4 @@
--- Schema version 4: drops the columns that only releases before 0.3.0 used. docs/schema.sql shows the result.
+-- Schema version 4: drops the columns that only releases before 0.3.0 used. docs/reference/schema.sql shows the result.
 --
 -- Release 0.3.0 still names some of them in its statements, so 'shelfmark upgrade-schema' waits until no such broker runs.
 -- The tables are altered in the order in which a broker's poll locks them.

@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
                     + " brokers' storage plugin, so no broker needs to run. Records that are not tiered yet are missing.",
             "Without a store it finds the segments in __remote_log_metadata, and so needs the brokers but no database.",
             "Changes nothing. Needs the plugin's credentials and keys, and with a store an auditor's privileges. Kafka's ACLs do not"
-                    + " apply to the records. docs/reading.md has more."
+                    + " apply to the records. docs/guides/reading.md has more."
         },
         footer = {
             "",

@@ -7,7 +7,7 @@ import dev.shelfmark.tool.migrate.Obstacle;
 import java.util.List;
 
 /**
- * What {@code assess} has found. The names of the components are the fields of its JSON, which docs/assess.md explains.
+ * What {@code assess} has found. The names of the components are the fields of its JSON, which docs/guides/assess.md explains.
  *
  * @param bucketCompared whether the findings include the bucket's objects
  * @param notExamined what the findings leave out, as clauses

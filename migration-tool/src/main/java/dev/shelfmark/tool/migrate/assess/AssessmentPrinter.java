@@ -109,7 +109,7 @@ final class AssessmentPrinter {
         if (lines.isEmpty()) {
             lines.add("none");
         } else if (!assessment.findings().isEmpty()) {
-            lines.add("--report FILE and docs/findings.md explain them");
+            lines.add("--report FILE and docs/reference/findings.md explain them");
         }
         if (!assessment.bucketCompared()) {
             lines.add("the bucket was not compared; --bucket finds orphaned and missing objects");
@@ -137,7 +137,7 @@ final class AssessmentPrinter {
     private List<String> verdict() {
         String advice = assessment.defaultSuffices()
                 ? "Kafka's default will do at this size. Migrate only if you want queries, audits, or a restore from the bucket."
-                : "Shelfmark would save the brokers heap, or time at each start. docs/migration.md has the steps.";
+                : "Shelfmark would save the brokers heap, or time at each start. docs/guides/migration.md has the steps.";
         if (assessment.topicsWithRetentionBytes() == 0) {
             return List.of(advice);
         }

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** Estimates heap, disk and cost. The factors are those of docs/performance.md, docs/capacity.md and docs/dynamodb.md. */
+/** Estimates heap, disk and cost. The factors are those of docs/design/performance.md, docs/guides/capacity.md and docs/guides/dynamodb.md. */
 final class Estimates {
 
     private static final long DEFAULT_HEAP_PER_SEGMENT = 583;

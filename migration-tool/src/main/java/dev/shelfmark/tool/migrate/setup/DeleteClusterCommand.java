@@ -71,7 +71,7 @@ public final class DeleteClusterCommand extends ToolCommand {
                 && Refusals.read(administration, clusterId, context().now()).isCatalogueRefused()) {
             throw CommandException.refused("brokers of cluster " + clusterId
                     + " may still run: they have refused the catalogue, and such brokers"
-                    + " write no heartbeats. Follow docs/restore.md, or add --brokers-are-gone");
+                    + " write no heartbeats. Follow docs/guides/restore.md, or add --brokers-are-gone");
         }
         // A day outlasts maintenance and outages.
         Duration silence = cluster.state() == ClusterState.RESTORING ? Heartbeats.SILENT : Duration.ofDays(1);

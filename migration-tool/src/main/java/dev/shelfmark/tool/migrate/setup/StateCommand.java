@@ -125,7 +125,7 @@ public final class StateCommand extends ToolCommand {
             throw CommandException.store(
                     "found no catalogue in " + target().store().address()
                             + ". If 'shelfmark migrate' or 'shelfmark init' was interrupted or has not run yet, run it;"
-                            + " otherwise check the store's settings. If a catalogue was there before, see docs/restore.md",
+                            + " otherwise check the store's settings. If a catalogue was there before, see docs/guides/restore.md",
                     e);
         }
     }

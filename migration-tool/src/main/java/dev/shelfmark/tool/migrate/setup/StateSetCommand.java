@@ -97,8 +97,9 @@ public final class StateSetCommand extends ToolCommand {
         }
         if (next == ClusterState.READY) {
             if (current.condition() == CatalogueCondition.REPAIR_UNFINISHED) {
-                throw CommandException.refused("'shelfmark repair' has not finished"
-                        + ", so brokers would lose what the catalogue still lacks; run it again (docs/restore.md)");
+                throw CommandException.refused(
+                        "'shelfmark repair' has not finished"
+                                + ", so brokers would lose what the catalogue still lacks; run it again (docs/guides/restore.md)");
             }
             SharedTopics.requireNone(target().store().listing(), clusterId, Set.of());
             requireComplete();
@@ -155,7 +156,7 @@ public final class StateSetCommand extends ToolCommand {
                 throw CommandException.refused("the catalogue has no segment for records that brokers count as tiered: "
                         + Coverage.describe(gaps)
                         + ". They would be lost. Bring them in with 'shelfmark"
-                        + " repair' (docs/restore.md), or give them up with --yes-lose-history-of " + clusterId
+                        + " repair' (docs/guides/restore.md), or give them up with --yes-lose-history-of " + clusterId
                         + ". Nothing was changed");
             }
         }

@@ -46,7 +46,7 @@ import picocli.CommandLine.Option;
             "Copies the tiered records of a deleted topic into a new one, with their partitions, keys, headers and"
                     + " timestamps. Offsets differ. Of a topic that still exists, it copies what retention has deleted.",
             "The bucket must have kept the deleted objects: the command undeletes them on S3, and names them"
-                    + " elsewhere. Without --yes it shows the plan, and copies nothing. After a stop, run it again. docs/restore-topic.md has the steps."
+                    + " elsewhere. Without --yes it shows the plan, and copies nothing. After a stop, run it again. docs/guides/restore-topic.md has the steps."
         },
         footer = {
             "",
@@ -148,7 +148,7 @@ public final class RestoreTopicCommand extends InspectCommand {
             if (objects.isPresent() && !missing.isEmpty() && !confirmation.isGiven() && !skipMissing) {
                 progress()
                         .line("next: undelete the " + Formats.count(missing.size(), "object") + " that " + objectsFile
-                                + " lists (docs/restore-topic.md), and run this again");
+                                + " lists (docs/guides/restore-topic.md), and run this again");
                 return;
             }
             requireComplete(plans, missing);
@@ -208,7 +208,7 @@ public final class RestoreTopicCommand extends InspectCommand {
         try (S3Bucket bucket = new AivenSettings(plugin.file())
                         .openS3()
                         .orElseThrow(() -> CommandException.usage("--undelete is for Aiven's plugin on S3;"
-                                + " list the objects with --objects FILE, and see docs/restore-topic.md"));
+                                + " list the objects with --objects FILE, and see docs/guides/restore-topic.md"));
                 Workers workers =
                         new Workers(UNDELETERS, 4 * UNDELETERS, context().stopped())) {
             for (String key : keys) {
@@ -239,7 +239,7 @@ public final class RestoreTopicCommand extends InspectCommand {
             throw CommandException.refused(
                     "undelete " + Formats.count(missingKeys.size(), "object")
                             + " first, such as " + missingKeys.get(0) + "; --undelete does so on S3, and"
-                            + " --objects FILE lists them (docs/restore-topic.md). If some are gone, --skip-missing copies the others");
+                            + " --objects FILE lists them (docs/guides/restore-topic.md). If some are gone, --skip-missing copies the others");
         }
         if (!skipMissing && plans.stream().anyMatch(plan -> plan.log().offsetsInGaps() > 0)) {
             throw CommandException.refused("no row holds some of the offsets; --skip-missing copies the others");

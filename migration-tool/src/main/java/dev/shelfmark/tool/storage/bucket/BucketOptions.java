@@ -245,7 +245,7 @@ public final class BucketOptions {
         // Not quoted, because it may have a login or a signature in it.
         throw CommandException.usage(
                 "--bucket is neither s3://NAME, gs://NAME, azure://ACCOUNT/CONTAINER, a file, nor a path"
-                        + " that begins with / or ./; credentials belong in the environment (docs/bucket.md#credentials)");
+                        + " that begins with / or ./; credentials belong in the environment (docs/reference/bucket.md#credentials)");
     }
 
     private static S3Bucket.Addressing addressing(Description described) {

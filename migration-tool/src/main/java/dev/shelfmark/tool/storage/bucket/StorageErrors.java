@@ -8,7 +8,7 @@ final class StorageErrors {
     /** The advice for credentials that are missing or wrong. */
     static final String CREDENTIALS =
             "; the command takes credentials from its environment, and keys in a broker's file"
-                    + " are not used (docs/bucket.md#credentials)";
+                    + " are not used (docs/reference/bucket.md#credentials)";
 
     private StorageErrors() {}
 

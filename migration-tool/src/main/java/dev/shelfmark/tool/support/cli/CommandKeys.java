@@ -111,6 +111,6 @@ public final class CommandKeys {
                 .findFirst()
                 .orElse(key);
         return CommandException.usage(file + ": unknown key '" + key + "'"
-                + CommandException.didYouMean(meant, known, "; docs/command.md lists the keys"));
+                + CommandException.didYouMean(meant, known, "; docs/reference/command.md lists the keys"));
     }
 }

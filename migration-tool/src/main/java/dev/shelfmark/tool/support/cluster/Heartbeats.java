@@ -95,7 +95,7 @@ public final class Heartbeats {
             throw CommandException.refused("broker " + last.brokerId() + " of cluster " + last.clusterId()
                     + " may still run: it wrote a heartbeat at " + Formats.time(last.at())
                     + ". If it has stopped permanently, try again after " + Formats.time(end)
-                    + ", or see docs/lifecycle.md");
+                    + ", or see docs/guides/lifecycle.md");
         }
     }
 }

@@ -98,8 +98,8 @@ public record MarkerStatus(Kind kind, String text) {
             return lacks("DescribeConfigs");
         }
         if (described.partitions().stream().anyMatch(partition -> partition.leader() == null)) {
-            return unreadable(
-                    "a partition of " + MetadataTopic.NAME + " has no leader (docs/migration.md#replace-the-topic)");
+            return unreadable("a partition of " + MetadataTopic.NAME
+                    + " has no leader (docs/guides/migration.md#replace-the-topic)");
         }
         MetadataTopic topic = brokers.metadataTopic().orElse(null);
         if (topic == null) {

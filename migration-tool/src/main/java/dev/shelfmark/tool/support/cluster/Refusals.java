@@ -37,7 +37,7 @@ public final class Refusals {
     /** How long a working broker may take to mark a refusal under its id as coming from an unregistered process. */
     private static final Duration TIME_TO_IDENTIFY = Duration.ofSeconds(15);
 
-    private static final String RESTORE = "docs/restore.md";
+    private static final String RESTORE = "docs/guides/restore.md";
 
     private final List<String> ofCatalogue = new ArrayList<>();
 

@@ -32,7 +32,7 @@ public record SchemaUpgrade(List<BrokerHeartbeat> running, List<BrokerHeartbeat>
     /** The latest schema that the previous release works with. */
     private static final int PREVIOUS_SCHEMA = 3;
 
-    private static final String STEPS = "docs/lifecycle.md#upgrade-the-plugin";
+    private static final String STEPS = "docs/guides/lifecycle.md#upgrade-the-plugin";
 
     /**
      * Finds these brokers in all clusters. There are none unless the upgrade takes the schema beyond the version that

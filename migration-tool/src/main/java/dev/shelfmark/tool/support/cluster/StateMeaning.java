@@ -54,7 +54,7 @@ public final class StateMeaning {
             case BRIDGED ->
                 Optional.of("brokers need the database until they are restarted without the plugin; to migrate again, "
                         + "run 'shelfmark migrate'");
-            case RESTORING -> Optional.of("follow docs/restore.md (during a move: docs/lifecycle.md)");
+            case RESTORING -> Optional.of("follow docs/guides/restore.md (during a move: docs/guides/lifecycle.md)");
             case READY -> Optional.empty();
         };
     }

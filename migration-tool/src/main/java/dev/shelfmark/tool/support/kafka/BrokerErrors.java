@@ -117,7 +117,7 @@ final class BrokerErrors {
             return (action.startsWith("describe the settings") ? "DescribeConfigs" : TOPIC_ACLS.get(verb))
                     + " on the topic";
         }
-        return "the ACLs that docs/command.md lists";
+        return "the ACLs that docs/reference/command.md lists";
     }
 
     /**

@@ -135,7 +135,7 @@ class StateCommandTest {
         registered(ClusterState.RESTORING);
 
         assertThat(shell.runConfigured("state").err())
-                .contains("docs/restore.md")
+                .contains("docs/guides/restore.md")
                 .hasLineCount(1);
     }
 

@@ -12,7 +12,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Shows a retention bug with Kafka's own manager. If this fails, Kafka has fixed it: update docs/reliability.md. */
+/** Shows a retention bug with Kafka's own manager. If this fails, Kafka has fixed it: update docs/design/reliability.md. */
 @Tag("long")
 class KafkaRetentionBrokerTest {
 

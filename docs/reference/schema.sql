@@ -2,7 +2,8 @@
 --
 -- This file is for reading. Do not run it: 'shelfmark init' and 'shelfmark upgrade-schema' create the tables from a series of
 -- migrations, and record those in the table schema_history. A test checks that the migrations lead to exactly these tables.
--- The read-only views in the schema shelfmark_audit are described in audit.md, and the privileges in postgresql.md.
+-- The read-only views in the schema shelfmark_audit are described in docs/guides/audit.md,
+-- and the privileges in docs/guides/postgresql.md.
 --
 -- Keys. A partition is known by cluster, topic id and number; names are information. Segments refer to it by a bigint, which
 -- keeps the millions of segment rows and their indexes narrow. Cluster ids and topic names are collated "C": their order
