@@ -7,6 +7,7 @@ import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
 import dev.shelfmark.compat.remote.StoragePoint;
+import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import java.io.IOException;
 import java.nio.file.FileSystem;
@@ -93,13 +94,17 @@ final class RenamedThreadsBrokerTest {
                     () -> assertThat(leader.logLines("Found the logStartOffset"))
                             .hasSize(2));
             leader.storage().release(StoragePoint.BEFORE_DELETE);
+            // Kafka's retention stops at the first segment that it must keep, so it finishes the deletion only if it
+            // runs before the first new upload.
             TwoBrokers.eventually(
-                    "retention to finish the deletion",
+                    "the deletion to end, or the uploads to begin again",
                     () -> assertThat(catalogue.records(clusterId, topic.id(), 0))
-                            .noneMatch(row -> row.state() == SegmentState.DELETE_SEGMENT_STARTED));
+                            .extracting(SegmentRecord::state)
+                            .satisfiesAnyOf(
+                                    states -> assertThat(states).noneMatch(SegmentState.DELETE_SEGMENT_STARTED::equals),
+                                    states -> assertThat(states).anyMatch(SegmentState.COPY_SEGMENT_FINISHED::equals)));
 
-            // The next leader would start the log at the first new upload, unless the local records were uploaded
-            // again.
+            // Unless the local records were uploaded again, the next leader starts the log at the first new upload.
             ledger.write(100);
             topic.await(0, "uploaded", now -> now.latestTiered() > RECORDS);
             topic.configure("remote.log.copy.disable", "true");
