@@ -195,7 +195,7 @@ final class DynamoDbAdministrationTest {
         CatalogueStore store = dynamoDb.store(dynamoDb.context(StoreListener.NONE, settings));
         assertThatThrownBy(store::verify)
                 .isInstanceOf(StoreException.SchemaMismatch.class)
-                .hasMessageContaining("layout");
+                .hasMessageContainingAll(table, "does not match the schema");
     }
 
     /** An attribute that an index omits would be read as absent. */

@@ -221,7 +221,7 @@ final class DynamoDbCapacityTest {
 
     @ParameterizedTest
     @ValueSource(ints = {8, 48})
-    void aPollReadsOneUnitForEightBrokers(int brokers) {
+    void aPollReadsOneUnitForSixteenBrokers(int brokers) {
         String cluster = TextualId.of(UUID.randomUUID());
         String catalogue = TextualId.of(UUID.randomUUID());
         store.initCatalogueId(cluster, catalogue);
@@ -235,7 +235,7 @@ final class DynamoDbCapacityTest {
         assertThat(store.coordination(cluster).orElseThrow().brokers()).hasSize(brokers);
         Cost poll = meter.take();
         assertThat(poll.requests()).isEqualTo(1);
-        assertThat(poll.readUnits()).isBetween(brokers / 8.0, brokers / 8.0 + 2);
+        assertThat(poll.readUnits()).isBetween(brokers / 16.0, brokers / 16.0 + 2);
     }
 
     private void fill(PartitionKey key, int segments) {

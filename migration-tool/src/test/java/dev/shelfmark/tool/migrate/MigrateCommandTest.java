@@ -125,22 +125,23 @@ class MigrateCommandTest extends MigratingCluster {
     void recoveredClusterGetsTheMarkerUnlessABrokerUsesTheTopic() {
         shell.runConfigured("state set " + Shell.CLUSTER + " restoring --yes --note missing")
                 .exits(0);
+        brokers.time = Shell.NOW;
+
         // The random history has gaps.
+        shell.runConfigured(
+                        "repair --bootstrap-server broker:9092 --no-bucket-check --yes",
+                        "--yes-lose-history-of",
+                        Shell.CLUSTER)
+                .exits(0);
+        assertThat(fenced()).hasSize(3);
 
-        assertThat(shell.runConfigured(
-                                "repair --bootstrap-server broker:9092 --no-bucket-check --yes",
-                                "--yes-lose-history-of",
-                                Shell.CLUSTER)
-                        .exits(0)
-                        .err())
-                .contains("shelfmark migrate");
-
+        shell.brokers.deleteMetadataTopic();
         shell.brokers.registered.put(4, true);
-        migrate().exits(1);
+        migrate("--create-topic", "3").exits(1);
         assertThat(fenced()).isEmpty();
 
         shell.brokers.registered.remove(4);
-        migrate().exits(0);
+        migrate("--create-topic", "3").exits(0);
         assertThat(fenced()).hasSize(3);
     }
 

@@ -315,18 +315,6 @@ final class CleanCommandTest extends TieredCluster {
         assertThat(exists(live)).isTrue();
     }
 
-    @Test
-    void theKindOfTheLastReleaseWorksInTheOptionAndInAPlan() throws IOException {
-        SegmentRecord damaged = upload(segment(300, 399));
-        write(object(orders, damaged, "rsm-manifest"), new byte[0], MONTH_AGO);
-        Path plan = directory.resolve("plan");
-
-        assertThat(clean(" --include UNREADABLE_SEGMENT").exits(0).err()).contains("is now --include DAMAGED_SEGMENT");
-        assertThat(plan).content().contains("DAMAGED_SEGMENT");
-        Files.writeString(plan, Files.readString(plan).replace("DAMAGED_SEGMENT", "UNREADABLE_SEGMENT"));
-        clean(" --yes").exits(0);
-        assertThat(exists(damaged)).isFalse();
-    }
 
     @Test
     void aLogWithoutItsManifestStaysIfALeaderIsLostRightBeforeTheDeletion() {

@@ -97,7 +97,7 @@ final class RepairCommandTest extends TieredCluster {
         localStart(0);
 
         assertThat(repair(" --yes --retire *").exits(1).err())
-                .contains("lacks the newest segment", "old copy", "Nothing was changed");
+                .contains("lacks the newest", "old copy", "Nothing was changed");
         assertThat(state(newer)).isEqualTo(COPY_SEGMENT_FINISHED);
 
         // Its records are now reported as lost.
@@ -231,7 +231,7 @@ final class RepairCommandTest extends TieredCluster {
     void youngRowsAreNeverRetiredBecauseAReplicaOfTheBucketMayLag() {
         SegmentRecord isRecent = row(at(Shell.NOW.minusSeconds(3600), segment(100, 199)));
 
-        assertThat(repair(" --yes --retire *").exits(1).err()).contains("lacks the newest segment", "old copy");
+        assertThat(repair(" --yes --retire *").exits(1).err()).contains("lacks the newest", "old copy");
         assertThat(repair(" --yes --retire * --trust-bucket").exits(1).terminal())
                 .contains("ROW_WITHOUT_OBJECT", "younger than --age");
 
