@@ -315,7 +315,6 @@ final class CleanCommandTest extends TieredCluster {
         assertThat(exists(live)).isTrue();
     }
 
-
     @Test
     void aLogWithoutItsManifestStaysIfALeaderIsLostRightBeforeTheDeletion() {
         SegmentRecord partial = upload(segment(300, 399), "log");
