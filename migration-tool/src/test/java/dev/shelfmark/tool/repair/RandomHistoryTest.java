@@ -51,7 +51,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * What is rebuilt from the bucket of a random history against what the catalogue had, field by field. The exceptions are those of docs/guides/restore.md:
+ * What is rebuilt from the bucket of a random history against what the catalogue had, field by field. The exceptions are those of docs/reference/restore.md:
  * uploads that were whole but never reported and deletions that had only begun count as finished, times are the objects', versions
  * are new.
  */

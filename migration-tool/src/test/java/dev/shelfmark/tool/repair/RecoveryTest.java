@@ -96,7 +96,7 @@ final class RecoveryTest extends TieredCluster {
         }
         assertThat(causes()).containsExactly("REFUSED_BY_BROKER", "MISSING_ROW", "EXPIRED_ROW");
 
-        follow("## Close the catalogue");
+        follow("## Pause tiered storage");
         follow("## The database is older, or lost");
 
         assertThat(state()).isEqualTo(ClusterState.READY);

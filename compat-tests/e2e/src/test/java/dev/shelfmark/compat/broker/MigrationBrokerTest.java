@@ -67,18 +67,18 @@ class MigrationBrokerTest {
 
     /** Runs the page's steps up to the edit of the brokers' files, as written but for addresses, paths and SASL. */
     private static Imported importAsAdministrator(TestCluster cluster, String url) {
-        Map<String, String> owner = MigrationPage.fileAfter("**2. ");
+        Map<String, String> owner = MigrationPage.fileAfter("## 2. ");
         owner.keySet().removeIf(key -> key.startsWith("kafka."));
         owner.replace("jdbc.url", url);
         ShelfmarkCommand shelfmark = command(cluster, owner);
         Map<String, String> environment = new HashMap<>(shelfmark.environment());
         environment.put("SHELFMARK_PASSWORD", "secret");
         String printed = new ShelfmarkCommand(shelfmark.directory(), shelfmark.bootstrapServers(), environment)
-                .run(MigrationPage.commandAfter("**3. ").toArray(String[]::new))
+                .run(MigrationPage.commandAfter("## 3. ").toArray(String[]::new))
                 .exits(0)
                 .output();
 
-        Map<String, String> lines = MigrationPage.fileAfter("**4. ");
+        Map<String, String> lines = MigrationPage.fileAfter("## 4. ");
         lines.replace("rlmm.config.jdbc.url", url);
         lines.keySet().forEach(key -> assertThat(printed).contains(key + "="));
         lines.replace("remote.log.metadata.manager.class.path", Checkout.built("jdbc-store", "shelfmark-jdbc-") + "/*");
@@ -164,7 +164,7 @@ class MigrationBrokerTest {
         private void migrateWithOneRestart() {
             Path file = shelfmark.directory().resolve("server.properties");
             FileTrees.writeProperties(file, topic.cluster().broker(1).propertiesWith(edited));
-            ShelfmarkCommand.Run migration = start(MigrationPage.commandAfter("**5. ").stream()
+            ShelfmarkCommand.Run migration = start(MigrationPage.commandAfter("## 5. ").stream()
                     .map(argument -> argument.replace("/etc/kafka/server.properties", file.toString()))
                     .toList());
             try {
@@ -175,7 +175,7 @@ class MigrationBrokerTest {
                 migration.kill();
             }
             String brokers = shelfmark
-                    .ask(MigrationPage.commandAfter("**6. ").toArray(String[]::new))
+                    .ask(MigrationPage.commandAfter("## 6. ").toArray(String[]::new))
                     .exits(0)
                     .output();
             assertThat(brokers).contains("catalogue", "ready").doesNotContain("bridge");

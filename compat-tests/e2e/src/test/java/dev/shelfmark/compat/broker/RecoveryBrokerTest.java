@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(900)
 class RecoveryBrokerTest {
 
-    private static final String CLOSE = "Close the catalogue";
+    private static final String CLOSE = "Pause tiered storage";
     private static final String DATABASE = "The database is older, or lost";
     private static final String REGION = "The region is lost, but the bucket is not";
 

@@ -91,7 +91,7 @@ final class Installation implements AutoCloseable {
 
     /** Runs step 2 of docs/guides/install.md, in its form for a cluster whose brokers do not run yet. */
     String install() throws IOException {
-        return install("**2. ");
+        return install("## 2. ");
     }
 
     /** Runs the first commands after a text in docs/guides/install.md, in their form for a cluster whose brokers do not run yet. */

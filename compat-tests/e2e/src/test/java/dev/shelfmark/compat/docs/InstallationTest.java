@@ -76,7 +76,7 @@ final class InstallationTest {
 
     private static void thePrintedBlockIsThatOfThePage(String printed, LocalPostgres server) {
         String page = Pages.read(Pages.ROOT.resolve("docs/guides/install.md"));
-        String block = page.substring(page.indexOf("**3. ")).split("```(properties\\n)?", -1)[1];
+        String block = page.substring(page.indexOf("## 3. ")).split("```(properties\\n)?", -1)[1];
         assertThat(printed)
                 .contains(block.replaceAll("\\?sslmode=.*", "")
                         .replace("db.example.com:5432", server.host() + ":" + server.port()));
