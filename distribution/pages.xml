@@ -1,5 +1,5 @@
 <component xmlns="http://maven.apache.org/ASSEMBLY-COMPONENT/2.2.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/ASSEMBLY-COMPONENT/2.2.0 http://maven.apache.org/xsd/assembly-component-2.2.0.xsd">
-  <!-- Every archive has the documentation, because messages name its pages. -->
+  <!-- Every archive has the documentation, because messages name its pages, and the files that those pages link to. -->
   <fileSets>
     <fileSet>
       <directory>${project.basedir}/..</directory>
@@ -9,6 +9,7 @@
       <includes>
         <include>*.md</include>
         <include>docs/**</include>
+        <include>observability/*.*</include>
       </includes>
     </fileSet>
   </fileSets>
