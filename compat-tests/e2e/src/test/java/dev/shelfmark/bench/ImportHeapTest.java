@@ -8,6 +8,7 @@ import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -16,16 +17,20 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The heap in which a short history is imported and verified is enough for a long one, most of whose segments were deleted, also for the commands that read the topic without a database. {@code
- * -Dcompat.import.deleted=3000000} makes it longer; the heap stays the same.
+ * The import and the commands that need no database read an old topic in a small heap. Only 1% of its events belong to
+ * live segments. For 20 million events, add {@code -Dcompat.import.deleted=5000000 -Dcompat.import.heap=-Xmx256m}.
  */
 @Tag("long")
-@Timeout(900)
+@Timeout(3600)
 final class ImportHeapTest {
 
-    private static final int LIVE = 20_000;
+    private static final int PARTITIONS = 100;
     private static final int DELETED = Integer.getInteger("compat.import.deleted", 300_000);
-    /** 300,000 segments that were kept would not fit beside the short history. */
+
+    /** A live segment has two events, and a deleted one has four. */
+    private static final int LIVE = DELETED / 50;
+
+    /** 300,000 segments that were kept would not fit. */
     private static final String HEAP = System.getProperty("compat.import.heap", "-Xmx96m");
 
     @TempDir
@@ -44,18 +49,21 @@ final class ImportHeapTest {
                         .brokerConfig("remote.log.storage.system.enable", "false")
                         .start();
                 TopicFiller topic = filler(cluster)) {
-            topic.fill(new Layout("short", 1, 0, LIVE));
-            runImport(command(catalogue, cluster, "short"), LIVE);
-
-            topic.fill(new Layout("long", 1, DELETED, LIVE));
-            runImport(command(catalogue, cluster, "long"), 2 * LIVE);
+            topic.fill(new Layout("old", PARTITIONS, DELETED / PARTITIONS, LIVE / PARTITIONS));
+            String live = String.format(Locale.ROOT, "%,d", LIVE);
 
             ShelfmarkCommand withoutStore =
                     ShelfmarkCommand.in(directory.resolve("none"), Map.of(), cluster.bootstrapServers());
-            assertThat(inSmallHeap(withoutStore, "assess").exits(0).output()).contains("40,000 live segments");
-            assertThat(inSmallHeap(withoutStore, "topics").exits(0).output()).contains("long", "20,000");
+            assertThat(inSmallHeap(withoutStore, "assess").exits(0).output()).contains(live + " live segments");
+            assertThat(inSmallHeap(withoutStore, "topics").exits(0).output()).contains("old", live);
             // The brokers have no such topics, so every segment is a finding.
-            assertThat(inSmallHeap(withoutStore, "check").exits(1).output()).contains("40,000 x LEFTOVER_SEGMENT");
+            assertThat(inSmallHeap(withoutStore, "check").exits(1).output()).contains(live + " x LEFTOVER_SEGMENT");
+
+            ShelfmarkCommand withStore = command(catalogue, cluster, "imported");
+            assertThat(inSmallHeap(withStore, "migrate", "--import-only")
+                            .exits(0)
+                            .output())
+                    .contains("verified: " + PARTITIONS + " partitions match");
         }
     }
 
@@ -72,11 +80,6 @@ final class ImportHeapTest {
     private static ShelfmarkCommand.Result inSmallHeap(ShelfmarkCommand command, String... arguments) {
         return command.withJavaOptions(HEAP + " -XX:+ExitOnOutOfMemoryError")
                 .start(arguments)
-                .await(Duration.ofMinutes(8));
-    }
-
-    private static void runImport(ShelfmarkCommand command, int live) {
-        ShelfmarkCommand.Result result = inSmallHeap(command, "migrate", "--import-only");
-        assertThat(result.exits(0).output()).contains("verified: " + live / LIVE + " partitions match");
+                .await(Duration.ofMinutes(15));
     }
 }

@@ -6,16 +6,13 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.SelectionOptions;
 import dev.shelfmark.tool.support.cli.ToolCommand;
-import dev.shelfmark.tool.support.cli.TopicCopy;
 import dev.shelfmark.tool.support.cluster.QuarantineStatus;
 import dev.shelfmark.tool.support.cluster.Refusals;
 import dev.shelfmark.tool.support.cluster.SourceOfTruthNotice;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
-import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -44,10 +41,7 @@ public abstract class InspectCommand extends ToolCommand {
                 .forEach(id -> whyRowsMayBeMissing(id, listing).ifPresent(this::warnOfMissingRows));
         CatalogueReader reader = new CatalogueReader(listing, context(), progress());
         run(reader);
-        for (String problem : TopicCopy.of(listing).map(TopicCopy::problems).orElse(List.of())) {
-            err().println("warning: the result may be incomplete, because " + problem);
-            exitWith(ExitCode.REFUSED.code());
-        }
+        warnIfCopyIsIncomplete();
         if (reader.unreadableRows() > 0) {
             throw CommandException.refused("the result is incomplete, because "
                     + Formats.count(reader.unreadableRows(), "row") + " cannot be read; run 'shelfmark check'");

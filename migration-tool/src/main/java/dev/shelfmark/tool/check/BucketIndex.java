@@ -206,6 +206,31 @@ public final class BucketIndex implements AutoCloseable {
                 .filter(name -> !name.isEmpty());
     }
 
+    /**
+     * Asks the storage about the segments that an inventory lists although they have no live row. An inventory may be
+     * days old, so brokers have usually deleted these segments since it was made.
+     */
+    void confirmInventory(PartitionSnapshot snapshot) {
+        if (!bucket.hasInventory()) {
+            return;
+        }
+        Map<UUID, Segment> segments = Objects.requireNonNull(snapshot.objects());
+        for (Segment segment : List.copyOf(segments.values())) {
+            SegmentRecord row = snapshot.rows().find(segment.id());
+            boolean isLive = row != null && row.state().live();
+            if (!isLive && bucket.name(segment.firstKey()).isPresent()) {
+                requests.start(() -> bucket.segmentOf(segment.firstKey()), now -> {
+                    if (now.files().isEmpty()) {
+                        segments.remove(segment.id());
+                    } else {
+                        segments.put(segment.id(), listed(now));
+                    }
+                });
+            }
+        }
+        requests.finish();
+    }
+
     /** Reads the descriptions that the rules need, and adds them to the snapshot. */
     void readDescriptions(PartitionSnapshot snapshot) {
         Map<UUID, Segment> segments = Objects.requireNonNull(snapshot.objects());

@@ -5,6 +5,7 @@ import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.tool.check.CheckSummary.Unexamined;
+import dev.shelfmark.tool.support.cli.TopicCopy;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
@@ -140,7 +141,9 @@ public final class CheckPass {
         if (topics.listed().containsKey(snapshot.key()) || snapshot.hasObjects()) {
             partitions++;
         }
-        segments += snapshot.rows().all().size();
+        // A copy of the metadata topic has only a sample of the deleted segments.
+        boolean isCopy = sources.listing() instanceof TopicCopy;
+        segments += (isCopy ? snapshot.rows().live() : snapshot.rows().all()).size();
         List<Finding> findings = evaluation.findings();
         // A head that is only missing is no loss: the repair of its partition restores the head.
         if (!snapshot.rows().unreadable().isEmpty() || findings.stream().anyMatch(Finding::needsRecovery)) {

@@ -110,6 +110,7 @@ final class SnapshotReader {
         if (index == null) {
             return;
         }
+        index.confirmInventory(snapshot);
         if (snapshot.topic().existence().exists() && !snapshot.isTieringOff()) {
             index.readDescriptions(snapshot);
         }

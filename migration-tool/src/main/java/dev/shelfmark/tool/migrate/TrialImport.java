@@ -15,13 +15,16 @@ import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.MetadataReader;
 import dev.shelfmark.tool.support.kafka.MetadataRecord;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
+import dev.shelfmark.tool.support.kafka.MetadataTopic.Offsets;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +44,12 @@ public final class TrialImport implements AutoCloseable {
 
     /** The topic as far as it is imported; null before the first import. */
     private @Nullable MetadataTopic imported;
+
+    /** Whether records were deleted under the reader, so that events are missing in the middle of the copy. */
+    private boolean overtaken;
+
+    /** Whether the copy lacks tiered segments because the topic has lost its beginning, or that cannot be ruled out. */
+    private boolean mayLackOldSegments;
 
     /**
      * Prepares the import, and registers the cluster in the store.
@@ -114,37 +123,96 @@ public final class TrialImport implements AutoCloseable {
         }
     }
 
-    /** Imports what brokers have written since the last call. The first call imports the whole topic, and says so. */
+    /**
+     * Imports the whole topic, and says so. Call it once, before {@link #catchUp}.
+     *
+     * @param afterEach runs after each metadata partition, while nothing is being written to the store
+     */
+    public void importHistory(Runnable afterEach) {
+        MetadataTopic topic = run.topic.describe();
+        run.progress.startBar(topic.records(), announcement(topic));
+        for (Offsets offsets : topic.partitions()) {
+            importPartition(topic, offsets, run.progress::advance);
+            afterEach.run();
+        }
+        run.progress.end();
+        imported = topic;
+    }
+
+    /** Imports what brokers have written since the last import. */
     public void catchUp() {
+        MetadataTopic before = Objects.requireNonNull(imported);
+        MetadataTopic grown = reader().withCurrentEnds(before);
+        grown.partitions().stream()
+                .filter(offsets -> !before.partitions().contains(offsets))
+                .forEach(offsets -> importPartition(grown, offsets, records -> {}));
+        imported = grown;
+    }
+
+    private MetadataReader reader() {
         if (reader == null) {
             reader = run.kafka.reader();
         }
-        if (imported == null) {
-            MetadataTopic topic = run.topic.describe();
-            run.progress.startBar(topic.records(), announcement(topic));
-            importUpTo(topic, reader, run.progress::advance);
-            run.progress.end();
-        } else {
-            MetadataTopic grown = reader.withCurrentEnds(imported);
-            if (!grown.equals(imported)) {
-                importUpTo(grown, reader, records -> {});
-            }
-        }
+        return reader;
     }
 
     /** A cluster that was new when it got the plugin may have an empty topic without a cutover marker. */
     private static String announcement(MetadataTopic topic) {
         return "note: working without a database, so the segments come from " + MetadataTopic.NAME + " ("
                 + Formats.count(topic.records(), "record") + ")"
+                + (topic.removed() > 0 ? ". Older records were deleted from that topic" : "")
                 + (topic.records() == 0 ? ". If the brokers run Shelfmark, name its store with --config" : "");
     }
 
-    private void importUpTo(MetadataTopic topic, MetadataReader from, LongConsumer progress) {
-        try (BulkLoader loader = run.state.claim()) {
-            new TopicImport(run, loader, topic, decoder, skipped, TopicImport.Limits.DEFAULT)
-                    .run(from, progress, deleted);
+    /** Imports one metadata partition. If retention overtakes the reader, it continues at the partition's new start. */
+    private void importPartition(MetadataTopic topic, Offsets offsets, LongConsumer progress) {
+        long start = offsets.start();
+        while (start < offsets.end()) {
+            MetadataTopic rest = new MetadataTopic(
+                    topic.id(), List.of(new Offsets(offsets.partition(), start, offsets.end())), topic.settings());
+            try (BulkLoader loader = run.state.claim()) {
+                new TopicImport(run, loader, rest, decoder, skipped, TopicImport.Limits.DEFAULT)
+                        .run(reader(), progress, deleted);
+                return;
+            } catch (CommandException e) {
+                long failedStart = start;
+                if (!(e.getCause() instanceof OffsetOutOfRangeException)) {
+                    throw e;
+                }
+                start = run.topic.describe().partitions().stream()
+                        .filter(now -> now.partition() == offsets.partition() && now.start() > failedStart)
+                        .findAny()
+                        .orElseThrow(() -> e)
+                        .start();
+                overtaken = true;
+            }
         }
-        imported = topic;
+    }
+
+    /**
+     * Finds out whether it matters that the topic has lost its beginning. A rollback deletes the old records on purpose,
+     * after it has written all live segments again. So nothing is missing if every tiered offset has a segment.
+     */
+    public void examineBeginning() {
+        if (Objects.requireNonNull(imported).removed() > 0) {
+            ClusterLayout layout = run.kafka.layout();
+            mayLackOldSegments = !layout.seesAllTopics()
+                    || !run.kafka.leaderlessTieredPartitions().isEmpty()
+                    || oldBrokers(layout).isPresent()
+                    || missingOffsets().isPresent();
+        }
+    }
+
+    /** Says why deleted records of the topic may make the copy incomplete. Makes no request. */
+    public Optional<String> lostRecords() {
+        if (!overtaken && !mayLackOldSegments) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                overtaken
+                        ? "records of " + MetadataTopic.NAME + " were deleted while this command was reading them"
+                        : MetadataTopic.NAME + " has lost its oldest records. Segments that were uploaded before"
+                                + " then may be unknown although they are still needed, so do not delete their objects");
     }
 
     /** Returns the number of events that changed nothing, such as the deletion of an unknown segment. */
@@ -157,9 +225,9 @@ public final class TrialImport implements AutoCloseable {
         return KafkaRules.oldBrokers(run.kafka, layout);
     }
 
-    /** Returns an obstacle if the metadata topic does not keep all records. */
+    /** Returns an obstacle if the imported topic does not keep all records. */
     public Optional<Obstacle> limitedRetention() {
-        return KafkaRules.retention(run.topic.describe().settings());
+        return Optional.ofNullable(imported).map(MetadataTopic::settings).flatMap(KafkaRules::retention);
     }
 
     /** Returns an obstacle if the import has met records that cannot be read. */
@@ -177,7 +245,12 @@ public final class TrialImport implements AutoCloseable {
 
     /** Returns an obstacle if some tiered offsets have no segment. Needs every tiered partition's leader, on Kafka 3.9 or newer. */
     public Optional<Obstacle> missingOffsets() {
-        return MissingOffsets.find(run, this::catchUp);
+        return MissingOffsets.find(run, this::catchUp)
+                .map(found -> Obstacle.error(
+                        found.kind(),
+                        found.problem(),
+                        "Keep their objects, because a migration can recover the segments from the bucket"
+                                + " (docs/guides/migration.md#metadata-is-missing)"));
     }
 
     @Override

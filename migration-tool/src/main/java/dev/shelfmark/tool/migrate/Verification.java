@@ -63,11 +63,18 @@ final class Verification {
 
     /** Compares every partition of either side. The catalogue must be imported exactly up to the topic's end offsets. */
     void compareAll(MetadataTopic topic) {
+        Set<Uuid> topics = run.kafka.topics().keySet();
         Set<PartitionKey> seen = new HashSet<>();
         replay(topic, (caches, source) -> {
             List<TopicIdPartition> readByKafka = new ArrayList<>();
             for (TopicIdPartition partition : caches.keySet()) {
-                seen.add(run.key(partition));
+                // An old topic may have millions of deleted partitions, so only those that matter below are remembered.
+                if (topics.contains(partition.topicId())
+                        || !Objects.requireNonNull(caches.get(partition))
+                                .segments()
+                                .isEmpty()) {
+                    seen.add(run.key(partition));
+                }
                 if (topic.partitionOf(partition) == source) {
                     readByKafka.add(partition);
                 } else {
@@ -82,12 +89,13 @@ final class Verification {
                     different.put(run.key(partition), partition.topicPartition() + ", to which someone else writes"));
         });
         different.keySet().removeAll(misplaced);
-        findPartitionsWithoutEvents(seen);
+        seen.addAll(misplaced);
+        seen.addAll(different.keySet());
+        findPartitionsWithoutEvents(seen, topics);
     }
 
     /** A partition without events differs if it has segments, or highest offsets that a broker may ask for. */
-    private void findPartitionsWithoutEvents(Set<PartitionKey> withEvents) {
-        Set<Uuid> topics = run.kafka.topics().keySet();
+    private void findPartitionsWithoutEvents(Set<PartitionKey> withEvents, Set<Uuid> topics) {
         List<PartitionKey> empty = new ArrayList<>();
         for (PartitionSummary partition :
                 run.store.listing().partitions(run.clusterId).beforeEachPage(checkCancelled)) {

@@ -181,7 +181,7 @@ record OfflineRepair(
         }
         if (brokers.hasMetadataTopic()) {
             throw staysClosed("not every broker uses this database, and some may still write to Kafka's metadata"
-                    + " topic. Restart them with the plugin. If the cluster was never migrated, set it to importing"
+                    + " topic. Restart them with the plugin, which needs Kafka 3.9 or newer. If the cluster was never migrated, set it to importing"
                     + " and run 'shelfmark migrate'");
         }
         session.print("warning: not every broker has confirmed that it uses this database. If a broker refuses the"

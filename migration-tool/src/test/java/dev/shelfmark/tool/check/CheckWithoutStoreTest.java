@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
 import java.io.IOException;
@@ -17,12 +18,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -140,6 +144,135 @@ final class CheckWithoutStoreTest extends TieredCluster {
 
         assertThat(checkTopic("").exits(0).err()).contains("no findings");
         assertThat(questions).hasValueGreaterThan(1);
+    }
+
+    @Test
+    void aLogStartThatAKillHasSetBackIsNoGap() {
+        List<SegmentRecord> all = List.of(tier(0), tier(100), tier(200));
+        localStart(300);
+        expire(all.get(0));
+        expire(all.get(1));
+        shell.logStart(TOPIC, 7, 0, 2);
+        assertThat(checkTopic("").exits(0).err()).contains("no findings: 1 partition, 1 segment");
+
+        // With no segment left, only the age of each segment since the log start shows that retention deleted them.
+        expire(all.get(2));
+        shell.logStart(TOPIC, 7, 0, 2);
+        assertThat(checkTopic("").exits(1).out()).contains("offsets 0 to 299");
+        shell.topic(orders.key().topicId(), TOPIC, Duration.ofDays(1).toMillis());
+        checkTopic("").exits(0);
+    }
+
+    @Test
+    void expiredSegmentsExplainNoOffsetsThatTheyDidNotHold() {
+        List.of(tier(0), tier(200)).forEach(this::expire);
+        shell.topic(orders.key().topicId(), TOPIC, Duration.ofDays(1).toMillis());
+        localStart(300);
+        shell.logStart(TOPIC, 7, 100, 2);
+
+        assertThat(checkTopic("").exits(1).out()).contains("offsets 100 to 299");
+    }
+
+    @Test
+    void segmentsThatWereDeletedAfterTheInventoryHaveNotLeaked() throws IOException {
+        SegmentRecord leaked = upload(segment(0, 99));
+        SegmentRecord deleted = tier(100);
+        SegmentRecord kept = tier(200);
+        List<String> lines = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(bucket)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                lines.add("\"b\",\"%s\",\"%s\",\"%s\"".formatted(bucket.relativize(file), Files.size(file), MONTH_AGO));
+            }
+        }
+        String inventory = " --each --wide --inventory " + Files.write(directory.resolve("inventory.csv"), lines);
+        expire(deleted);
+        String before = checkTopic(inventory + " --output csv").exits(1).out();
+
+        assertThat(before).hasLineCount(2).contains("ORPHAN", TextualId.of(leaked.segmentId()));
+
+        // A catalogue remembers the deletion, and would take the listed objects for undeleted ones.
+        row(at(Shell.NOW.minus(Duration.ofDays(1)), in(DELETE_SEGMENT_FINISHED, row(deleted))));
+        row(kept);
+        assertThat(check(inventory).exits(1).out())
+                .contains(TextualId.of(leaked.segmentId()))
+                .doesNotContain(TextualId.of(deleted.segmentId()));
+    }
+
+    @Test
+    void aTopicWithoutItsBeginningIsIncompleteIfTieredOffsetsLackSegments() {
+        tier(0);
+        tier(100);
+        localStart(200);
+        shell.brokers.truncate(metadataPartition(), 2);
+        String lost = "has lost its oldest records";
+
+        assertThat(checkTopic(" --wide").exits(1).out()).contains("NOT_EXAMINED", lost);
+        assertThat(shell.run("topics" + BROKERS).exits(1).err()).contains(lost);
+        assertThat(shell.run("explain orders" + BROKERS).out().replaceAll("\\s+", " "))
+                .contains(lost);
+        assertThat(shell.run("assess --output json" + BROKERS).exits(1).out())
+                .contains(lost, "a migration can recover the segments")
+                .doesNotContain("--accept-missing-offsets", "shelfmark repair");
+
+        // As after a rollback, the deleted records describe nothing that is still needed.
+        shell.logStart(TOPIC, 7, 100, 2);
+        assertThat(shell.run("topics" + BROKERS).exits(0).err())
+                .contains("Older records were deleted")
+                .hasLineCount(1);
+    }
+
+    @Test
+    void aReaderThatRetentionOvertakesContinuesAndWarns() {
+        for (int start = 0; start < 1000; start += 100) {
+            tier(start);
+        }
+        int holding = metadataPartition();
+        shell.brokers.onPoll = () -> {
+            if (shell.brokers.polled.get() > 5) {
+                shell.brokers.truncate(holding, 16);
+            }
+        };
+
+        Result result = shell.run("segments --output csv" + BROKERS).exits(1);
+
+        assertThat(result.out()).contains(",800,899,", ",900,999,");
+        assertThat(result.err()).contains("may be incomplete", "were deleted while this command was reading them");
+    }
+
+    private int metadataPartition() {
+        return shell.brokers.metadataTopic().orElseThrow().partitionOf(partition);
+    }
+
+    @Test
+    void anErrorStillWarnsThatTheCopyIsIncomplete() {
+        tier(0);
+        shell.brokers.write(1, "hello".getBytes(StandardCharsets.UTF_8));
+
+        for (String command : List.of("segments --topic gone", "check --topic gone", "explain gone")) {
+            assertThat(shell.run(command + BROKERS).err()).contains("the result may be incomplete", "gone");
+        }
+    }
+
+    @Test
+    void theEmptyPartitionsOfDeletedTopicsAreForgottenOnceThereAreMany() {
+        expire(tier(0));
+        Uuid deleted = Uuid.randomUuid();
+        SegmentRecord segment = at(Shell.NOW, segment(0, 99));
+        for (int number = 0; number < 10_000; number++) {
+            shell.brokers.report(new TopicIdPartition(deleted, number, "old"), segment, SegmentState.values());
+        }
+        shell.brokers.report(new TopicIdPartition(deleted, 10_000, "old"), segment, COPY_SEGMENT_STARTED);
+        shell.brokers.topics.remove(deleted);
+
+        assertThat(shell.run("topics --by-partition --output csv" + BROKERS)
+                        .exits(0)
+                        .out()
+                        .lines())
+                .as("partitions that have a segment, or whose topic exists, are kept")
+                .hasSizeLessThan(100)
+                .anyMatch(line -> line.contains("old") && line.contains("10000"))
+                .anyMatch(line -> line.contains(TOPIC));
+        assertThat(shell.run("assess" + BROKERS).out()).contains("10,002 partitions", "1,429 new segments a day");
     }
 
     @Test

@@ -116,7 +116,8 @@ class RollbackCommandTest extends MigratingCluster {
                     records.set(shell.brokers.size());
                 });
 
-        assertThat(rollback().exits(1).err()).contains("someone else changed", "is bridged");
+        // The other run has deleted the records that this one was about to read.
+        assertThat(rollback().exits(4).err()).contains("someone else changed", "is bridged", "no longer has offset");
 
         assertThat(shell.brokers.size()).isEqualTo(records.get());
         assertRolledBack();

@@ -2,11 +2,16 @@ package dev.shelfmark.tool.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
+import dev.shelfmark.tool.support.kafka.MemoryBrokers;
+import dev.shelfmark.tool.support.kafka.PartitionLog;
+import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +48,31 @@ final class WithoutStoreTest extends MigratingCluster {
                     .contains("is migrated already")
                     .hasLineCount(1);
         }
+    }
+
+    @Test
+    void findingsAndExplanationsAreTheSameBeforeAndAfterAMigration() {
+        for (TopicIdPartition partition : history.partitions()) {
+            TopicInfo topic = MemoryBrokers.tiered(partition.topic());
+            shell.brokers.logs.put(
+                    partition, new PartitionLog(partition.topicPartition(), topic, 1, 0, 0, 1000, 1000, 1 << 20, 0));
+        }
+        // Without the remedies, which differ on purpose.
+        String check =
+                "check --each --output csv --columns cause,topic,partition,segmentId,startOffset,endOffset,detail";
+        String explain = "explain " + history.partitions().get(0).topic() + " --output csv";
+        String findings = shell.run(check + BROKERS).exits(1).out();
+        String explanation = shell.run(explain + BROKERS).exits(0).out();
+        brokers.time = Shell.NOW;
+        migrate().exits(0);
+        brokers.awaitAll(Shell.CLUSTER);
+
+        assertThat(shell.runConfigured(check + BROKERS).exits(1).out())
+                .contains("GAP", "DANGLING_COPY", "DANGLING_DELETE")
+                .isEqualTo(findings);
+        assertThat(shell.runConfigured(explain + BROKERS).exits(0).out())
+                .contains("REMOTE_SIZE")
+                .isEqualTo(explanation.replaceFirst("source,.*METADATA_TOPIC\\R", ""));
     }
 
     @Test

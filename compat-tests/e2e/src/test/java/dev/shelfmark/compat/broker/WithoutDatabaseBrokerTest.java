@@ -133,6 +133,18 @@ final class WithoutDatabaseBrokerTest {
             assertThat(ask(cluster, 1, "migrate", "--yes", "--config", owner.toString()))
                     .contains(obstacle, "Nothing was changed");
             assertThat(ask(cluster, 4, "init", "--config", owner.toString())).contains("Kafka 3.9");
+
+            String plugin = "--broker-config=" + cluster.broker(1).propertiesFile();
+            String config = "--config=" + owner;
+            String bucket = "--bucket=" + cluster.remoteTier();
+            assertThat(ask(cluster, 0, "dump", "--topic=old", "--encoding=base64", plugin))
+                    .contains("\"offset\":0,");
+            run("upgrade-schema", config).exits(0);
+            ask(cluster, 0, "state", config);
+            assertThat(ask(cluster, 1, "repair", "--yes", "--wait=0s", config, bucket))
+                    .contains("Kafka 3.9");
+            assertThat(ask(cluster, 1, "report", "--file=" + directory.resolve("report.html"), config))
+                    .contains(unexamined);
         }
     }
 

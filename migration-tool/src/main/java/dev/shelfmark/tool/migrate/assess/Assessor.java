@@ -78,6 +78,7 @@ final class Assessor {
         ConsistencyChecker checker = checker(options, bucket);
         FindingTally findings = FindingTally.of(checker);
         RecentLeftovers recent = RecentLeftovers.of(checker);
+        trial.lostRecords().ifPresent(findings::omit);
         trial.unreadableRecords().ifPresent(obstacles::add);
 
         List<PartitionTotals> partitions = new ArrayList<>();
@@ -124,7 +125,7 @@ final class Assessor {
                 events.events(),
                 trial.skippedEvents(),
                 readTime.toMillis(),
-                partitions.size(),
+                partitions.size() + copy.forgottenPartitions(),
                 live,
                 partitions.stream().mapToLong(PartitionTotals::finished).sum(),
                 partitions.stream().mapToLong(PartitionTotals::finishedBytes).sum(),

@@ -25,6 +25,11 @@ final class EventCounter {
     private final Map<TopicIdPartition, History> histories = new HashMap<>();
     private boolean lacksBeginning;
 
+    /** The forgotten partitions' histories as one, and the sum of their rates. */
+    private History forgotten = new History(Long.MAX_VALUE, 0);
+
+    private double forgottenRate;
+
     /** The time of the first upload, and the number of recent ones. */
     private record History(long firstMs, long recentUploads) {
         History plus(History other) {
@@ -54,6 +59,15 @@ final class EventCounter {
         }
     }
 
+    /** Frees the memory for a partition that will have no more events. Its uploads still count. */
+    void forget(TopicIdPartition partition) {
+        History history = histories.remove(partition);
+        if (history != null) {
+            forgotten = forgotten.plus(history);
+            forgottenRate += rateOf(history);
+        }
+    }
+
     long events() {
         return events;
     }
@@ -69,12 +83,10 @@ final class EventCounter {
      */
     double uploadsPerDay() {
         if (lacksBeginning) {
-            return histories.values().stream().mapToDouble(this::rateOf).sum();
+            return forgottenRate
+                    + histories.values().stream().mapToDouble(this::rateOf).sum();
         }
-        return histories.values().stream()
-                .reduce(History::plus)
-                .map(this::rateOf)
-                .orElse(0.0);
+        return rateOf(histories.values().stream().reduce(forgotten, History::plus));
     }
 
     private double rateOf(History history) {

@@ -40,7 +40,7 @@ final class FindingTally {
         report.add(finding);
     }
 
-    private void omit(String reason) {
+    void omit(String reason) {
         notExamined.add(reason);
         report.warn("Not everything was examined: " + reason + ".");
     }

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.migrate.assess;
 
+import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
@@ -24,13 +25,18 @@ import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import dev.shelfmark.tool.support.kafka.TopicStatus;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,16 +49,23 @@ import org.jspecify.annotations.Nullable;
 public final class MetadataTopicCopy implements TopicCopy {
     private static final int ROWS_PER_PREFETCH = 20_000;
 
+    /** An empty partition needs about a kilobyte. Most clusters never have this many, and so keep them all. */
+    private static final int MOST_EMPTY_PARTITIONS = 10_000;
+
+    private final Brokers kafka;
     private final CatalogueStore store;
     private final CatalogueListing imported;
     private final EventCounter events;
     private final RecentDeletions deletions;
     private final TrialImport trial;
     private final boolean topicExists;
+    private boolean hasHistory;
+    private long forgottenPartitions;
 
     private MetadataTopicCopy(Brokers kafka, boolean topicExists, ToolContext context, ProgressDisplay progress) {
         EventCounter counter = new EventCounter(context.now());
         HeapGuard heap = new HeapGuard();
+        this.kafka = kafka;
         this.topicExists = topicExists;
         this.store = new InMemoryCatalogueStore(
                 new InMemoryCatalogueStore.Database(context.clock()), Retention.NONE, StoreListener.NONE);
@@ -89,10 +102,45 @@ public final class MetadataTopicCopy implements TopicCopy {
 
     /** Imports what is not in the copy yet, which at the first call is the whole topic. */
     void catchUp() {
-        if (topicExists) {
+        if (hasHistory) {
             trial.catchUp();
+        } else if (topicExists) {
+            trial.importHistory(this::forgetDeletedTopics);
+            hasHistory = true;
             deletions.keepAllFromNow();
+            trial.examineBeginning();
         }
+    }
+
+    /** Keeps memory from growing with every topic that ever existed, by dropping the deleted topics' empty partitions. */
+    private void forgetDeletedTopics() {
+        List<PartitionSummary> empty = new ArrayList<>();
+        for (PartitionSummary partition : imported.partitions(kafka.clusterId())) {
+            if (partition.liveSegments() == 0) {
+                empty.add(partition);
+            }
+        }
+        if (empty.size() <= MOST_EMPTY_PARTITIONS) {
+            return;
+        }
+        Map<Uuid, String> names = new HashMap<>();
+        empty.forEach(partition -> names.put(KafkaMapping.uuid(partition.key().topicId()), partition.topicName()));
+        Map<Uuid, TopicStatus> statuses = kafka.topicStatuses(names);
+        for (PartitionSummary partition : empty) {
+            PartitionKey key = partition.key();
+            Uuid id = KafkaMapping.uuid(key.topicId());
+            if (Objects.requireNonNull(statuses.get(id)).presence() == TopicStatus.Presence.GONE
+                    && store.administration().removeHead(key, partition.version())) {
+                deletions.forget(key);
+                events.forget(new TopicIdPartition(id, key.partition(), partition.topicName()));
+                forgottenPartitions++;
+            }
+        }
+    }
+
+    /** Returns how many partitions have events in the topic, but are no longer in the copy. */
+    long forgottenPartitions() {
+        return forgottenPartitions;
     }
 
     TrialImport trial() {
@@ -110,17 +158,22 @@ public final class MetadataTopicCopy implements TopicCopy {
 
     @Override
     public List<String> problems() {
+        catchUp();
+        return problemsSoFar();
+    }
+
+    @Override
+    public List<String> problemsSoFar() {
         if (!topicExists) {
             return List.of("the cluster has no topic " + MetadataTopic.NAME
                     + ". Brokers need remote.log.storage.system.enable=true to tier");
         }
-        catchUp();
-        return Stream.concat(
-                        trial.limitedRetention().map(Obstacle::text).stream(),
-                        trial
-                                .unreadableRecords()
-                                .map(found -> found.problem() + ". Kafka's own manager stops at such a record")
-                                .stream())
+        return Stream.of(
+                        trial.limitedRetention().map(Obstacle::text),
+                        trial.lostRecords(),
+                        trial.unreadableRecords()
+                                .map(found -> found.problem() + ". Kafka's own manager stops at such a record"))
+                .flatMap(Optional::stream)
                 .toList();
     }
 

@@ -7,13 +7,17 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * The deleted segments that a copy of the metadata topic keeps. An import drops them all, because a topic may hold
- * millions, but the checks need two kinds:
+ * millions, but the checks need three kinds:
  *
  * <ul>
  *   <li>Failed uploads, which Kafka deletes at once, and which show that a partition's uploads are stalled.
+ *   <li>The segments that expired last. After a kill, a broker's log may start at offsets that retention has deleted,
+ *       and only these segments tell that from a loss (see {@code Expiry}). One record stands for all of them.
  *   <li>Segments that are deleted while the command runs. The bucket's listing may still have their objects.
  * </ul>
  */
@@ -21,8 +25,12 @@ final class RecentDeletions {
     /** The first failure tells since when uploads fail, and the latest ones tell that they still do. */
     private static final int FAILURES_PER_PARTITION = 10;
 
+    /** The id of a record that stands for several segments, so that no object in the bucket belongs to it. */
+    private static final UUID SEVERAL = new UUID(0, 0);
+
     private final long oldestMs;
     private final Map<PartitionKey, List<SegmentRecord>> segments = new HashMap<>();
+    private final Map<PartitionKey, SegmentRecord> expired = new HashMap<>();
     private boolean keepsAll;
 
     RecentDeletions(Instant now) {
@@ -35,11 +43,35 @@ final class RecentDeletions {
     }
 
     void add(PartitionKey key, SegmentRecord deleted) {
+        boolean isRecent = deleted.eventTimestampMs() >= oldestMs;
         if (keepsAll) {
             segments.computeIfAbsent(key, unused -> new ArrayList<>()).add(deleted);
-        } else if (deleted.finishedVersion() == 0 && deleted.eventTimestampMs() >= oldestMs) {
+        } else if (isRecent && deleted.finishedVersion() != 0) {
+            expired.compute(key, (unused, earlier) -> join(earlier == null ? deleted : earlier, deleted));
+        } else if (isRecent) {
             addFailure(segments.computeIfAbsent(key, unused -> new ArrayList<>()), deleted);
         }
+    }
+
+    /**
+     * Returns one record for the unbroken range of offsets that has expired last. For example, segments with the offsets
+     * 0-99, 200-299 and 300-399 become 200-399. It has the newest timestamp of them, and the rest from the last one.
+     */
+    private static SegmentRecord join(SegmentRecord earlier, SegmentRecord next) {
+        if (next.endOffset() < earlier.endOffset()
+                && next.leaderEpochs().lastEpoch() <= earlier.leaderEpochs().lastEpoch()) {
+            return earlier;
+        }
+        SegmentRecord first = next.startOffset() <= earlier.endOffset() + 1 ? earlier : next;
+        long start = Math.min(first.startOffset(), next.startOffset());
+        return SegmentRecord.builder(SEVERAL, start, next.endOffset(), next.leaderEpochs())
+                .maxTimestampMs(Math.max(first.maxTimestampMs(), next.maxTimestampMs()))
+                .state(next.state())
+                .brokerId(next.brokerId())
+                .eventTimestampMs(next.eventTimestampMs())
+                .version(next.version())
+                .finishedVersion(next.finishedVersion())
+                .build();
     }
 
     /** Keeps only failures at the highest start offset, because the uploads before that offset have gone on. */
@@ -54,6 +86,12 @@ final class RecentDeletions {
     }
 
     List<SegmentRecord> of(PartitionKey key) {
-        return List.copyOf(segments.getOrDefault(key, List.of()));
+        return Stream.concat(Stream.ofNullable(expired.get(key)), segments.getOrDefault(key, List.of()).stream())
+                .toList();
+    }
+
+    void forget(PartitionKey key) {
+        segments.remove(key);
+        expired.remove(key);
     }
 }

@@ -3,8 +3,10 @@ package dev.shelfmark.tool.support.cli;
 import dev.shelfmark.tool.support.console.EscapingWriter;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,7 @@ public abstract class ToolCommand implements Callable<Integer> {
     private int exitCode;
     private @Nullable StoreHandle target;
     private @Nullable Brokers brokersOfCopy;
+    private @Nullable TopicCopy copy;
     private @Nullable ProgressDisplay progress;
 
     /** Does the work. The store is closed afterwards. */
@@ -37,6 +40,10 @@ public abstract class ToolCommand implements Callable<Integer> {
         try {
             run();
             return exitCode;
+        } catch (CommandException e) {
+            // An error such as "no such topic" may only mean that the copy lacks the topic's segments.
+            warnIfCopyIsIncomplete();
+            throw e;
         } finally {
             progress().end();
             if (target != null) {
@@ -78,7 +85,16 @@ public abstract class ToolCommand implements Callable<Integer> {
                     + " 'store' to read Shelfmark's catalogue");
         }
         TopicCopy.Opener opener = (TopicCopy.Opener) spec.root().userObject();
-        target = new StoreHandle(opener.copyMetadataTopic(brokersOfCopy, progress()), context(), err());
+        copy = opener.copyMetadataTopic(brokersOfCopy, progress());
+        target = new StoreHandle(copy, context(), err());
+    }
+
+    /** If the command has read a copy of the metadata topic that may be incomplete, says why and sets the exit code. */
+    protected final void warnIfCopyIsIncomplete() {
+        for (String problem : copy == null ? List.<String>of() : copy.problemsSoFar()) {
+            progress().line("warning: the result may be incomplete, because " + problem);
+            exitWith(ExitCode.REFUSED.code());
+        }
     }
 
     /** Returns the store that the options name, without connecting. */

@@ -25,6 +25,9 @@ public interface TopicCopy extends CatalogueListing {
     /** Returns the reasons why the copy may be incomplete, as sentences without the last full stop. */
     List<String> problems();
 
+    /** Returns the {@link #problems} of what has been read, without asking the brokers. */
+    List<String> problemsSoFar();
+
     /** Implemented by the top command, so that this package need not depend on the {@code migrate} package. */
     interface Opener {
         /** Checks that the topic can be read. The first request for segments or partitions then reads it. */

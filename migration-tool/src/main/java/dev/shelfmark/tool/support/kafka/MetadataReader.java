@@ -11,6 +11,7 @@ import java.util.function.ObjLongConsumer;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
@@ -57,6 +58,11 @@ public final class MetadataReader implements AutoCloseable {
                     }
                 }
                 position = Math.min(end, consumer.position(assigned));
+            } catch (OffsetOutOfRangeException e) {
+                throw CommandException.kafka(
+                        "partition " + partition + " of " + MetadataTopic.NAME + " no longer has offset " + position
+                                + ": its records were deleted or truncated while this command was reading them",
+                        e);
             } catch (KafkaException e) {
                 throw BrokerErrors.translate(connection, "read " + MetadataTopic.NAME, e);
             }

@@ -7,6 +7,7 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.AuditFixture;
+import dev.shelfmark.tool.BridgedBrokers;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.support.console.Json;
 import java.io.IOException;
@@ -196,18 +197,25 @@ final class DumpTest {
     }
 
     @Test
-    void withoutAStoreTheMetadataTopicNamesTheSegments() throws IOException {
+    void theRecordsAreTheSameBeforeAndAfterAMigration(@TempDir Path other) throws IOException {
         TopicIdPartition partition =
                 new TopicIdPartition(KafkaMapping.uuid(orders.rows.key().topicId()), 0, "orders");
         SegmentRecord segment = orders.write(3).upload();
         orders.shell.brokers.report(
                 partition, segment, SegmentState.COPY_SEGMENT_STARTED, SegmentState.COPY_SEGMENT_FINISHED);
 
-        Shell.Result result =
-                orders.shell.run("dump --topic orders --bootstrap-server b:1 --broker-config " + orders.brokerFile);
+        Shell shell = new Shell(other);
+        shell.brokers = orders.shell.brokers;
+        String dump = "dump --topic orders --bootstrap-server b:1 --broker-config " + orders.brokerFile;
 
-        assertThat(offsets(result.exits(0))).hasSize(6);
-        assertThat(result.out()).isEqualTo(dump("").out());
+        Shell.Result before = shell.run(dump).exits(0);
+        try (BridgedBrokers plugins = new BridgedBrokers(shell.provider.database, 1)) {
+            shell.runConfigured("migrate --yes --bootstrap-server b:1").exits(0);
+            plugins.awaitAll(Shell.CLUSTER);
+        }
+
+        assertThat(offsets(before)).hasSize(6);
+        assertThat(shell.runConfigured(dump).exits(0).out()).isEqualTo(before.out());
     }
 
     @Test

@@ -34,6 +34,7 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.MockConsumer;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -457,6 +458,9 @@ public final class MemoryBrokers implements Brokers {
             synchronized (MemoryBrokers.this) {
                 List<MetadataRecord> log = partitions.get(assigned.partition());
                 int from = Math.toIntExact(position(assigned));
+                if (from < starts.getOrDefault(assigned.partition(), 0L)) {
+                    throw new OffsetOutOfRangeException(Map.of(assigned, (long) from));
+                }
                 for (int i = from; i < Math.min(log.size(), from + recordsPerPoll); i++) {
                     addRecord(new ConsumerRecord<>(
                             assigned.topic(),
