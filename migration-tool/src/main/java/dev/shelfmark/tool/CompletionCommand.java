@@ -10,8 +10,12 @@ import picocli.CommandLine.Spec;
 /** {@code shelfmark completion}: prints picocli's script for tab completion. */
 @Command(
         name = "completion",
-        description = "Prints the script with which Bash completes the commands, their options and their values.",
-        footer = {"", "Example: for this shell, or in ~/.bashrc", "  source <(shelfmark completion)"})
+        description = "Prints a Bash script that provides tab completion for commands, options and their values.",
+        footer = {
+            "",
+            "Example: enable completion in this shell, or add the line to ~/.bashrc",
+            "  source <(shelfmark completion)"
+        })
 final class CompletionCommand implements Runnable {
 
     @Spec

@@ -21,7 +21,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 final class Execution {
 
     static final String OUT_OF_MEMORY =
-            "the command ran out of memory: give Java more, for example with SHELFMARK_JAVA_OPTS=-Xmx1g";
+            "the command ran out of memory. Give Java a larger heap, for example with" + " SHELFMARK_JAVA_OPTS=-Xmx1g";
 
     /** What a shell reports for a process that SIGPIPE has ended. */
     private static final int BROKEN_PIPE = 141;
@@ -52,7 +52,7 @@ final class Execution {
             }
             ExitCode exit = ExitCode.of(failure);
             return exit == ExitCode.INTERNAL && !(failure instanceof CommandException)
-                    ? report(root, failure, exit, "internal error: " + failure + "; --debug shows where")
+                    ? report(root, failure, exit, "internal error: " + failure + ". Add --debug to see the stack trace")
                     : report(root, failure, exit, String.valueOf(failure.getMessage()));
         }
     }

@@ -26,12 +26,12 @@ final class HelpLayout {
 
             Set up:
               init            Prepare the store and register a new cluster.
-              upgrade-schema  Bring the schema up to this version.
+              upgrade-schema  Upgrade the database schema to this release.
               state           Show clusters and brokers, or change a cluster's state.
               completion      Print the script for tab completion in Bash.
 
             Migrate:
-              assess          Estimate what a migration would bring. Needs no database.
+              assess          Estimate the benefit of migrating, without a database.
               migrate         Move a cluster from Kafka's metadata topic to the catalogue.
               rollback        Move a cluster back to Kafka's metadata topic.
 
@@ -44,9 +44,9 @@ final class HelpLayout {
               report          Write an HTML report of the catalogue.
 
             Repair:
-              check           Find what is wrong, and name the remedy. Changes nothing.
-              repair          Repair rows, cure a quarantine, or recover a lost catalogue.
-              clean           Delete objects that nothing needs.
+              check           Find problems and suggest fixes, without changing anything.
+              repair          Repair rows, end a quarantine, or recover a lost catalogue.
+              clean           Delete orphaned objects from the bucket.
 
             Recover a lost cluster or topic:
               backup          Save topic settings, ACLs, quotas and group offsets.
@@ -60,7 +60,7 @@ final class HelpLayout {
     static final List<Group> GROUPS = List.of(
             new Group("Output", List.of("--output", "--wide", "--columns", "--each", "--show-custom-metadata")),
             new Group(
-                    "Store, brokers and bucket, usually named in the configuration file",
+                    "Store, brokers and bucket, usually set in the configuration file",
                     List.of(
                             "--config",
                             "--user",

@@ -66,19 +66,20 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "shelfmark",
         synopsisSubcommandLabel = "COMMAND",
-        description = "Manages the catalogue: the database that holds the metadata of Kafka's tiered segments.",
+        description = "Manages the catalogue, the database in which Shelfmark stores the metadata of Kafka's"
+                + " tiered segments.",
         footer = {
             "",
-            "One file names the store, the brokers and the bucket. Examples assume it:",
+            "The examples assume a configuration file like this one:",
             "  store=jdbc",
             "  jdbc.url=jdbc:postgresql://db:5432/kafka",
             "  jdbc.user=shelfmark_owner",
             "  jdbc.password.file=/etc/shelfmark/owner.password",
             "  kafka.bootstrap.servers=broker:9092",
             "  bucket=s3://tiered",
-            "Other settings of Kafka's client, such as its login, also begin with 'kafka.'.",
+            "Prefix any other Kafka client settings, such as credentials, with 'kafka.'.",
             "",
-            "Example: why is a topic not tiered? Is anything wrong? Cure it",
+            "Example: find out why a topic is not tiered, then find and repair problems",
             "  export SHELFMARK_CONFIG=/etc/shelfmark/owner.properties",
             "  shelfmark explain orders",
             "  shelfmark check",
@@ -116,7 +117,7 @@ public final class Shelfmark implements Callable<Integer>, ToolContext.Root, Top
     @Option(
             names = "--debug",
             scope = ScopeType.INHERIT,
-            description = "Show the stack trace of an error, and the libraries' logs.")
+            description = "Show the stack trace of an error, and the log output of libraries.")
     boolean debug;
 
     @Spec
@@ -249,7 +250,7 @@ public final class Shelfmark implements Callable<Integer>, ToolContext.Root, Top
         for (CommandLine subcommand : command.subcommands().values()) {
             OptionSpec help = OptionSpec.builder("--help")
                     .usageHelp(true)
-                    .description("Explain the command and exit.")
+                    .description("Show this help and exit.")
                     .build();
             completeSubcommands(subcommand.getCommandSpec().addOption(help).preprocessor(Shelfmark::preprocess));
         }

@@ -157,7 +157,7 @@ class FailuresTest {
         String inNone = directory.resolve("none").resolve("file").toString();
         Path text = Files.write(directory.resolve("latin1"), new byte[] {'a', '=', (byte) 0xe9});
         shell.provider.schemaVersion = 2;
-        assertOneLine(shell.runConfigured("state", "--password-file", text.toString()), 2, "not text in UTF-8");
+        assertOneLine(shell.runConfigured("state", "--password-file", text.toString()), 2, "not valid UTF-8");
         assertOneLine(shell.runConfigured("state", "--password-file", none), 2, "there is no " + none);
         assertOneLine(shell.runConfigured("report", "--file", inNone), 2, "--file", "there is no directory " + none);
         assertOneLine(shell.runConfigured("report", "--file", directory.toString()), 2, "is a directory");

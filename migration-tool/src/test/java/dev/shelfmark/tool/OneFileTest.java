@@ -115,7 +115,7 @@ class OneFileTest extends TieredCluster {
         SegmentRecord lost = loseARow();
 
         assertThat(shell.run(command + " --bootstrap-server other:1").exits(2).err())
-                .contains("give --bucket too");
+                .contains("Give --bucket too");
         assertThat(state(lost)).isNull();
     }
 
@@ -136,11 +136,11 @@ class OneFileTest extends TieredCluster {
     void initAndStateSetCheckWhatTheFileNames() {
         upload(segment(0, 99));
         localStart(100);
-        assertThat(shell.run("init").exits(1).err()).contains("holds segments");
+        assertThat(shell.run("init").exits(1).err()).contains("contains segments");
 
         shell.registered(ClusterState.RESTORING);
         String open = "state set " + Shell.CLUSTER + " ready --yes --note test";
-        assertThat(shell.run(open).exits(1).err()).contains("They would be lost");
+        assertThat(shell.run(open).exits(1).err()).contains("These records would be lost");
         assertThat(shell.run(open + " --bootstrap-server none").exits(2).err()).contains("--no-broker-check");
         shell.run(open + " --no-broker-check").exits(0);
     }
@@ -190,8 +190,8 @@ class OneFileTest extends TieredCluster {
             bootstrap.servers=hush     | did you mean 'kafka.bootstrap.servers'?
             sasl.jaas.config=hush      | did you mean 'kafka.sasl.jaas.config'?
             kafka.ssl.key.pasword=hush | did you mean 'kafka.ssl.key.password'?
-            hush                       | has a line that is no setting
-            Ahush+Q==                  | has a line that is no setting
+            hush                       | contains a line that is not a valid setting
+            Ahush+Q==                  | contains a line that is not a valid setting
             """)
     void anUnknownKeyIsOneErrorWithoutSecrets(String line, String error) throws IOException {
         add(line);

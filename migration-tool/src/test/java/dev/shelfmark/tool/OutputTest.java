@@ -68,7 +68,7 @@ final class OutputTest {
                 .isZero();
         for (Path file : List.of(link, pipe)) {
             assertThat(shell.runConfigured("report --file " + file).exits(2).err())
-                    .contains("name a regular file");
+                    .contains("give the path of a regular file");
         }
         assertThat(link).isSymbolicLink();
     }

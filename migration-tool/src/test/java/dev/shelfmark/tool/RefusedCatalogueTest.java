@@ -24,7 +24,7 @@ import picocli.CommandLine.Model.CommandSpec;
 @Timeout(120)
 final class RefusedCatalogueTest {
 
-    private static final String WARNING = "warning  " + Shell.CLUSTER + ": no broker uses the catalogue";
+    private static final String WARNING = "warning  " + Shell.CLUSTER + ": tiered storage is paused on all brokers";
 
     private static final Map<String, String> ARGUMENTS = Map.ofEntries(
             Map.entry("state set", " " + Shell.CLUSTER + " ready --note x"),
@@ -85,7 +85,7 @@ final class RefusedCatalogueTest {
                 shell.runConfigured("state set " + Shell.CLUSTER + " ready --note x --yes --no-broker-check");
 
         assertThat(result.exits(0).terminal())
-                .contains(WARNING, "brokers stay closed")
+                .contains(WARNING, "tiered storage remains paused")
                 .doesNotContain("brokers use the catalogue");
     }
 }

@@ -194,8 +194,8 @@ abstract class RepairContract extends StoreContract {
                         0,
                         "repair CONFIG --unknown-topics --cluster=" + key.clusterId() + " --bucket "
                                 + directory.resolve("bucket")))
-                .contains("MISSING_ROW")
-                .doesNotContain("UNREADABLE_ROW");
+                .contains("OUTDATED_ROWS", "but has no row")
+                .doesNotContain("DAMAGED_ROW");
     }
 
     /** For stores whose harness can remove a row. */
@@ -210,7 +210,7 @@ abstract class RepairContract extends StoreContract {
                 .contains("HEAD_MISMATCH", TextualId.of(torn.topicId()));
         close();
 
-        assertThat(repair(0)).contains("1 x HEAD_MISMATCH", "2 x MISSING_ROW");
+        assertThat(repair(0)).contains("3 x OUTDATED_ROWS");
         assertThat(listed()).containsExactly(0L);
         key = torn;
         assertThat(listed()).containsExactly(0L, 100L);
@@ -223,7 +223,7 @@ abstract class RepairContract extends StoreContract {
             ((CorruptibleHarness) harness()).corruptSegmentState(key, row.segmentId());
         }
         close();
-        assertThat(repair(1)).contains("2 x UNREADABLE_ROW", "--rewrite");
+        assertThat(repair(1)).contains("2 x DAMAGED_ROW", "--rewrite");
 
         repair(0, " --rewrite");
 
@@ -241,7 +241,7 @@ abstract class RepairContract extends StoreContract {
         upload(segment(100));
         row(upload(segment(200)));
         ((CorruptibleHarness) harness()).corruptHead(key);
-        assertThat(repair(1)).contains("2 x UNREADABLE_ROW", "--rewrite").doesNotContain("is closed");
+        assertThat(repair(1)).contains("2 x DAMAGED_ROW", "--rewrite").doesNotContain("is paused in cluster");
 
         repair(0, " --rewrite");
 

@@ -107,10 +107,11 @@ public final class CatalogueReader {
         PartitionScan scan = new PartitionScan(listing, this::countRequest);
         boolean withDeleted = states.contains(SegmentState.DELETE_SEGMENT_FINISHED);
         if (withDeleted && listing instanceof TopicCopy) {
-            throw CommandException.usage("only Shelfmark's catalogue keeps deleted segments, so --state"
-                    + " DELETE_SEGMENT_FINISHED needs a store");
+            throw CommandException.usage(
+                    "--state DELETE_SEGMENT_FINISHED needs a store, because only Shelfmark's catalogue keeps"
+                            + " deleted segments");
         }
-        Consumer<PartitionScan.Partition> pass = partition -> {
+        Consumer<PartitionScan.Partition> cycle = partition -> {
             PartitionSummary summary = summaries.next();
             Iterable<SegmentRecord> live = Iterables.transform(
                     segments(partition, Kept.LIVE), segment -> DeletionMarks.applyTo(segment, summary));
@@ -119,9 +120,9 @@ public final class CatalogueReader {
             each.accept(summary, Iterables.filter(all, segment -> states.contains(segment.state())));
         };
         if (withDeleted) {
-            scan.readSegments(keys, pass);
+            scan.readSegments(keys, cycle);
         } else {
-            scan.readLive(keys, pass);
+            scan.readLive(keys, cycle);
         }
     }
 

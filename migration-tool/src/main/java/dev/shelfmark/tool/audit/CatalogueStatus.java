@@ -83,14 +83,15 @@ record CatalogueStatus(List<Statement> ofCluster, Map<Integer, Statement> ofLead
         byCause.forEach((cause, partitions) -> statements.add(new Statement(
                 Situation.QUARANTINED,
                 "QUARANTINED: " + name(partitions) + ", because " + cause
-                        + ". Brokers neither upload, delete nor read its tiered data. Rows may be missing, so the remote"
-                        + " figures below may be too low.",
-                "Run '" + QuarantineStatus.REPAIR_COMMAND + "', which brings the rows back.",
+                        + ". Uploads, remote deletions and reads of tiered data are paused there. Rows may be"
+                        + " missing, so the remote figures below may be too low.",
+                "Run '" + QuarantineStatus.REPAIR_COMMAND + "' to restore the rows.",
                 partitions)));
         if (quarantineStatus.omitted() > 0) {
             statements.add(Statement.of(
                     Situation.QUARANTINED,
-                    "Brokers have quarantined more partitions than they can name, so any of this topic may be one.",
+                    "Brokers have quarantined more partitions than they can list, so any partition of this"
+                            + " topic may be affected.",
                     "Run '" + QuarantineStatus.REPAIR_COMMAND + "'."));
         }
         return statements;
@@ -107,7 +108,7 @@ record CatalogueStatus(List<Statement> ofCluster, Map<Integer, Statement> ofLead
         refusals.ofCatalogue().stream()
                 .findFirst()
                 .ifPresent(why -> statements.add(Statement.of(
-                        Situation.REFUSED, "CLOSED: " + why + ". Rows may be missing.", FindingType.CLOSED.advice())));
+                        Situation.REFUSED, "PAUSED: " + why + ". Rows may be missing.", FindingType.CLOSED.advice())));
         String next = "Run 'shelfmark state'.";
         record.map(ClusterRecord::state)
                 .ifPresent(state -> StateMeaning.pause(state)
@@ -120,19 +121,20 @@ record CatalogueStatus(List<Statement> ofCluster, Map<Integer, Statement> ofLead
         SourceOfTruthNotice.of(clusterId, record, now)
                 .ifPresent(notice -> statements.add(Statement.of(
                         Situation.NOT_SOURCE_OF_TRUTH,
-                        notice
-                                + " The remote figures below are the catalogue's; uploads and retention are not examined.",
+                        notice + " The remote figures below come from the catalogue, and uploads and retention"
+                                + " were not examined.",
                         next)));
         return statements;
     }
 
     private static Statement explainBroker(BrokerProblems.Problem problem) {
         return switch (problem.kind()) {
-            case CLOSED ->
+            case PAUSED ->
                 Statement.of(
                         Situation.LEADER_UNAVAILABLE,
-                        "CLOSED: " + problem.text() + ".",
-                        "Run 'shelfmark check', and search the broker's log for 'catalogue'. Do not restart it before you know why.");
+                        "PAUSED: " + problem.text() + ".",
+                        "Run 'shelfmark check', and search the broker's log for 'catalogue'. Do not restart the"
+                                + " broker until you know the cause.");
             case SILENT ->
                 Statement.of(
                         Situation.LEADER_UNAVAILABLE,

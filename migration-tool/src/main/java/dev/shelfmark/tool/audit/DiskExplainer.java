@@ -36,24 +36,26 @@ record DiskExplainer(PartitionFacts partition, PartitionLog log, Instant now) {
             return note(
                     Situation.LOCAL_DELETION_DUE,
                     oldest.maxTimestampMs(),
-                    tiered + "due for deletion from disk. Brokers delete every 5 min by default.",
-                    "If they stay, search the log of broker " + log.leader()
-                            + " for 'kafka-log-retention', then restart it.");
+                    tiered + "due for deletion from disk. By default, brokers delete local segments every 5 minutes.",
+                    "If the segments remain on disk, search the log of broker " + log.leader()
+                            + " for 'kafka-log-retention', and then restart that broker.");
         }
         List<String> conditions = new ArrayList<>();
         if (ms >= 0) {
-            conditions.add("by local.retention.ms " + RelativeTime.after(oldest.maxTimestampMs(), ms, now));
+            conditions.add(RelativeTime.after(oldest.maxTimestampMs(), ms, now) + " because of local.retention.ms");
         }
         if (bytes >= 0) {
-            conditions.add("by local.retention.bytes when the partition has " + Formats.bytes(bytes)
-                    + " on disk without them");
+            conditions.add("because of local.retention.bytes once the partition has another " + Formats.bytes(bytes)
+                    + " on disk");
         }
         String text = tiered
-                + (conditions.isEmpty() ? "never leave the disk" : "leave the disk " + String.join(", or ", conditions))
+                + (conditions.isEmpty()
+                        ? "will never be deleted from disk"
+                        : "will be deleted from disk " + String.join(", or ", conditions))
                 + ".";
         if (ms == topic.retentionMs() && bytes == topic.retentionBytes()) {
-            text +=
-                    " Tiering frees no disk until local.retention.ms or local.retention.bytes is below the total retention.";
+            text += " Tiering does not free any disk space until you set local.retention.ms or"
+                    + " local.retention.bytes below the total retention.";
         }
         return note(Situation.LOCAL_COPY_KEPT, oldest.maxTimestampMs(), text, "");
     }
@@ -72,14 +74,15 @@ record DiskExplainer(PartitionFacts partition, PartitionLog log, Instant now) {
     }
 
     private PartitionNote explainExcess(int broker, long excess) {
-        String text = "the replica on broker " + broker + " has " + Formats.bytes(excess) + " more than the leader.";
+        String text = "the replica on broker " + broker + " is " + Formats.bytes(excess) + " larger than the leader's.";
         if (excess <= 2 * log.topic().segmentBytes()) {
-            String cause = " A follower rolls its segments at other offsets, and keeps each until all of it is tiered.";
+            String cause = " A follower rolls its segments at different offsets, and keeps a segment until all of"
+                    + " its records are tiered.";
             return note(Situation.LARGER_REPLICA, 0, text + cause, "");
         }
-        String next = "If that lasts, broker " + broker
-                + " does not learn what is tiered: search its log for 'RLMFollowerTask'"
-                + " and for errors of its metadata manager.";
+        String next = "If the difference persists, broker " + broker
+                + " is not finding out what has been tiered. Search its log for 'RLMFollowerTask' and for"
+                + " errors from its metadata manager.";
         return new PartitionNote(partition.number(), Situation.LARGER_REPLICA, 0, text, next, Integer.toString(broker));
     }
 

@@ -28,10 +28,13 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "explain",
         description = {
-            "Tells whether a topic is tiered, and if not, why; how much of it is in the remote storage and on disk; and"
-                    + " what retention deletes next. With --retention or --retention-bytes it shows what that would delete.",
-            "Without a store it reads __remote_log_metadata from the brokers, and needs neither a database nor the plugin.",
-            "Changes nothing. With a store it needs an auditor's privileges, and the brokers for most answers."
+            "Explains whether a topic is being tiered and, if not, why. It also shows how much data"
+                    + " is in remote storage and on disk, and what retention will delete next. Use --retention"
+                    + " or --retention-bytes to preview a different retention.",
+            "If no store is configured, the command reads __remote_log_metadata from the brokers, so"
+                    + " it also works on a cluster without Shelfmark.",
+            "This command is read-only. With a store it needs the auditor's privileges, and most"
+                    + " answers also need access to the brokers."
         },
         footer = {
             "",
@@ -48,21 +51,21 @@ public final class ExplainCommand extends ToolCommand {
             Column.of("partitions", Statement::partitions),
             Column.of("situation", Statement::situation));
     private static final List<Column<Preview>> PREVIEW = List.of(
-            Column.of("partition", row -> row.pass().partition()),
-            Column.of("deletedSegments", row -> row.pass().segments(), Form.COUNT),
-            Column.titled("deletedBytes", "DELETED", row -> row.pass().bytes(), Form.BYTES),
-            Column.titled("keptBytes", "KEPT", row -> row.pass().keptBytes(), Form.BYTES),
-            Column.of("firstKeptOffset", row -> row.pass().firstKeptOffset()),
+            Column.of("partition", row -> row.cycle().partition()),
+            Column.of("deletedSegments", row -> row.cycle().segments(), Form.COUNT),
+            Column.titled("deletedBytes", "DELETED", row -> row.cycle().bytes(), Form.BYTES),
+            Column.titled("keptBytes", "KEPT", row -> row.cycle().keptBytes(), Form.BYTES),
+            Column.of("firstKeptOffset", row -> row.cycle().firstKeptOffset()),
             Column.of("exact", Preview::exact, Form.WIDE),
             Column.of("warnings", Preview::warnings, Form.WIDE));
 
-    @Parameters(paramLabel = "TOPIC", description = "The topic's name, or its id if the name was used again.")
+    @Parameters(paramLabel = "TOPIC", description = "The topic's name, or its id if several topics have had that name.")
     private String topic = "";
 
     @Option(
             names = "--cluster",
             paramLabel = "ID",
-            description = "The Kafka cluster; the default is that of the brokers.")
+            description = "The id of the Kafka cluster. The default is the cluster that the brokers belong to.")
     private @Nullable String cluster;
 
     @Option(names = "--retention", paramLabel = "DURATION", description = "Preview this retention.ms, such as 7d.")
@@ -71,13 +74,13 @@ public final class ExplainCommand extends ToolCommand {
     @Option(
             names = "--retention-bytes",
             paramLabel = "BYTES",
-            description = "Preview this retention.bytes, which is for each partition.")
+            description = "Preview this retention.bytes, which applies to each partition.")
     private @Nullable Long retentionBytes;
 
     @Option(
             names = "--stalled-after",
             paramLabel = "DURATION",
-            description = "How long an upload may take. The default is 10m.")
+            description = "Treat an upload as stalled after this time. The default is 10m.")
     private Duration stalledAfter = UploadProgress.DEFAULT_STALLED_AFTER;
 
     @Mixin
@@ -88,10 +91,10 @@ public final class ExplainCommand extends ToolCommand {
 
     @Override
     protected void run() {
-        RetentionPass.Overrides overrides = new RetentionPass.Overrides(retention, retentionBytes);
+        RetentionCycle.Overrides overrides = new RetentionCycle.Overrides(retention, retentionBytes);
         TopicExplanation explanation = explain(overrides);
         progress().end();
-        if (!overrides.equals(RetentionPass.Overrides.NONE)) {
+        if (!overrides.equals(RetentionCycle.Overrides.NONE)) {
             printPreview(explanation);
         } else if (output.isTable()) {
             printText(explanation.statements());
@@ -100,7 +103,7 @@ public final class ExplainCommand extends ToolCommand {
         }
     }
 
-    private TopicExplanation explain(RetentionPass.Overrides overrides) {
+    private TopicExplanation explain(RetentionCycle.Overrides overrides) {
         useMetadataTopicIfNoStore(brokerOptions);
         CatalogueListing listing = SelectionOptions.paced(target().listing(), SelectionOptions.ROWS_PER_SECOND);
         listing.verify();

@@ -38,12 +38,13 @@ import picocli.CommandLine.Option;
 @Command(
         name = "history",
         description = {
-            "Shows the state changes of segments and the deletions of partitions, oldest first in each partition:"
-                    + " when, by which broker, to which state, and why a segment was deleted.",
-            "Brokers keep the history for rlmm.config.history.retention.ms. An import records none. Offsets are"
-                    + " shown as long as the catalogue has the segment's row.",
-            "Needs an auditor's privileges. With the brokers it tells retention from delete-records, by the"
-                    + " topic's present settings."
+            "Shows the state changes of segments and the deletions of partitions, oldest first"
+                    + " within each partition. Each line says when the change happened and which broker made"
+                    + " it, and gives the reason for a deletion.",
+            "Brokers keep the history for rlmm.config.history.retention.ms, and imported segments"
+                    + " start without a history. Offsets are shown until the segment's row is purged.",
+            "Needs the auditor's privileges. If it can reach the brokers, the command uses the"
+                    + " topic's current settings to distinguish retention from delete-records."
         },
         footer = {
             "",
@@ -84,27 +85,31 @@ public final class HistoryCommand extends InspectCommand {
     @Option(
             names = "--segment",
             paramLabel = "ID",
-            description = "Only changes of this segment: its id as Kafka's tools and 'shelfmark segments' print it.")
+            description = "Show only changes to the segment with this id, as printed by Kafka's tools and"
+                    + " 'shelfmark segments'.")
     private @Nullable UUID segmentId;
 
     @Option(
             names = "--since",
             paramLabel = "TIME",
-            description = "Only changes that were recorded, by the store's clock, at this moment or later: such as"
-                    + " 2026-05-03, '2026-05-03 10:15' (UTC) or '6h ago'.")
+            description = "Show only changes recorded at or after this time, according to the store's clock."
+                    + " Examples are 2026-05-03, '2026-05-03 10:15' (UTC) and '6h ago'.")
     private @Nullable Instant since;
 
-    @Option(names = "--until", paramLabel = "TIME", description = "Only changes that were recorded before this moment.")
+    @Option(names = "--until", paramLabel = "TIME", description = "Show only changes recorded before this time.")
     private @Nullable Instant until;
 
     @Option(
             names = "--state",
             paramLabel = "STATE",
             split = ",",
-            description = "Only changes to these states: ${COMPLETION-CANDIDATES}.")
+            description = "Show only changes to these states: ${COMPLETION-CANDIDATES}.")
     private Set<SegmentState> states = EnumSet.noneOf(SegmentState.class);
 
-    @Option(names = "--broker", paramLabel = "ID", description = "Only changes by this broker, or by 'repair'.")
+    @Option(
+            names = "--broker",
+            paramLabel = "ID",
+            description = "Show only changes made by this broker, or by 'repair'.")
     private @Nullable String broker;
 
     @Mixin
@@ -131,8 +136,8 @@ public final class HistoryCommand extends InspectCommand {
             }
             progress().end();
             if (rows.rows() == 0) {
-                err().println("no matching change is recorded; brokers keep changes for "
-                        + "rlmm.config.history.retention.ms, and an import records none");
+                err().println("no matching change is recorded. Brokers keep the history for"
+                        + " rlmm.config.history.retention.ms, and imported segments start without a history");
             }
             rows.complete();
         }

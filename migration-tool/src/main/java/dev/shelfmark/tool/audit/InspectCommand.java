@@ -62,8 +62,8 @@ public abstract class InspectCommand extends ToolCommand {
 
     private void warnOfMissingRows(String why) {
         mayLackRows = true;
-        err().println("warning: rows may be missing, because " + why + "; '" + QuarantineStatus.REPAIR_COMMAND
-                + "' brings them back");
+        err().println("warning: rows may be missing, because " + why + ". Run '" + QuarantineStatus.REPAIR_COMMAND
+                + "' to restore them");
     }
 
     /** Whether brokers doubt that the selected partitions have all their rows. The operator has been warned. */

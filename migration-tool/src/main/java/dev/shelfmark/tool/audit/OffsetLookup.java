@@ -45,18 +45,18 @@ final class OffsetLookup {
                 .map(SegmentRecord::segmentId)
                 .equals(Optional.of(segment.segmentId()))) {
             return new Candidate(
-                    segment, true, "the answer: the latest upload that holds offset " + offset + " in epoch " + epoch);
+                    segment, true, "selected: the latest upload that contains offset " + offset + " in epoch " + epoch);
         }
         LeaderEpochs epochs = segment.leaderEpochs();
         int position = epochs.position(epoch);
-        String why = "another segment that holds the offset in epoch " + epoch + " was finished later";
+        String why = "another segment that contains the offset in epoch " + epoch + " finished uploading later";
         if (segment.state() != SegmentState.COPY_SEGMENT_FINISHED) {
-            why = "not readable: it is " + segment.state();
+            why = "not readable, because its state is " + segment.state();
         } else if (position < 0) {
-            why = "it has no epoch " + epoch;
+            why = "does not contain epoch " + epoch;
         } else if (!epochs.holds(position, offset, segment.endOffset())) {
-            why = "its epoch " + epoch + " spans " + epochs.startOffset(position) + " to "
-                    + epochs.endOffset(position, segment.endOffset()) + " only";
+            why = "its epoch " + epoch + " only covers offsets " + epochs.startOffset(position) + " to "
+                    + epochs.endOffset(position, segment.endOffset());
         }
         return new Candidate(segment, false, why);
     }
@@ -81,7 +81,7 @@ final class OffsetLookup {
         if (first == null) {
             return List.of();
         }
-        String why = "the answer: the first of epoch " + epochFrom(first, offset) + " with a record of " + time
+        String why = "selected: the first segment of epoch " + epochFrom(first, offset) + " with a record dated " + time
                 + " or later";
         return List.of(new Candidate(first, true, why));
     }

@@ -32,7 +32,7 @@ record PartitionExplainer(PartitionFacts partition, Instant now, Duration stalle
         return note(
                 Situation.DAMAGED,
                 0,
-                "DAMAGED: rows were lost or changed by hand. The remote figures below may be wrong.",
+                "DAMAGED: rows have been lost or edited manually, so the remote figures below may be wrong.",
                 RUN_CHECK);
     }
 
@@ -44,9 +44,9 @@ record PartitionExplainer(PartitionFacts partition, Instant now, Duration stalle
                 .flatMap(offsets -> note(
                         Situation.ONLY_LOCAL,
                         0,
-                        "AT RISK: the leader counts " + offsets
-                                + " as tiered, but no segment holds them. It does not upload"
-                                + " them again, and local retention deletes them.",
+                        "AT RISK: the leader considers " + offsets
+                                + " to be tiered, but no segment contains them. It will not upload these records again,"
+                                + " and local retention will delete them.",
                         FindingType.ONLY_LOCAL.advice()));
     }
 
@@ -58,8 +58,9 @@ record PartitionExplainer(PartitionFacts partition, Instant now, Duration stalle
                 .flatMap(offsets -> note(
                         Situation.NOT_COVERED,
                         0,
-                        "UNREADABLE: " + offsets + " are no longer on the leader's disk, and no segment holds them.",
-                        "Run 'shelfmark check' with the brokers and the bucket."));
+                        "UNREADABLE: " + offsets
+                                + " are no longer on the leader's disk, and no tiered segment contains them.",
+                        "Run 'shelfmark check' with --bootstrap-server and --bucket."));
     }
 
     private static Optional<String> offsets(List<Coverage.Gap> gaps) {
@@ -78,7 +79,8 @@ record PartitionExplainer(PartitionFacts partition, Instant now, Duration stalle
             return stall.map(this::stalled);
         }
         if (log != null && log.end() < 0) {
-            return note(Situation.NO_LEADER, 0, "no leader answers.", "Start one of its replicas.");
+            return note(
+                    Situation.NO_LEADER, 0, "the partition's leader is not available.", "Start one of its replicas.");
         }
         SegmentRecord attempt = partition.uploads().lastAttempt();
         if (attempt != null) {
@@ -113,10 +115,10 @@ record PartitionExplainer(PartitionFacts partition, Instant now, Duration stalle
     private Optional<PartitionNote> waitingRecords(PartitionLog log, Brokers brokers) {
         UploadProgress uploads = partition.uploads();
         if (!uploads.recordsWait()) {
-            return note(Situation.UP_TO_DATE, 0, "no record waits for an upload.", "");
+            return note(Situation.UP_TO_DATE, 0, "no records are waiting to be uploaded.", "");
         }
         long bytes = uploads.waitingBytes();
-        String askAgain = "Ask again in " + Formats.duration(stalledAfter.toMillis()) + ".";
+        String askAgain = "Run this command again in " + Formats.duration(stalledAfter.toMillis()) + ".";
         boolean hasFutureDate = UploadProgress.isInTheFuture(log.newestMs(), now);
         boolean inClosedSegments =
                 bytes > log.topic().segmentBytes() || (!hasFutureDate && uploads.hasSegmentClosedByTime(brokers));
@@ -124,46 +126,51 @@ record PartitionExplainer(PartitionFacts partition, Instant now, Duration stalle
             return note(
                     Situation.OPEN_TRANSACTION,
                     0,
-                    "a transaction is open at offset " + log.stable() + ", and Kafka uploads nothing beyond it.",
+                    "a transaction is open at offset " + log.stable()
+                            + ", and Kafka does not upload past an open transaction.",
                     askAgain);
         }
         if (inClosedSegments) {
             return note(
                     Situation.BACKLOG,
                     0,
-                    (bytes < 0 ? "records" : Formats.bytes(bytes)) + " wait for an upload, partly in closed segments.",
+                    (bytes < 0 ? "records" : Formats.bytes(bytes))
+                            + " are waiting to be uploaded, partly in closed segments.",
                     askAgain);
         }
         if (hasFutureDate) {
             String text = "a record on disk is dated " + Formats.time(Instant.ofEpochMilli(log.newestMs()))
-                    + ", in the future. Kafka counts segment.ms and local.retention.ms from the records' dates, so the"
-                    + " active segment may roll only by segment.bytes, at "
-                    + Formats.bytes(log.topic().segmentBytes()) + ".";
+                    + ", which is in the future. Kafka measures segment.ms and local.retention.ms from record"
+                    + " timestamps, so the active segment may not roll until it reaches segment.bytes ("
+                    + Formats.bytes(log.topic().segmentBytes()) + ").";
             return note(
                     Situation.LOCAL_FUTURE_TIMESTAMP,
                     0,
                     text,
-                    "Correct the producer's timestamps. message.timestamp.after.max.ms rejects such records.");
+                    "Correct the producer's timestamps. You can set message.timestamp.after.max.ms to"
+                            + " reject such records.");
         }
         return activeSegment(log.topic(), bytes, uploads.firstWaitingMs(brokers));
     }
 
     private Optional<PartitionNote> activeSegment(TopicInfo topic, long bytes, long firstMs) {
         String state = bytes < 0
-                ? "records wait, but without their size it is not known whether all are in the active segment."
+                ? "records are waiting to be uploaded. Their size is unknown, so they may or may not all"
+                        + " be in the active segment."
                 : "the active segment (" + Formats.bytes(bytes) + ") has not rolled.";
-        String text = state + " It rolls by segment.bytes at " + Formats.bytes(topic.segmentBytes())
-                + ", or by segment.ms " + rollByTime(topic.segmentMs(), firstMs) + ".";
+        String text = state + " It will roll when it reaches segment.bytes (" + Formats.bytes(topic.segmentBytes())
+                + "), or because of segment.ms " + rollByTime(topic.segmentMs(), firstMs) + ".";
         long localMs = topic.localRetentionMs();
         if (localMs >= 0 && localMs < topic.segmentMs()) {
-            text += " By local.retention.ms it also rolls after " + Formats.duration(localMs) + " without a record.";
+            text += " Because of local.retention.ms, it will also roll after " + Formats.duration(localMs)
+                    + " without a new record.";
         }
 
         long ageMs = firstMs < 0 ? 0 : now.toEpochMilli() - firstMs;
         String next = "";
         if (bytes >= 0 && localMs >= 0 && ageMs > Math.max(DAY_MS, localMs) && topic.segmentMs() > DAY_MS) {
             next = Formats.duration(ageMs)
-                    + " of data stay on disk only because the segment does not roll. Set segment.ms=" + DAY_MS
+                    + " of data remain on disk only because the segment has not rolled. Set segment.ms=" + DAY_MS
                     + " (1 d) or less.";
         }
         return note(Situation.ACTIVE_SEGMENT, now.toEpochMilli() - ageMs, text, next);
@@ -176,7 +183,7 @@ record PartitionExplainer(PartitionFacts partition, Instant now, Duration stalle
         if (now.toEpochMilli() - firstMs > segmentMs) {
             return "with the next record";
         }
-        return "with a record " + RelativeTime.after(firstMs, segmentMs, now);
+        return "with the first record that arrives " + RelativeTime.after(firstMs, segmentMs, now) + " or later";
     }
 
     /** Names the finished segments that are left although tiering is off. */
@@ -187,7 +194,7 @@ record PartitionExplainer(PartitionFacts partition, Instant now, Duration stalle
             return Optional.empty();
         }
         String text = "tiering is off, but Kafka has not deleted " + Formats.count(segments, "segment")
-                + ", and does not try again.";
+                + " and will not try again.";
         return note(Situation.LEFT_BEHIND, 0, text, RUN_CHECK);
     }
 
@@ -200,8 +207,8 @@ record PartitionExplainer(PartitionFacts partition, Instant now, Duration stalle
                 .flatMap(segment -> note(
                         Situation.DELETION_UNFINISHED,
                         segment.eventTimestampMs(),
-                        "the deletion of " + offsets(segment) + " began "
-                                + RelativeTime.of(segment.eventTimestampMs(), now) + " and has not ended.",
+                        "the deletion of " + offsets(segment) + " started "
+                                + RelativeTime.of(segment.eventTimestampMs(), now) + " and has not finished.",
                         RUN_CHECK));
     }
 
@@ -211,40 +218,42 @@ record PartitionExplainer(PartitionFacts partition, Instant now, Duration stalle
         if (log == null || !log.topic().tiered()) {
             return Optional.empty();
         }
-        RetentionPass pass = RetentionPass.of(partition, RetentionPass.Overrides.NONE, now);
-        if (pass.segments() > 0) {
-            String text = (pass.exact() ? "" : "at least ") + Formats.bytes(pass.bytes()) + " in "
-                    + Formats.count(pass.segments(), "segment")
-                    + " are due for deletion. The leader deletes every 30 s by default.";
+        RetentionCycle cycle = RetentionCycle.of(partition, RetentionCycle.Overrides.NONE, now);
+        if (cycle.segments() > 0) {
+            String text = (cycle.exact() ? "" : "at least ") + Formats.bytes(cycle.bytes()) + " in "
+                    + Formats.count(cycle.segments(), "segment")
+                    + " are due for deletion. By default, the leader applies retention every 30 seconds.";
             return note(
                     Situation.DELETION_DUE,
                     0,
                     text,
-                    "If they stay, search the leader's log for 'RLMExpirationTask' and failed deletions.");
+                    "If the segments remain, search the leader's log for 'RLMExpirationTask' and for"
+                            + " failed deletions.");
         }
-        return Optional.ofNullable(pass.oldestKept())
-                .flatMap(oldest -> nextDeletion(oldest, pass, log.topic().retentionMs()));
+        return Optional.ofNullable(cycle.oldestKept())
+                .flatMap(oldest -> nextDeletion(oldest, cycle, log.topic().retentionMs()));
     }
 
-    private Optional<PartitionNote> nextDeletion(SegmentRecord oldest, RetentionPass pass, long retentionMs) {
+    private Optional<PartitionNote> nextDeletion(SegmentRecord oldest, RetentionCycle cycle, long retentionMs) {
         long newestMs = oldest.maxTimestampMs();
         List<String> conditions = new ArrayList<>();
         if (retentionMs >= 0) {
             conditions.add(RelativeTime.after(newestMs, retentionMs, now) + ", because its newest record is dated "
                     + Formats.time(Instant.ofEpochMilli(newestMs)));
         }
-        if (pass.bytesToGrow() >= 0) {
-            conditions.add("when the partition has grown by " + (pass.exact() ? "" : "at most ")
-                    + Formats.bytes(pass.bytesToGrow()));
+        if (cycle.bytesToGrow() >= 0) {
+            conditions.add("when the partition has grown by " + (cycle.exact() ? "" : "at most ")
+                    + Formats.bytes(cycle.bytesToGrow()));
         }
         if (conditions.isEmpty()) {
             return Optional.empty();
         }
-        String text =
-                "the oldest segment (" + offsets(oldest) + ") is deleted " + String.join(", or ", conditions) + ".";
+        String text = "the oldest segment (" + offsets(oldest) + ") will be deleted " + String.join(", or ", conditions)
+                + ".";
         if (retentionMs >= 0 && UploadProgress.isInTheFuture(newestMs, now.plus(stalledAfter))) {
-            String next = "That date keeps all later segments too. If you no longer need the segment's records,"
-                    + " kafka-delete-records.sh with offset " + (oldest.endOffset() + 1) + " deletes them.";
+            String next = "That timestamp also prevents all later segments from expiring. If you no longer need"
+                    + " the segment's records, run kafka-delete-records.sh with offset " + (oldest.endOffset() + 1)
+                    + ".";
             return note(Situation.REMOTE_FUTURE_TIMESTAMP, newestMs, text, next);
         }
         return note(Situation.NEXT_DELETION, newestMs, text, "");

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param log null if the brokers were not asked, or do not have the topic
  * @param live the segments that are not deleted, by start offset
- * @param damaged whether the head's count of live segments differs from the rows, so that brokers refuse the partition
+ * @param damaged whether the summary's count of live segments differs from the rows, so that brokers refuse the partition
  */
 record PartitionFacts(
         int number,

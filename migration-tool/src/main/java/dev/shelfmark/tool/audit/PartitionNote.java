@@ -49,6 +49,6 @@ record PartitionNote(int partition, Situation situation, long sinceMs, String te
         String named =
                 partitions.stream().limit(NAMED_PARTITIONS).map(String::valueOf).collect(Collectors.joining(", "));
         int more = partitions.size() - NAMED_PARTITIONS;
-        return " Similar: partition " + named + (more > 0 ? " and " + more + " more." : ".");
+        return " The same applies to partition " + named + (more > 0 ? " and " + more + " more." : ".");
     }
 }

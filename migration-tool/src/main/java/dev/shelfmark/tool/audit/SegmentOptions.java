@@ -16,30 +16,30 @@ final class SegmentOptions {
             names = "--state",
             paramLabel = "STATE",
             split = ",",
-            description =
-                    "Only segments in these states: ${COMPLETION-CANDIDATES}. By default 'topics' counts COPY_SEGMENT_FINISHED,"
-                            + " and 'segments' shows all but DELETE_SEGMENT_FINISHED, whose rows are kept for a while.")
+            description = "Include only segments in these states: ${COMPLETION-CANDIDATES}. By default, 'topics'"
+                    + " counts COPY_SEGMENT_FINISHED, and 'segments' shows every state except"
+                    + " DELETE_SEGMENT_FINISHED.")
     private Set<SegmentState> states = EnumSet.noneOf(SegmentState.class);
 
     @Option(
             names = "--since",
             paramLabel = "TIME",
-            description = "Only segments whose last change, by the broker's clock, was at this moment or later: such as"
-                    + " 2026-05-03, '2026-05-03 10:15' (UTC) or '6h ago'.")
+            description = "Include only segments that last changed at or after this time, according to the"
+                    + " broker's clock. Examples are 2026-05-03, '2026-05-03 10:15' (UTC) and '6h ago'.")
     private @Nullable Instant since;
 
     @Option(
             names = "--until",
             paramLabel = "TIME",
-            description = "Only segments whose last change was before this moment.")
+            description = "Include only segments that last changed before this time.")
     private @Nullable Instant until;
 
     @Option(
             names = "--older-than",
             paramLabel = "TIME",
-            description =
-                    "Only segments whose newest record is older than this moment, such as 2026-05-03T10:15:00Z or 90d ago:"
-                            + " all that they hold is older. In each partition the next segment may begin with older records, too.")
+            description = "Include only segments in which every record is older than this time, such as"
+                    + " 2026-05-03T10:15:00Z or '90d ago'. The next segment of each partition may also start"
+                    + " with some older records.")
     private @Nullable Instant olderThan;
 
     boolean given() {

@@ -37,10 +37,11 @@ import picocli.CommandLine.Option;
         description = {
             "Lists segments with their ids, offsets and leader epochs. With --layout it also shows the keys of"
                     + " their objects.",
-            "With --offset or --timestamp it shows which segment a broker would read, and why not the others. The"
-                    + " exit code is then 1 if no segment matches.",
-            "Without a store it reads __remote_log_metadata from the brokers, and needs neither a database nor the plugin.",
-            "With a store it needs an auditor's privileges, and contacts no broker."
+            "With --offset or --timestamp, it shows which segment a broker would read and why the"
+                    + " other candidates do not qualify. In that case, the exit code is 1 if no segment matches.",
+            "If no store is configured, the command reads __remote_log_metadata from the brokers, so"
+                    + " it also works on a cluster without Shelfmark.",
+            "With a store, it needs the auditor's privileges and does not contact the brokers."
         },
         footer = {
             "",
@@ -75,23 +76,26 @@ public final class SegmentsCommand extends InspectCommand {
             Column.of("why", row -> row.candidate == null ? null : row.candidate.why(), Form.NOTE),
             Column.of("objectKeys", Row::objectKeys, Form.NOTE));
 
-    @Option(names = "--offset", paramLabel = "OFFSET", description = "Look up this offset, as a broker does.")
+    @Option(names = "--offset", paramLabel = "OFFSET", description = "Look up this offset in the same way as a broker.")
     private @Nullable Long offset;
 
-    @Option(names = "--epoch", paramLabel = "EPOCH", description = "The offset's leader epoch; the default is any.")
+    @Option(
+            names = "--epoch",
+            paramLabel = "EPOCH",
+            description = "The leader epoch of the offset. By default, every epoch is searched.")
     private @Nullable Integer epoch;
 
     @Option(
             names = "--timestamp",
             paramLabel = "TIME",
-            description = "Look up the first record of this time or later, from --offset on.")
+            description = "Look up the first record at or after this time, starting from --offset.")
     private @Nullable Instant timestamp;
 
     @Option(
             names = "--layout",
             paramLabel = "NAME",
-            description =
-                    "Show the keys of the objects, as this storage plugin names them: aiven, or a layout from a jar in lib/.")
+            description = "Show the object keys that this storage plugin uses: aiven, or a layout provided by"
+                    + " a jar in lib/.")
     void setLayout(String name) {
         layout = SegmentLayout.named(name);
     }
@@ -112,9 +116,8 @@ public final class SegmentsCommand extends InspectCommand {
 
     @Option(
             names = "--show-custom-metadata",
-            description =
-                    "Show the RemoteStorageManager's own bytes, in base64, not only how many they are. They may name"
-                            + " or hold encryption keys.")
+            description = "Show the storage plugin's custom metadata in base64, instead of only its size. The"
+                    + " metadata may contain encryption keys or their names.")
     private boolean showCustomMetadata;
 
     @Override
@@ -142,9 +145,10 @@ public final class SegmentsCommand extends InspectCommand {
         if ((offset != null && offset < 0) || (epoch != null && epoch < 0)) {
             throw CommandException.usage("--offset and --epoch must be 0 or more");
         } else if (epoch != null && (offset == null || timestamp != null)) {
-            throw CommandException.usage("--epoch needs --offset, and excludes --timestamp");
+            throw CommandException.usage("--epoch needs --offset, and cannot be combined with --timestamp");
         } else if (isLookup() && segments.given()) {
-            throw CommandException.usage("--offset and --timestamp exclude --state, --since, --until and --older-than");
+            throw CommandException.usage(
+                    "--offset and --timestamp cannot be combined with --state, --since, --until or --older-than");
         }
     }
 
@@ -171,7 +175,7 @@ public final class SegmentsCommand extends InspectCommand {
         progress().end();
         rows.complete();
         if (!answered && reader.unreadableRows() == 0) {
-            throw CommandException.refused("no segment answers; 'shelfmark explain' tells what is tiered");
+            throw CommandException.refused("no segment matches. Run 'shelfmark explain' to see what is tiered");
         }
     }
 

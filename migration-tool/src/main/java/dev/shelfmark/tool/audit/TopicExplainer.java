@@ -41,10 +41,10 @@ record TopicExplainer(
         Duration stalledAfter) {
 
     TopicExplanation explain(
-            CatalogueListing listing, RetentionPass.Overrides overrides, Consumer<PartitionKey> beforeEachPartition) {
+            CatalogueListing listing, RetentionCycle.Overrides overrides, Consumer<PartitionKey> beforeEachPartition) {
         TopicSizes sizes = new TopicSizes(now);
         List<PartitionNote> notes = new ArrayList<>();
-        List<RetentionPass> passes = new ArrayList<>();
+        List<RetentionCycle> passes = new ArrayList<>();
         List<Statement> statements = new ArrayList<>();
         Map<TopicPartition, Long> latestTiered = readLatestTieredOffsets(statements::add);
         Map<TopicPartition, Map<Integer, Long>> replicaSizes =
@@ -57,13 +57,13 @@ record TopicExplainer(
             sizes.add(partition);
             notes.addAll(explainPartition(partition, gaps(listing, key, partition, latestTiered)));
             notes.addAll(explainDisks(partition, replicaSizes));
-            passes.add(RetentionPass.of(partition, overrides, now));
+            passes.add(RetentionCycle.of(partition, overrides, now));
         }
         statements.addAll(explainTopic(sizes));
         statements.addAll(PartitionNote.merge(notes));
         return new TopicExplanation(
                 statements,
-                passes.stream().map(pass -> preview(pass, statements)).toList());
+                passes.stream().map(cycle -> preview(cycle, statements)).toList());
     }
 
     /** Asks the leaders that have answered before, if the catalogue's rows can be compared with their answers. */
@@ -81,8 +81,7 @@ record TopicExplainer(
                 throw e;
             }
             unknown.accept(Statement.of(
-                    Situation.OLD_KAFKA,
-                    "Whether segments are missing was not examined, because " + e.getMessage() + "."));
+                    Situation.OLD_KAFKA, "Could not check for missing segments, because " + e.getMessage() + "."));
             return Map.of();
         }
     }
@@ -154,12 +153,14 @@ record TopicExplainer(
         if (brokers == null) {
             statements.add(Statement.of(
                     Situation.BROKERS_NOT_ASKED,
-                    "The brokers were not asked: whether the topic exists and is tiered, its retention, what is on disk.",
+                    "Without the brokers, the command cannot show whether the topic exists and is tiered,"
+                            + " what its retention is, or what is on disk.",
                     "Add --bootstrap-server HOST:PORT, or set kafka.bootstrap.servers in the configuration file."));
         } else if (isDeleted()) {
             statements.add(Statement.of(
                     Situation.DELETED,
-                    "DELETED: the brokers no longer have it, and delete nothing more.",
+                    "DELETED: the topic no longer exists on the brokers, so they will not delete any more"
+                            + " of its segments.",
                     "If segments remain, 'shelfmark check' reports them as LEFTOVER_SEGMENT, and says what to do."));
         } else {
             statements.addAll(TopicSettings.explain(topic.settings().orElseThrow()));
@@ -168,12 +169,12 @@ record TopicExplainer(
         return statements;
     }
 
-    private Preview preview(RetentionPass pass, List<Statement> statements) {
+    private Preview preview(RetentionCycle cycle, List<Statement> statements) {
         List<String> warnings = statements.stream()
-                .filter(statement -> statement.warnsAbout(pass.partition()))
+                .filter(statement -> statement.warnsAbout(cycle.partition()))
                 .map(Statement::text)
                 .toList();
-        return new Preview(pass, pass.exact() && catalogue.isSourceOfTruth(), warnings);
+        return new Preview(cycle, cycle.exact() && catalogue.isSourceOfTruth(), warnings);
     }
 
     private boolean isDeleted() {

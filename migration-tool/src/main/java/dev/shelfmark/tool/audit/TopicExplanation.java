@@ -20,7 +20,7 @@ record TopicExplanation(List<Statement> statements, List<Preview> preview) {
      * @param exact false if the brokers may delete more
      * @param warnings the texts of the statements that call for action
      */
-    record Preview(RetentionPass pass, boolean exact, List<String> warnings) {}
+    record Preview(RetentionCycle cycle, boolean exact, List<String> warnings) {}
 
     TopicExplanation {
         statements = statements.stream()
@@ -32,7 +32,7 @@ record TopicExplanation(List<Statement> statements, List<Preview> preview) {
     TopicExplanation fromMetadataTopic(List<String> problems) {
         List<Statement> all = new ArrayList<>(statements);
         all.add(Statement.of(
-                Situation.METADATA_TOPIC, "Read from " + MetadataTopic.NAME + ", because no store is named."));
+                Situation.METADATA_TOPIC, "Read from " + MetadataTopic.NAME + ", because no store is configured."));
         problems.forEach(
                 problem -> all.add(Statement.of(Situation.METADATA_TOPIC_FAULTY, "WARNING: " + problem + ".")));
         return new TopicExplanation(all, preview);
@@ -40,14 +40,15 @@ record TopicExplanation(List<Statement> statements, List<Preview> preview) {
 
     /** Returns this explanation with a statement that sums up the preview. */
     TopicExplanation withPreviewTotal() {
-        long bytes = preview.stream().mapToLong(row -> row.pass().bytes()).sum();
+        long bytes = preview.stream().mapToLong(row -> row.cycle().bytes()).sum();
         String bound = preview.stream().allMatch(Preview::exact) ? "" : "at least ";
         List<Statement> all = new ArrayList<>(statements);
         all.add(Statement.of(
                 Situation.PREVIEW,
                 "That retention would delete " + bound + Formats.bytes(bytes)
                         + " from the remote storage now. Nothing was changed.",
-                "Set it with kafka-configs.sh. local.retention.ms and local.retention.bytes must not be greater."));
+                "To apply it, use kafka-configs.sh. local.retention.ms and local.retention.bytes must"
+                        + " not exceed the new limits."));
         return new TopicExplanation(all, preview);
     }
 }

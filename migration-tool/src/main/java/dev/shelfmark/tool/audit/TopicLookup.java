@@ -97,8 +97,9 @@ record TopicLookup(
                     "several topics match '" + nameOrId + "'; give one of: " + String.join(", ", ids));
         }
         if (ids.isEmpty()) {
-            String hint =
-                    brokers == null ? "; add --bootstrap-server to learn why" : ", and the brokers have no such topic";
+            String hint = brokers == null
+                    ? "; add --bootstrap-server to find out why"
+                    : ", and the brokers have no such topic";
             List<String> sentences =
                     new ArrayList<>(SourceOfTruthNotice.ofAll(listing.clusters(), filter.cluster(), now));
             sentences.add("There are no segments of topic '" + nameOrId + "'" + hint

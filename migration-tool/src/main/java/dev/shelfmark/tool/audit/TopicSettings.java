@@ -36,7 +36,7 @@ final class TopicSettings {
         if (topic.copyDisabled()) {
             return Statement.of(
                     Situation.PAUSED,
-                    "PAUSED: remote.log.copy.disable is true. What is tiered can still be read.",
+                    "PAUSED: remote.log.copy.disable is true. Segments that are already tiered can still be read.",
                     commandToSet(topic, "remote.log.copy.disable=false"));
         }
         if (topic.copyLagMs() < 0) {
@@ -61,7 +61,7 @@ final class TopicSettings {
 
     private static String limits(String prefix, long ms, long bytes) {
         String time = prefix + ".ms is " + (ms < 0 ? "unlimited" : Formats.duration(ms));
-        return bytes < 0 ? time : time + ", " + prefix + ".bytes is " + Formats.bytes(bytes) + " a partition";
+        return bytes < 0 ? time : time + ", " + prefix + ".bytes is " + Formats.bytes(bytes) + " per partition";
     }
 
     private static String commandToSet(TopicInfo topic, String setting) {

@@ -43,12 +43,12 @@ final class TopicSizes {
 
     Statement remote() {
         if (remote.segments() == 0) {
-            return Statement.of(Situation.REMOTE_SIZE, "No segment.");
+            return Statement.of(Situation.REMOTE_SIZE, "No segments.");
         }
         String text = Formats.bytes(remote.bytes()) + " in " + Formats.count(remote.segments(), "segment");
         Instant oldest = remote.oldest();
         if (oldest != null) {
-            text += ", back to " + Formats.time(oldest) + " at least";
+            text += ", going back to at least " + Formats.time(oldest);
         }
         return Statement.of(
                 Situation.REMOTE_SIZE, text + ". The last upload finished " + RelativeTime.of(lastUploadMs, now) + ".");
@@ -59,13 +59,14 @@ final class TopicSizes {
             return Statement.of(
                     Situation.LOCAL_SIZE_UNKNOWN,
                     "The size on disk is not known for " + Formats.count(unknownLocalSizes, "partition") + ".",
-                    "Each partition needs a leader, and this login needs Describe on the cluster.");
+                    "To read the size, each partition must have a leader, and this login needs Describe"
+                            + " on the cluster.");
         }
         String text = Formats.bytes(localBytes) + " on the leaders' disks";
         if (!catalogue.isSourceOfTruth()) {
             return Statement.of(Situation.LOCAL_SIZE, text + ".");
         }
-        text += ", " + Formats.bytes(waitingBytes) + " of it not tiered.";
+        text += ", of which " + Formats.bytes(waitingBytes) + " is not tiered yet.";
         if (newestRemoteOnlyMs >= 0) {
             text += " Records after " + Formats.time(Instant.ofEpochMilli(newestRemoteOnlyMs)) + " are read from disk.";
         }

@@ -33,12 +33,14 @@ import picocli.CommandLine.Option;
 @Command(
         name = "topics",
         description = {
-            "Lists the tiered topics: their finished segments, their size, their oldest records, and their"
-                    + " growth. A name that was used again is listed once for each topic id.",
-            "SIZE is that of Kafka's log segments. STORED is that of their objects, with indexes and compression;"
-                    + " it needs --stored-size. All figures follow the filters.",
-            "Without a store it reads __remote_log_metadata from the brokers, and needs neither a database nor the plugin.",
-            "With a store it needs an auditor's privileges. With the brokers it tells deleted topics from empty ones."
+            "Lists the tiered topics with their number of finished segments, size, oldest records"
+                    + " and growth. If a topic was deleted and recreated, each topic id has a row of its own.",
+            "SIZE is the size of Kafka's log segments. STORED, which needs --stored-size, is the"
+                    + " size of their objects including indexes and compression. The filters apply to all figures.",
+            "If no store is configured, the command reads __remote_log_metadata from the brokers, so"
+                    + " it also works on a cluster without Shelfmark.",
+            "With a store, it needs the auditor's privileges. If it can reach the brokers, it also"
+                    + " distinguishes deleted topics from empty ones."
         },
         footer = {
             "",
@@ -77,14 +79,16 @@ public final class TopicsCommand extends InspectCommand {
     @Option(
             names = "--stored-size",
             paramLabel = "SOURCE",
-            description =
-                    "Show STORED. With 'bucket', which --bucket implies, the command lists the bucket. With 'metadata' it reads REMOTE_SIZE in the custom metadata of Aiven's plugin.")
+            description = "Show the STORED column. With 'bucket', which --bucket implies, the sizes come from a"
+                    + " listing of the bucket. With 'metadata', they come from REMOTE_SIZE in the custom"
+                    + " metadata of Aiven's plugin.")
     private @Nullable SizeSource storedSize;
 
     @Option(
             names = "--price",
             paramLabel = "PRICE",
-            description = "Show the cost a month at PRICE for a GiB: of STORED if it is asked for, else of SIZE.")
+            description = "Show the monthly cost at PRICE per GiB, based on STORED if that column is shown, and"
+                    + " otherwise on SIZE.")
     private @Nullable Double price;
 
     @Mixin
@@ -114,7 +118,7 @@ public final class TopicsCommand extends InspectCommand {
             bucket.ignoreFile();
         }
         if (bucket.given() && storedSize == SizeSource.METADATA) {
-            throw CommandException.usage("--bucket and --stored-size metadata exclude each other");
+            throw CommandException.usage("--bucket cannot be combined with --stored-size metadata");
         }
         output.require(COLUMNS);
         try (Brokers cluster = brokers.connect(context(), null)) {
@@ -137,8 +141,8 @@ public final class TopicsCommand extends InspectCommand {
         output.print(COLUMNS, rows, out());
         long unknown = rows.stream().filter(row -> row.storedBytes() == null).count();
         if (unknown > 0) {
-            printNote("segments without REMOTE_SIZE leave STORED unknown in " + Formats.count(unknown, "row")
-                    + "; --stored-size bucket finds their size");
+            printNote("STORED is unknown in " + Formats.count(unknown, "row")
+                    + ", because some segments have no REMOTE_SIZE. Use --stored-size bucket to get their size");
         }
     }
 
@@ -151,7 +155,8 @@ public final class TopicsCommand extends InspectCommand {
                 sizes.add(segment);
             });
             if (sizes.isEmpty()) {
-                throw CommandException.usage(opened + " has no segment; correct --bucket, --prefix or --layout");
+                throw CommandException.usage(
+                        opened + " does not contain any segments; check --bucket, --prefix and --layout");
             }
             List<Row> rows = sumUp(reader, partitions, presence, sizes);
             output.print(COLUMNS, rows, out());
@@ -159,7 +164,8 @@ public final class TopicsCommand extends InspectCommand {
                     - rows.stream().mapToLong(row -> row.knownStoredBytes).sum();
             if (uncounted > 0 && !segments.given()) {
                 printNote("these partitions have another " + Formats.bytes(uncounted)
-                        + " in objects of no finished segment; 'shelfmark check' with the bucket tells what they are");
+                        + " in objects that do not belong to a finished segment. Run 'shelfmark check' with"
+                        + " --bucket to identify them");
             }
         }
     }

@@ -11,7 +11,7 @@ public enum Advice {
     WITH_CATALOGUE,
     WITHOUT_CATALOGUE;
 
-    private static final String LIST = " 'shelfmark segments --layout NAME' shows the keys of the objects.";
+    private static final String LIST = " Run 'shelfmark segments --layout NAME' to see the object keys.";
 
     /** Returns the advice for findings in this listing. */
     public static Advice of(CatalogueListing listing) {
@@ -21,14 +21,9 @@ public enum Advice {
     /** Returns what is wrong and what follows from it, in whole sentences. */
     public String meaning(FindingType kind) {
         return this == WITHOUT_CATALOGUE && kind == FindingType.OUTDATED_ROWS
-                ? "Kafka's metadata topic lacks events of a partition, so brokers do not know all of its segments."
+                ? "Events are missing from Kafka's metadata topic, so brokers do not know about some"
+                        + " segments of a partition."
                 : kind.meaning();
-    }
-
-    /** Returns what sets a cause apart from the others of its kind; may be empty. */
-    public String meaning(FindingCause cause) {
-        boolean namesRemedy = cause == FindingCause.ROW_OUTSIDE_LOG || cause == FindingCause.SEGMENT_NOT_FOUND;
-        return this == WITHOUT_CATALOGUE && namesRemedy ? "" : cause.meaning();
     }
 
     /** Returns the command that repairs a finding with this cause; empty if there is none. */
@@ -44,8 +39,8 @@ public enum Advice {
     private static String byHand(FindingType kind) {
         return switch (kind) {
             case DAMAGED_ROW ->
-                "Kafka's own manager cannot correct a segment's metadata. If it is the objects that are"
-                        + " wrong, restore them from an earlier version or a copy.";
+                "Kafka's own manager cannot correct a segment's metadata. If the objects are wrong"
+                        + " rather than the metadata, restore them from an earlier version or a copy.";
             case OUTDATED_ROWS ->
                 "Keep the objects, because they may be the only copy of their records. Kafka's own"
                         + " manager cannot add the segments again, but a migration to Shelfmark can"
@@ -57,15 +52,15 @@ public enum Advice {
                 "Restore the objects from the archive, an earlier version or a copy. If you"
                         + " cannot, move consumers past the segment's offsets.";
             case OUTSIDE_LOG ->
-                "If these brokers are a copy of a cluster, the segment belongs to the original: give"
-                        + " the copy a bucket or prefix of its own. Otherwise bring the newest disks back if you can, and"
-                        + " keep the objects, because they may be the only copy of their records.";
+                "If these brokers are a copy of another cluster, the segment belongs to the original,"
+                        + " and the copy needs its own bucket or prefix. Otherwise, restore the newest disks if"
+                        + " you can. Keep the objects, because they may be the only copy of their records.";
             case ONLY_LOCAL ->
-                "Set the topic's local.retention.ms and local.retention.bytes to -2 now, and keep its"
-                        + " leaders where they are. Then copy the records to another topic.";
+                "Set the topic's local.retention.ms and local.retention.bytes to -2 immediately, and"
+                        + " avoid leader changes. Then copy the records to another topic.";
             case GAP ->
-                "'shelfmark check' with the bucket finds the objects if they exist; do not delete them."
-                        + " Otherwise it prints how to move consumers past the gap.";
+                "Run 'shelfmark check' with --bucket to look for the objects, and keep any that it"
+                        + " finds. If they are gone, the command shows how to move consumers past the gap.";
             case LEFTOVER_SEGMENT ->
                 "You pay for the objects until you delete them with your storage's own tools."
                         + " First make sure that no copy of this cluster uses them." + LIST;
@@ -73,8 +68,8 @@ public enum Advice {
                 "Usually nothing needs to be done, because Kafka removes unfinished segments when"
                         + " retention reaches their offsets. Until then you pay for their objects.";
             case ORPHAN ->
-                "You pay for the objects until you delete them with your storage's own tools."
-                        + " 'shelfmark check --each' with the bucket names the first object of each segment.";
+                "You pay for the objects until you delete them with your storage's own tools. Run"
+                        + " 'shelfmark check --each' with --bucket to list the first object of each segment.";
             case UNDELETED_SEGMENT -> "Delete the objects with your storage's own tools if nobody needs the records.";
             case OBJECT_OF_UNKNOWN_TOPIC ->
                 "The topic may have been deleted. Delete the objects with your storage's"

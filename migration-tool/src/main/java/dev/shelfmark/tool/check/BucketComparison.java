@@ -6,7 +6,6 @@ import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cli.Workers;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.nio.file.Path;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Lets a checker compare its catalogue with a bucket, for commands that have no {@link CheckSession}. */
@@ -27,7 +26,7 @@ public final class BucketComparison implements AutoCloseable {
     }
 
     /**
-     * Lists the bucket, with which all later passes of the checker compare the catalogue. Call it once.
+     * Lists the bucket, with which all later runs of the checker compare the catalogue. Call it once.
      *
      * @throws CommandException if the bucket looks like a wrong one
      */
@@ -36,11 +35,7 @@ public final class BucketComparison implements AutoCloseable {
                 bucket, checker.sources().clusterId(), requests, BucketIndex.Depth.AS_NEEDED, workDirectory);
         index = listed;
         checker.listBucket(listed);
-        Optional<String> why = new WrongBucketCheck(checker, listed, CatalogueMode.IN_USE).evaluate();
-        if (why.isPresent()) {
-            throw CommandException.refused(bucket + " " + why.get()
-                    + ": is it another bucket, another prefix or an old copy? In a sample, " + bucket.hint());
-        }
+        new WrongBucketCheck(checker, listed, CatalogueMode.IN_USE).require("");
     }
 
     @Override

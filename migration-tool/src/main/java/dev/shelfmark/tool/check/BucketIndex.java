@@ -151,7 +151,10 @@ public final class BucketIndex implements AutoCloseable {
     private Segment listed(StoredSegment stored) {
         List<String> missing = bucket.missing(stored);
         return new Segment(
-                stored, missing.isEmpty(), null, missing.isEmpty() ? "" : "it lacks " + String.join(", ", missing));
+                stored,
+                missing.isEmpty(),
+                null,
+                missing.isEmpty() ? "" : "these objects are missing: " + String.join(", ", missing));
     }
 
     private Segment read(Segment segment) {

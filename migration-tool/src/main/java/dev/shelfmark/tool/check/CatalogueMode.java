@@ -4,6 +4,6 @@ package dev.shelfmark.tool.check;
 public enum CatalogueMode {
     /** Brokers use the catalogue. A recent change may belong to an upload or deletion that is still in progress. */
     IN_USE,
-    /** The catalogue is closed for a recovery. No broker's work is in progress, and any row may be lost or outdated. */
-    CLOSED
+    /** Tiered storage is paused for a recovery. No broker's work is in progress, and any row may be lost or outdated. */
+    PAUSED
 }

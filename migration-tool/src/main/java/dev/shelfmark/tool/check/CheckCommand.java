@@ -23,17 +23,19 @@ import picocli.CommandLine.Option;
 @Command(
         name = "check",
         description = {
-            "Finds what is wrong with the catalogue. It compares the rows with the brokers' logs and with the"
-                    + " bucket's objects, if these are named. For each finding it prints the severity and the remedy."
-                    + " Run a remedy with the same brokers and bucket."
-                    + " docs/reference/findings.md explains each kind.",
-            "Without a store it checks __remote_log_metadata instead, and needs neither a database nor the plugin.",
-            "Changes nothing. Needs Describe on every topic, and with a store an auditor's privileges. The exit code is 1 if"
-                    + " it finds something, or cannot examine something."
+            "Looks for problems by comparing the catalogue with the brokers' logs and with the"
+                    + " objects in the bucket, as far as these are configured. Each finding comes with a"
+                    + " severity and advice. If the advice includes a command, run it with the same brokers"
+                    + " and bucket. docs/reference/findings.md explains each kind of finding.",
+            "If no store is configured, the command checks __remote_log_metadata instead, so it also"
+                    + " works on a cluster without Shelfmark.",
+            "This command is read-only. It needs Describe on every topic and, with a store, the"
+                    + " auditor's privileges. The exit code is 1 if there are findings or if something could"
+                    + " not be examined."
         },
         footer = {
             "",
-            "Example: everything, then quickly without listing the bucket",
+            "Example: a full check, then a quick one that does not list the bucket",
             "  shelfmark check",
             "  shelfmark check --bucket none"
         })
@@ -52,16 +54,16 @@ public final class CheckCommand extends ToolCommand {
             names = "--only",
             paramLabel = "KIND",
             split = ",",
-            description =
-                    "Show only what could not be examined, and findings of these kinds: ${COMPLETION-CANDIDATES}.")
+            description = "Show only findings of these kinds, plus anything that could not be examined:"
+                    + " ${COMPLETION-CANDIDATES}.")
     private Set<FindingType> only = EnumSet.noneOf(FindingType.class);
 
     @Option(
             names = "--metrics",
             paramLabel = "FILE",
-            description =
-                    "Also write how many findings of each kind there are, and since when, to FILE for node exporter's"
-                            + " textfile collector. The name must end in .prom. FILE is replaced only by a check that ran to its end.")
+            description = "Also write the number and age of the findings of each kind to FILE, for node exporter's"
+                    + " textfile collector. The name must end in .prom. The file is only replaced if the check"
+                    + " runs to completion.")
     private @Nullable Path metricsFile;
 
     @Override
@@ -104,7 +106,7 @@ public final class CheckCommand extends ToolCommand {
     }
 
     private static CatalogueMode modeOf(ClusterState state) {
-        return state == ClusterState.RESTORING ? CatalogueMode.CLOSED : CatalogueMode.IN_USE;
+        return state == ClusterState.RESTORING ? CatalogueMode.PAUSED : CatalogueMode.IN_USE;
     }
 
     private void show(List<Finding> findings, FindingsTable table, Optional<CheckMetrics> metrics) {
@@ -127,14 +129,15 @@ public final class CheckCommand extends ToolCommand {
                     .forEach(note -> err().println("note: " + checker.sources().clusterId() + ": " + note));
         }
         if (!options.bucket.given()) {
-            err().println("note: no bucket is named (--bucket), so missing and orphaned objects were not looked for");
+            err().println("note: did not look for missing or orphaned objects, because no bucket is"
+                    + " configured (--bucket)");
         }
         if (options.brokers.connection().isEmpty()) {
-            err().println(
-                            "note: no brokers are named (--bootstrap-server), so the rows were not compared with their logs"
-                                    + (options.bucket.given()
-                                            ? ", and objects before a partition's first row count as expired"
-                                            : ""));
+            err().println("note: did not compare the rows with the brokers' logs, because no brokers are"
+                    + " configured (--bootstrap-server)"
+                    + (options.bucket.given()
+                            ? ". Objects before a partition's first row are assumed to have expired"
+                            : ""));
         }
     }
 

@@ -56,8 +56,14 @@ final class CheckMetrics {
         Map<String, Long> total = Map.of("", counts.values().stream().reduce(0L, Long::sum));
         String text = gauge("shelfmark_check_completed_timestamp_seconds", "When the last complete check ended.", ended)
                 + gauge("shelfmark_check_findings", "Findings of the last check.", total)
-                + gauge("shelfmark_findings", "Findings of the last check, by kind; absent: none.", counts)
-                + gauge("shelfmark_oldest_finding_timestamp_seconds", "When the oldest of a kind began.", oldest);
+                + gauge(
+                        "shelfmark_findings",
+                        "Findings of the last check, by kind. Kinds without findings are omitted.",
+                        counts)
+                + gauge(
+                        "shelfmark_oldest_finding_timestamp_seconds",
+                        "When the oldest finding of each kind began.",
+                        oldest);
         file.write(out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
     }
 

@@ -17,16 +17,17 @@ public final class CheckOptions {
             names = "--age",
             paramLabel = "DURATION",
             defaultValue = "6h",
-            description =
-                    "Changes within this time count as in progress, and are left alone. Choose more than the longest"
-                            + " upload or deletion takes, and more than the clocks differ. The default is ${DEFAULT-VALUE}.")
+            description = "Treat changes that are more recent than this as still in progress, and leave them"
+                    + " alone. Choose a time that exceeds both your slowest upload or deletion and any clock"
+                    + " skew. The default is ${DEFAULT-VALUE}.")
     Duration age = Duration.ofHours(6);
 
     @Option(
             names = "--stalled-after",
             paramLabel = "DURATION",
             defaultValue = "10m",
-            description = "Uploads count as stalled if none ends for so long. The default is ${DEFAULT-VALUE}.")
+            description = "Report a partition as stalled if no upload has finished for this long. The default is"
+                    + " ${DEFAULT-VALUE}.")
     Duration stalledAfter = UploadProgress.DEFAULT_STALLED_AFTER;
 
     /** How long after a segment's deletion its row must have been purged. */

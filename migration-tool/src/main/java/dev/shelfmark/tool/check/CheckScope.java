@@ -6,9 +6,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * What a pass examines.
+ * What a run examines.
  *
- * @param mode whether brokers may be writing to these partitions. A quarantined partition counts as closed in any case
+ * @param mode whether brokers may be writing to these partitions. A quarantined partition counts as paused in any case
  * @param partitions narrows the operator's selection
  * @param required partitions that are examined even if the catalogue, the brokers and the bucket have nothing of them
  */
@@ -19,15 +19,15 @@ public record CheckScope(CatalogueMode mode, Predicate<PartitionKey> partitions,
         return new CheckScope(mode, key -> true, Set.of());
     }
 
-    /** Returns the scope of the selected partitions of a closed catalogue, except {@code keys}. */
-    public static CheckScope closedExcept(Set<PartitionKey> keys) {
-        return new CheckScope(CatalogueMode.CLOSED, key -> !keys.contains(key), Set.of());
+    /** Returns the scope of the selected partitions of a paused catalogue, except {@code keys}. */
+    public static CheckScope pausedExcept(Set<PartitionKey> keys) {
+        return new CheckScope(CatalogueMode.PAUSED, key -> !keys.contains(key), Set.of());
     }
 
     /** Returns the scope of partitions that are locked for repair. */
     public static CheckScope locked(Collection<PartitionKey> keys) {
         Set<PartitionKey> copy = Set.copyOf(keys);
-        return new CheckScope(CatalogueMode.CLOSED, copy::contains, copy);
+        return new CheckScope(CatalogueMode.PAUSED, copy::contains, copy);
     }
 
     /** Returns the scope of the selected partitions of a catalogue in use, except {@code keys}. */

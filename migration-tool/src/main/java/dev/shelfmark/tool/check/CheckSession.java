@@ -15,7 +15,6 @@ import java.io.PrintWriter;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -161,13 +160,8 @@ public final class CheckSession implements AutoCloseable {
         if (index == null || options.trustBucket) {
             return;
         }
-        Optional<String> why = new WrongBucketCheck(checker, index, mode).evaluate();
-        if (why.isPresent()) {
-            throw CommandException.refused(index.bucket() + " " + why.get()
-                    + ": is it another bucket, another prefix or an old copy? In a sample, "
-                    + index.bucket().hint()
-                    + ". If it is the right one, add --trust-bucket. Nothing was changed");
-        }
+        new WrongBucketCheck(checker, index, mode)
+                .require(". If this is the right bucket, add --trust-bucket. Nothing was changed");
     }
 
     @Override

@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What one pass over a cluster has examined, and what it could not.
+ * What one run over a cluster has examined, and what it could not.
  *
  * @param partitions the number of partitions with rows or objects
  * @param segments the number of rows
  */
 public record CheckSummary(long partitions, long segments, Set<Omission> omissions) {
 
-    /** What a pass could not examine. */
+    /** What a run could not examine. */
     public enum Unexamined {
         /** Whether records are missing before the first segment of a partition, or after the last. */
         COVERAGE,
@@ -19,12 +19,12 @@ public record CheckSummary(long partitions, long segments, Set<Omission> omissio
         PARTITIONS,
         /** Whether compressed objects have the sizes that their descriptions give them. */
         SIZES,
-        /** What brokers were changing during the pass. */
+        /** What brokers were changing during the run. */
         WORK_IN_PROGRESS
     }
 
     /**
-     * Something that a pass could not examine.
+     * Something that a run could not examine.
      *
      * @param reason a clause for the operator
      */
@@ -45,7 +45,7 @@ public record CheckSummary(long partitions, long segments, Set<Omission> omissio
         return !omitted(Unexamined.COVERAGE) && !omitted(Unexamined.PARTITIONS);
     }
 
-    /** Returns a finding for each omission that makes the pass incomplete. */
+    /** Returns a finding for each omission that makes the run incomplete. */
     List<Finding> omissionsAsFindings(String clusterId) {
         return omissions.stream()
                 .filter(omission -> omission.what() != Unexamined.WORK_IN_PROGRESS)
@@ -62,7 +62,7 @@ public record CheckSummary(long partitions, long segments, Set<Omission> omissio
         return omissions.stream().map(Omission::reason).distinct().sorted().toList();
     }
 
-    /** Returns whether the pass has an omission of this kind. */
+    /** Returns whether the run has an omission of this kind. */
     public boolean omitted(Unexamined what) {
         return omissions.stream().anyMatch(omission -> omission.what() == what);
     }

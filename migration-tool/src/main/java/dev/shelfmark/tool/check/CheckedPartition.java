@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a pass has found in one partition.
+ * What a run has found in one partition.
  *
- * @param omissions what the pass could not examine of this partition
- * @param newestVersion the highest version of the head and the rows. Rows may have outlived their head
+ * @param omissions what the run could not examine of this partition
+ * @param newestVersion the highest version of the summary and the rows. Rows may have outlived their summary
  */
 public record CheckedPartition(
         Finding.Place place, List<Finding> findings, Set<CheckSummary.Omission> omissions, long newestVersion) {}

@@ -56,7 +56,10 @@ final class ClusterRules {
                 findings.add(Finding.of(FindingCause.CLOSED, place, detail).withSince(cluster.changedAt()));
             }
             if (cluster.preparingRollback()) {
-                findings.add(Finding.of(FindingCause.UNFINISHED_ROLLBACK, place, "begun by " + cluster.changedBy())
+                findings.add(Finding.of(
+                                FindingCause.UNFINISHED_ROLLBACK,
+                                place,
+                                "the rollback was started by " + cluster.changedBy())
                         .withSince(cluster.changedAt()));
             }
             StateMeaning.pause(cluster.state())
@@ -101,7 +104,7 @@ final class ClusterRules {
 
     private static FindingCause findingOf(BrokerProblems.Problem problem) {
         return switch (problem.kind()) {
-            case CLOSED -> FindingCause.CLOSED_BROKER;
+            case PAUSED -> FindingCause.CLOSED_BROKER;
             case SILENT -> FindingCause.SILENT_BROKER;
         };
     }
@@ -134,7 +137,7 @@ final class ClusterRules {
             into.add(Finding.of(
                     FindingCause.EMPTY_CLEANUP_POLICY,
                     new Finding.Place(sources.clusterId(), topic.name(), TextualId.of(id), null),
-                    "retention.ms is " + topic.retentionMs() + ", retention.bytes " + topic.retentionBytes()));
+                    "retention.ms is " + topic.retentionMs() + " and retention.bytes is " + topic.retentionBytes()));
         }
     }
 }

@@ -104,7 +104,7 @@ public final class ConsistencyChecker {
         topics = new Topics(sources, options, index == null ? Set.of() : index.partitions(), context.now());
     }
 
-    /** Lists a bucket, with which all later passes compare the catalogue. */
+    /** Lists a bucket, with which all later runs compare the catalogue. */
     public void listBucket(BucketIndex bucket) {
         index = bucket;
         Map<UUID, String> names = new HashMap<>();
@@ -130,7 +130,7 @@ public final class ConsistencyChecker {
         };
     }
 
-    /** The cluster's state. An unregistered cluster counts as restoring, because brokers are closed in both cases. */
+    /** The cluster's state. An unregistered cluster counts as restoring, because brokers are paused in both cases. */
     public ClusterState state() {
         return sources.administration()
                 .cluster(sources.clusterId())
@@ -172,7 +172,7 @@ public final class ConsistencyChecker {
         ClusterState state = state();
         if (state != ClusterState.READY) {
             throw CommandException.refused("cluster " + sources.clusterId() + " is " + StateMeaning.name(state)
-                    + ", so its rows are not changed; 'shelfmark state' names the next step");
+                    + ", so its rows cannot be changed. Run 'shelfmark state' to see the next step");
         }
     }
 
@@ -196,26 +196,26 @@ public final class ConsistencyChecker {
     public CheckSummary check(Consumer<List<Finding>> found) {
         List<Finding> ofCluster = clusterFindings();
         if (isCopyOfMetadataTopic()) {
-            // Such a catalogue is closed to brokers on purpose, and lacks whatever they have done since the copy.
+            // Such a catalogue is paused to brokers on purpose, and lacks whatever they have done since the copy.
             found.accept(ofCluster.stream()
                     .filter(finding -> finding.cause() != FindingCause.CLOSED)
                     .toList());
             String reason = "the rows of cluster " + sources.clusterId()
-                    + " were not examined, because Kafka's metadata topic is"
-                    + " its source of truth; 'shelfmark migrate' compares the rows with that topic."
-                    + " If the catalogue was lost, follow docs/guides/restore.md";
+                    + " were not examined, because Kafka's metadata topic is its source of truth. 'shelfmark"
+                    + " migrate' compares the rows with that topic. If the catalogue was lost, follow"
+                    + " docs/guides/restore.md";
             return new CheckSummary(0, 0, Set.of(new CheckSummary.Omission(CheckSummary.Unexamined.COVERAGE, reason)));
         }
         found.accept(ofCluster);
         if (ofCluster.stream().anyMatch(Finding::needsRecovery)) {
-            return checkPartitions(CheckScope.all(CatalogueMode.CLOSED), found);
+            return checkPartitions(CheckScope.all(CatalogueMode.PAUSED), found);
         }
         if (state() != ClusterState.READY) {
             // Brokers that do not use the catalogue upload nothing, and do not answer questions about timestamps.
             return checkPartitions(found);
         }
         StalledUploadCheck stalls = new StalledUploadCheck(sources.brokers(), topics);
-        return run(new CheckPass(this, CheckScope.all(CatalogueMode.IN_USE), stalls), found);
+        return run(new CheckRun(this, CheckScope.all(CatalogueMode.IN_USE), stalls), found);
     }
 
     /** Passes on the findings of one partition after another, without stalled uploads, for a catalogue that is in use. */
@@ -225,16 +225,16 @@ public final class ConsistencyChecker {
 
     /** Passes on the findings of one partition of a scope after another, without stalled uploads. */
     public CheckSummary checkPartitions(CheckScope scope, Consumer<List<Finding>> found) {
-        return run(new CheckPass(this, scope, null), found);
+        return run(new CheckRun(this, scope, null), found);
     }
 
     /** Passes on each partition of a scope, also if nothing is wrong with it. */
     public void checkEach(CheckScope scope, Consumer<CheckedPartition> checked) {
-        new CheckPass(this, scope, null).forEachPartition(checked);
+        new CheckRun(this, scope, null).forEachPartition(checked);
         progress.end();
     }
 
-    private CheckSummary run(CheckPass pass, Consumer<List<Finding>> found) {
+    private CheckSummary run(CheckRun pass, Consumer<List<Finding>> found) {
         CheckSummary summary = pass.run(found);
         progress.end();
         return summary;

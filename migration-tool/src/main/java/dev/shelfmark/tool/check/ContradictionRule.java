@@ -13,7 +13,7 @@ final class ContradictionRule {
     private ContradictionRule() {}
 
     /**
-     * Returns a finding if the row and the objects differ. The finding's action retires the row, so that the next pass
+     * Returns a finding if the row and the objects differ. The finding's action retires the row, so that the next run
      * restores the row from the objects.
      */
     static Optional<Finding> evaluate(PartitionSnapshot snapshot, SegmentRecord row, SegmentRecord described) {

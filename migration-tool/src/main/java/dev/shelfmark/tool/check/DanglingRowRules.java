@@ -37,7 +37,7 @@ final class DanglingRowRules {
     private DanglingRowRules() {}
 
     static List<Finding> evaluate(PartitionSnapshot snapshot, SegmentCoverage coverage) {
-        if (snapshot.isClosed()) {
+        if (snapshot.isPaused()) {
             return List.of();
         }
         List<Finding> findings = new ArrayList<>();
@@ -61,22 +61,27 @@ final class DanglingRowRules {
     private static Finding dangling(
             PartitionSnapshot snapshot, FindingCause cause, SegmentRecord row, Map<Integer, Long> lastVersionByBroker) {
         Integer leader = snapshot.topic().leaders().get(snapshot.key().partition());
-        String begun =
-                (row.state() == COPY_SEGMENT_STARTED ? "upload" : "deletion") + " begun by broker " + row.brokerId();
+        String begun = "unfinished " + (row.state() == COPY_SEGMENT_STARTED ? "upload" : "deletion")
+                + " started by broker " + row.brokerId();
         if (leader == null) {
             return snapshot.leftover(
                     cause,
                     row,
-                    begun + "; no leader is known, so it may continue (--bootstrap-server asks for the leader)");
+                    begun + "; it may still be running, because the leader is unknown (add"
+                            + " --bootstrap-server to find out)");
         }
         if (leader != row.brokerId()) {
-            return snapshot.leftover(cause, row, begun + "; broker " + leader + " leads now")
+            return snapshot.leftover(cause, row, begun + "; broker " + leader + " is now the leader")
                     .withAction(snapshot.retirementOf(row));
         }
         if (lastVersionByBroker.getOrDefault(leader, -1L) > row.version()) {
-            return snapshot.leftover(cause, row, begun + ", which has gone on to a later one")
+            return snapshot.leftover(cause, row, begun + ", which has since moved on to a later segment")
                     .withAction(snapshot.retirementOf(row));
         }
-        return snapshot.leftover(cause, row, begun + ", which leads and has begun no later one: see its log");
+        return snapshot.leftover(
+                cause,
+                row,
+                begun + ", which is still the leader and has not moved on to a later segment; check its"
+                        + " log for failures");
     }
 }

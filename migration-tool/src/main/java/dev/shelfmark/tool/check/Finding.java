@@ -72,13 +72,13 @@ public record Finding(
      */
     public record PutRow(@Nullable SegmentRecord before, SegmentRecord after) implements Action {}
 
-    /** Replaces a head that is still at the version at which its rows were read. */
-    public record PutHead(long expectedVersion, PartitionHead head) implements Action {}
+    /** Replaces a summary that is still at the version at which its rows were read. */
+    public record PutSummary(long expectedVersion, PartitionHead head) implements Action {}
 
-    /** Removes what the store cannot read of a partition. The next pass finds those rows missing. */
+    /** Removes what the store cannot read of a partition. The next run finds those rows missing. */
     public record DiscardUnreadable() implements Action {}
 
-    /** Raises the highest offset that the head keeps for a leader epoch. */
+    /** Raises the highest offset that the summary keeps for a leader epoch. */
     public record RaiseHighestOffset(int epoch, long offset) implements Action {}
 
     /** Deletes a segment's objects. Only {@code clean} does so. */
@@ -138,11 +138,10 @@ public record Finding(
     /** Returns the failure of a command that refuses to continue because of this finding. */
     public CommandException toRefusal(String consequence) {
         String where = place.partition() == null ? "" : " in " + place.topic() + "-" + place.partition();
-        String which = kind().causes().size() == 1 ? "" : " (" + cause + ")";
-        return CommandException.refused(kind() + where + which + ": " + detail + ". " + consequence);
+        return CommandException.refused(kind() + where + ": " + detail + ". " + consequence);
     }
 
-    /** Whether this can be repaired only while the partition is locked, or the catalogue is closed. */
+    /** Whether this can be repaired only while the partition is locked, or tiered storage is paused. */
     public boolean needsRecovery() {
         return cause.remedy() == FindingCause.Remedy.RECOVER;
     }

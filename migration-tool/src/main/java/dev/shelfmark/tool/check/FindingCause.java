@@ -1,177 +1,117 @@
 package dev.shelfmark.tool.check;
 
 /**
- * What exactly a rule has found. The cause decides how bad a finding is, and what {@code repair} and {@code clean} may
- * do about it. A partition's findings are repaired in this order.
+ * The rule that produced a finding. The cause determines the severity, and what {@code repair} and {@code clean} may do.
+ * A partition's findings are repaired in this order.
+ *
+ * <p>Operators only see a finding's {@link FindingType} and its detail, so each detail must make sense without the cause.
+ * However, release 0.3.0 published these names in the JSON and CSV field {@code cause}, so they must not change.
  */
 public enum FindingCause {
-    REFUSED_BY_BROKER(
-            FindingType.CLOSED,
-            Severity.ERROR,
-            Remedy.RECOVER,
-            "A broker has seen more than the catalogue holds now, or cannot read another broker's"
-                    + " coordination state."),
-    CLOSED(FindingType.CLOSED, Severity.ERROR, Remedy.RECOVER, "The cluster is restoring, or is not registered."),
+    /** A broker has seen more than the catalogue holds now, or cannot read another broker's coordination state. */
+    REFUSED_BY_BROKER(FindingType.CLOSED, Severity.ERROR, Remedy.RECOVER),
+    /** The cluster is restoring, or is not registered. */
+    CLOSED(FindingType.CLOSED, Severity.ERROR, Remedy.RECOVER),
     FOREIGN_BROKER(FindingType.FOREIGN_BROKER, Severity.ERROR, Remedy.BY_HAND),
-    CLOSED_BROKER(
-            FindingType.BROKER_NOT_TIERING,
-            Severity.ERROR,
-            Remedy.BY_HAND,
-            "The broker, or another process with its id, is closed or waits. A refused process is reported"
-                    + " for up to five minutes after it has stopped."),
-    SILENT_BROKER(
-            FindingType.BROKER_NOT_TIERING,
-            Severity.ERROR,
-            Remedy.BY_HAND,
-            "The broker has not shut down, but writes no heartbeats."),
-    MISSING_CUTOVER_MARKER(
-            FindingType.SAFEGUARD_OFF,
-            Severity.ERROR,
-            Remedy.REPAIR,
-            "Nothing keeps Kafka's own manager from using the outdated metadata topic. A broker that starts with its"
-                    + " old settings would delete tiered data."),
-    UNPROTECTED_BROKER(
-            FindingType.SAFEGUARD_OFF,
-            Severity.ERROR,
-            Remedy.BY_HAND,
-            "A broker cannot write its journal or its checkpoint. If it stops and the database then loses commits,"
-                    + " the broker cannot replay them."),
-    DEGRADED_BROKER(
-            FindingType.SAFEGUARD_OFF,
-            Severity.WARNING,
-            Remedy.BY_HAND,
-            "A broker reports that another safeguard is off, for example because it cannot read Kafka's log"
-                    + " directories."),
+    /**
+     * The broker, or another process with its id, has paused tiered storage. A refused process is reported for up to
+     * five minutes after it has stopped.
+     */
+    CLOSED_BROKER(FindingType.BROKER_NOT_TIERING, Severity.ERROR, Remedy.BY_HAND),
+    /** The broker has not shut down, but writes no heartbeats. */
+    SILENT_BROKER(FindingType.BROKER_NOT_TIERING, Severity.ERROR, Remedy.BY_HAND),
+    /**
+     * Nothing keeps Kafka's own manager from using the outdated metadata topic. A broker that starts with its old
+     * settings would delete tiered data.
+     */
+    MISSING_CUTOVER_MARKER(FindingType.SAFEGUARD_OFF, Severity.ERROR, Remedy.REPAIR),
+    /**
+     * A broker cannot write its journal or its checkpoint. If it stops and the database then loses commits, the broker
+     * cannot replay them.
+     */
+    UNPROTECTED_BROKER(FindingType.SAFEGUARD_OFF, Severity.ERROR, Remedy.BY_HAND),
+    /** A broker reports that another safeguard is off, for example because it cannot read Kafka's log directories. */
+    DEGRADED_BROKER(FindingType.SAFEGUARD_OFF, Severity.WARNING, Remedy.BY_HAND),
     UNFINISHED_ROLLBACK(FindingType.UNFINISHED_ROLLBACK, Severity.WARNING, Remedy.BY_HAND),
     QUARANTINED(FindingType.QUARANTINED, Severity.ERROR, Remedy.RECOVER),
-    UNREADABLE_ROW(
-            FindingType.DAMAGED_ROW,
-            Severity.LOSS,
-            Remedy.REWRITE,
-            "The row cannot be read, so brokers do not answer for its partition."),
-    HEAD_MISMATCH(
-            FindingType.OUTDATED_ROWS,
-            Severity.ERROR,
-            Remedy.RECOVER,
-            "The partition's head is missing, or does not match its rows. Brokers refuse the partition, or"
-                    + " miss a segment."),
-    HIGHEST_OFFSET_TOO_LOW(
-            FindingType.INCOMPLETE_ROW,
-            Severity.WARNING,
-            Remedy.REPAIR,
-            "A segment ends above the highest offset that is recorded for its leader epoch, so brokers"
-                    + " upload it again."),
-    MISSING_ROW(
-            FindingType.OUTDATED_ROWS,
-            Severity.ERROR,
-            Remedy.RECOVER,
-            "The bucket has a complete segment of the log, but its row is missing, unfinished or retired."),
-    MISSING_CUSTOM_METADATA(
-            FindingType.INCOMPLETE_ROW,
-            Severity.WARNING,
-            Remedy.REPAIR,
-            "The row lacks the storage plugin's custom metadata."),
-    EXPIRED_ROW(
-            FindingType.OUTDATED_ROWS,
-            Severity.WARNING,
-            Remedy.RECOVER,
-            "A segment lies below the log start offset. Kafka would count it towards retention.bytes, and"
-                    + " delete others in its place."),
-    ROW_WITHOUT_OBJECT(
-            FindingType.MISSING_OBJECT, Severity.LOSS, Remedy.RETIRE, "The bucket does not have the object."),
-    DAMAGED_OBJECT(
-            FindingType.DAMAGED_SEGMENT,
-            Severity.LOSS,
-            Remedy.BY_HAND,
-            "An object is cut short, malformed, archived or below another prefix, and no other segment has"
-                    + " its records. Consumers get stuck, or skip records without an error."),
-    ROW_OUTSIDE_LOG(
-            FindingType.OUTSIDE_LOG,
-            Severity.LOSS,
-            Remedy.RETIRE,
-            "The segment has a finished row. Once that is retired, brokers neither read nor delete the objects."),
-    OUTSIDE_LOG(
-            FindingType.OUTSIDE_LOG, Severity.LOSS, Remedy.CLEAN_IF_NAMED, "The segment has objects, and no live row."),
-    NOT_COVERED(
-            FindingType.GAP,
-            Severity.LOSS,
-            Remedy.BY_HAND,
-            "The first or the last tiered offsets are missing. At the next leader change Kafka may give"
-                    + " them up permanently."),
+    /** The row cannot be read, so brokers do not answer for its partition. */
+    UNREADABLE_ROW(FindingType.DAMAGED_ROW, Severity.LOSS, Remedy.REWRITE),
+    /**
+     * The partition summary is missing, or does not match the rows. Brokers refuse the partition, or miss a segment.
+     */
+    HEAD_MISMATCH(FindingType.OUTDATED_ROWS, Severity.ERROR, Remedy.RECOVER),
+    /** A segment ends above the highest offset that is recorded for its leader epoch, so brokers upload it again. */
+    HIGHEST_OFFSET_TOO_LOW(FindingType.INCOMPLETE_ROW, Severity.WARNING, Remedy.REPAIR),
+    /** The bucket has a complete segment of the log, but its row is missing, unfinished or retired. */
+    MISSING_ROW(FindingType.OUTDATED_ROWS, Severity.ERROR, Remedy.RECOVER),
+    /** The row lacks the storage plugin's custom metadata. */
+    MISSING_CUSTOM_METADATA(FindingType.INCOMPLETE_ROW, Severity.WARNING, Remedy.REPAIR),
+    /**
+     * A segment lies below the log start offset. Kafka would count it towards retention.bytes, and delete others in
+     * its place.
+     */
+    EXPIRED_ROW(FindingType.OUTDATED_ROWS, Severity.WARNING, Remedy.RECOVER),
+    /** The bucket does not have the object. */
+    ROW_WITHOUT_OBJECT(FindingType.MISSING_OBJECT, Severity.LOSS, Remedy.RETIRE),
+    /**
+     * An object is cut short, malformed, archived or below another prefix, and no other segment has its records.
+     * Consumers get stuck, or skip records without an error.
+     */
+    DAMAGED_OBJECT(FindingType.DAMAGED_SEGMENT, Severity.LOSS, Remedy.BY_HAND),
+    /** The segment has a finished row. Once that is retired, brokers neither read nor delete the objects. */
+    ROW_OUTSIDE_LOG(FindingType.OUTSIDE_LOG, Severity.LOSS, Remedy.RETIRE),
+    /** The segment has objects, and no live row. */
+    OUTSIDE_LOG(FindingType.OUTSIDE_LOG, Severity.LOSS, Remedy.CLEAN_IF_NAMED),
+    /**
+     * The first or the last tiered offsets are missing. At the next leader change Kafka may give them up permanently.
+     */
+    NOT_COVERED(FindingType.GAP, Severity.LOSS, Remedy.BY_HAND),
     ONLY_LOCAL(FindingType.ONLY_LOCAL, Severity.LOSS, Remedy.BY_HAND),
-    GAP(
-            FindingType.GAP,
-            Severity.LOSS,
-            Remedy.BY_HAND,
-            "Offsets between two segments are missing. Consumers skip ahead there, or start over again and"
-                    + " again."),
-    DAMAGED_RECORDS(
-            FindingType.DAMAGED_SEGMENT,
-            Severity.LOSS,
-            Remedy.BY_HAND,
-            "The records fail their CRC, or do not have the size, offsets or leader epochs of their row."),
-    SEGMENT_NOT_FOUND(
-            FindingType.MISSING_OBJECT,
-            Severity.LOSS,
-            Remedy.BY_HAND,
-            "The storage plugin does not find the object. 'shelfmark check' with the bucket tells whether the row"
-                    + " can be retired."),
+    /** Offsets between two segments are missing. Consumers skip ahead there, or start over again and again. */
+    GAP(FindingType.GAP, Severity.LOSS, Remedy.BY_HAND),
+    /** The records fail their CRC, or do not have the size, offsets or leader epochs of their row. */
+    DAMAGED_RECORDS(FindingType.DAMAGED_SEGMENT, Severity.LOSS, Remedy.BY_HAND),
+    /**
+     * The storage plugin does not find the object. 'shelfmark check' with the bucket tells whether the row can be
+     * retired.
+     */
+    SEGMENT_NOT_FOUND(FindingType.MISSING_OBJECT, Severity.LOSS, Remedy.BY_HAND),
     SEGMENT_NOT_DECRYPTED(FindingType.SEGMENT_NOT_DECRYPTED, Severity.LOSS, Remedy.BY_HAND),
-    DAMAGED_INDEX(
-            FindingType.DAMAGED_SEGMENT,
-            Severity.ERROR,
-            Remedy.BY_HAND,
-            "An index does not match the records. Consumers may skip records, or see aborted ones."),
-    SEGMENT_NOT_READ(
-            FindingType.NOT_EXAMINED,
-            Severity.WARNING,
-            Remedy.BY_HAND,
-            "Reading a segment failed, for example with a timeout, an archived object or an unknown key."
-                    + " The segment may be intact."),
-    UNRECOVERED_SEGMENT(
-            FindingType.DAMAGED_SEGMENT,
-            Severity.LOSS,
-            Remedy.BY_HAND,
-            "A recovery without brokers cannot read the segment, so a restored cluster would lack its records."),
-    UNREADABLE_SEGMENT(
-            FindingType.DAMAGED_SEGMENT,
-            Severity.WARNING,
-            Remedy.CLEAN_IF_NAMED,
-            "The objects have no live row, and may be the last copy of their records."),
-    CONTRADICTION(
-            FindingType.DAMAGED_ROW,
-            Severity.ERROR,
-            Remedy.REWRITE,
-            "The row and its objects describe different segments, or the objects are a damaged duplicate."),
-    EPOCHS_OUTSIDE_SEGMENT(
-            FindingType.DAMAGED_ROW,
-            Severity.ERROR,
-            Remedy.REWRITE,
-            "The row's leader epochs lie outside its offsets, or are out of order. Some lookups fail."),
+    /** An index does not match the records. Consumers may skip records, or see aborted ones. */
+    DAMAGED_INDEX(FindingType.DAMAGED_SEGMENT, Severity.ERROR, Remedy.BY_HAND),
+    /**
+     * Reading a segment failed, for example with a timeout, an archived object or an unknown key. The segment may be
+     * intact.
+     */
+    SEGMENT_NOT_READ(FindingType.NOT_EXAMINED, Severity.WARNING, Remedy.BY_HAND),
+    /** A recovery without brokers cannot read the segment, so a restored cluster would lack its records. */
+    UNRECOVERED_SEGMENT(FindingType.DAMAGED_SEGMENT, Severity.LOSS, Remedy.BY_HAND),
+    /** The objects have no live row, and may be the last copy of their records. */
+    UNREADABLE_SEGMENT(FindingType.DAMAGED_SEGMENT, Severity.WARNING, Remedy.CLEAN_IF_NAMED),
+    /** The row and its objects describe different segments, or the objects are a damaged duplicate. */
+    CONTRADICTION(FindingType.DAMAGED_ROW, Severity.ERROR, Remedy.REWRITE),
+    /** The row's leader epochs lie outside its offsets, or are out of order. Some lookups fail. */
+    EPOCHS_OUTSIDE_SEGMENT(FindingType.DAMAGED_ROW, Severity.ERROR, Remedy.REWRITE),
     STALLED_UPLOAD(FindingType.STALLED_UPLOAD, Severity.ERROR, Remedy.BY_HAND),
     EMPTY_CLEANUP_POLICY(FindingType.EMPTY_CLEANUP_POLICY, Severity.ERROR, Remedy.BY_HAND),
-    DELETED_TOPIC(FindingType.LEFTOVER_SEGMENT, Severity.WARNING, Remedy.RETIRE, "The segment's topic was deleted."),
-    TIERING_OFF(FindingType.LEFTOVER_SEGMENT, Severity.WARNING, Remedy.RETIRE, "The topic's tiering was turned off."),
-    DANGLING_COPY(
-            FindingType.INCOMPLETE_ROW, Severity.WARNING, Remedy.REPAIR, "An upload began long ago, and never ended."),
-    DANGLING_DELETE(
-            FindingType.INCOMPLETE_ROW,
-            Severity.WARNING,
-            Remedy.REPAIR,
-            "A deletion began long ago, and never ended. Look for failed deletions in the leader's log."),
+    /** The segment's topic was deleted. */
+    DELETED_TOPIC(FindingType.LEFTOVER_SEGMENT, Severity.WARNING, Remedy.RETIRE),
+    /** The topic's tiering was turned off. */
+    TIERING_OFF(FindingType.LEFTOVER_SEGMENT, Severity.WARNING, Remedy.RETIRE),
+    /** An upload began long ago, and never ended. */
+    DANGLING_COPY(FindingType.INCOMPLETE_ROW, Severity.WARNING, Remedy.REPAIR),
+    /** A deletion began long ago, and never ended. Look for failed deletions in the leader's log. */
+    DANGLING_DELETE(FindingType.INCOMPLETE_ROW, Severity.WARNING, Remedy.REPAIR),
     ORPHAN(FindingType.ORPHAN, Severity.WARNING, Remedy.CLEAN),
     UNDELETED_SEGMENT(FindingType.UNDELETED_SEGMENT, Severity.WARNING, Remedy.CLEAN_IF_NAMED),
     OBJECT_OF_UNKNOWN_TOPIC(FindingType.OBJECT_OF_UNKNOWN_TOPIC, Severity.WARNING, Remedy.CLEAN_IF_NAMED),
     PURGE_BACKLOG(FindingType.PURGE_BACKLOG, Severity.WARNING, Remedy.BY_HAND),
-    NOT_EXAMINED(
-            FindingType.NOT_EXAMINED,
-            Severity.WARNING,
-            Remedy.BY_HAND,
-            "A partition, a topic, the cutover marker or the sizes of objects could not be examined.");
+    /** A partition, a topic, the cutover marker or the sizes of objects could not be examined. */
+    NOT_EXAMINED(FindingType.NOT_EXAMINED, Severity.WARNING, Remedy.BY_HAND);
 
     /** How bad a finding is. */
     public enum Severity {
-        /** Records cannot be read, and may be gone. A catalogue with such a finding opens only if an operator says so. */
+        /** Records cannot be read, and may be gone. A recovery ends only if an operator accepts the loss. */
         LOSS,
         /** Brokers do not work as they should. */
         ERROR,
@@ -206,18 +146,11 @@ public enum FindingCause {
     private final FindingType kind;
     private final Severity severity;
     private final Remedy remedy;
-    private final String meaning;
 
-    /** Creates the only cause of a kind, which needs no text besides the kind's meaning. */
     FindingCause(FindingType kind, Severity severity, Remedy remedy) {
-        this(kind, severity, remedy, "");
-    }
-
-    FindingCause(FindingType kind, Severity severity, Remedy remedy, String meaning) {
         this.kind = kind;
         this.severity = severity;
         this.remedy = remedy;
-        this.meaning = meaning;
     }
 
     /** The kind of finding that this cause belongs to. */
@@ -233,13 +166,6 @@ public enum FindingCause {
     /** How a finding with this cause is resolved. */
     public Remedy remedy() {
         return remedy;
-    }
-
-    /**
-     * What sets this cause apart from the other causes of its kind, in whole sentences; empty if there are no others.
-     */
-    public String meaning() {
-        return meaning;
     }
 
     /** The command that repairs a finding with this cause; empty if there is none. */

@@ -4,99 +4,125 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The kinds of findings: one for each thing that an operator must do. A kind has one or more {@link FindingCause}s. The
- * commands, the report and docs/reference/findings.md take their texts from here, and show findings in this order.
+ * The list of findings that operators see, with one kind for each thing that they have to do. The commands, the HTML report
+ * and docs/reference/findings.md take their texts from here, and show findings in this order.
  */
 public enum FindingType {
     CLOSED(
-            "The catalogue is closed: brokers do not upload, delete or read tiered data.",
+            "Tiered storage is paused in the whole cluster, because the cluster is being restored,"
+                    + " is not registered, or its brokers have refused the catalogue. Producers and local"
+                    + " reads are unaffected.",
             "Do not restart brokers. Unless a repair is already running, follow docs/guides/restore.md."),
     FOREIGN_BROKER(
-            "A broker that is not part of this Kafka cluster uses the catalogue.",
-            "If another cluster has the same id, such as a copy made from snapshots, stop that cluster: it"
-                    + " deletes this cluster's objects. Give it a catalogue and a bucket or prefix of its own. If"
-                    + " you have removed a broker that did not shut down, run 'shelfmark state forget-broker'."),
+            "The catalogue is being used by a broker that does not belong to this Kafka cluster.",
+            "If another cluster has the same id, for example a copy made from snapshots, stop it"
+                    + " now, because it will delete this cluster's objects. That cluster needs its own"
+                    + " catalogue, and its own bucket or prefix. If you removed a broker without shutting it"
+                    + " down cleanly, run 'shelfmark state forget-broker'."),
     BROKER_NOT_TIERING(
-            "A broker does not use the catalogue, so it tiers nothing.",
-            "Remove the cause that the broker reports. If it reports none, search its log for 'catalogue'"
-                    + " and 'store': it may not reach the database. If it runs Kafka's own manager, restart it with"
-                    + " the plugin. If it is down, start it."),
+            "Tiered storage is paused on a broker, or the broker has stopped sending heartbeats. The"
+                    + " partitions that it leads are not being tiered.",
+            "If the broker reports a reason, fix that first. Otherwise, search its log for"
+                    + " 'catalogue' and 'store' to see whether it can reach the database. Start the broker if"
+                    + " it is down, or restart it with the plugin if it runs Kafka's own manager. A process"
+                    + " that was refused is still reported for up to five minutes after it stops."),
     SAFEGUARD_OFF(
-            "A safeguard is off. Tiering works, but a further fault or mistake could lose records.",
-            "For a broker, do what the detail says; the finding ends by itself once the safeguard works again. A"
-                    + " missing cutover marker is written again."),
+            "A safeguard, such as a broker's journal or the cutover marker, is not working. Tiering"
+                    + " continues, but a further failure or mistake could lose records.",
+            "For a broker, follow the advice in the finding, which clears as soon as the safeguard"
+                    + " works again. If the cutover marker is missing, write it again with 'shelfmark repair'."
+                    + " Until then, a broker that starts with its old settings would delete tiered data."),
     UNFINISHED_ROLLBACK(
-            "A rollback is being prepared, so brokers outlast only seconds without the database.",
-            "Unless 'shelfmark rollback' is running, run it again, or run 'shelfmark migrate' to stay with the catalogue."),
+            "A rollback is being prepared. In this state, brokers can only tolerate a database"
+                    + " outage of a few seconds.",
+            "If 'shelfmark rollback' is no longer running, run it again to finish the rollback, or"
+                    + " run 'shelfmark migrate' to stay with the catalogue."),
     QUARANTINED(
-            "Brokers do not upload, delete or read the tiered data of a partition. Other partitions are"
-                    + " not affected.",
-            "The partition opens once its rows are proved to cover its leader's log."),
+            "A partition is quarantined, so brokers have paused its uploads, remote deletions and"
+                    + " reads of tiered data. Other partitions are not affected.",
+            "Run a repair, which ends the quarantine once it has verified that the partition's rows"
+                    + " cover the leader's log."),
     DAMAGED_ROW(
-            "A segment's row cannot be read, or is wrong.",
-            "The row is rewritten from the segment's objects. If a newer release wrote the row, use that"
-                    + " release instead. If the objects are wrong, restore them, or remove them and use --retire."),
+            "A segment's row is unreadable or contradicts the segment, so lookups in its" + " partition may fail.",
+            "A repair can rewrite the row from the segment's objects. However, if a newer release of"
+                    + " Shelfmark wrote the row, use that release instead. If the objects are wrong rather"
+                    + " than the row, restore them, or remove them and use --retire."),
     OUTDATED_ROWS(
-            "The catalogue has lost changes to a partition.",
-            "The rows are brought up to date from the bucket and the leader's log."),
+            "The catalogue has lost changes to a partition. Brokers may miss segments, refuse the"
+                    + " partition, or count expired segments towards retention.bytes.",
+            "Run a repair, which brings the rows up to date from the bucket and the leader's log."),
     MISSING_OBJECT(
-            "An object of a finished segment is missing. Consumers get stuck at the segment's first offset.",
-            "Check the bucket and the prefix, and restore the objects if you can. Retiring the row leaves"
-                    + " a gap, or moves the log start offset permanently."),
+            "A finished segment is missing one of its objects, so consumers get stuck when they"
+                    + " reach the segment.",
+            "Check that the bucket and the prefix are correct, and restore the objects if you can."
+                    + " As a last resort, retire the row, which leaves a gap or permanently moves the log"
+                    + " start offset. 'shelfmark check' with --bucket shows whether that is possible."),
     DAMAGED_SEGMENT(
-            "The objects of a segment are damaged, or cannot be read.",
+            "A segment's objects are damaged or unreadable. Consumers that reach the segment may get"
+                    + " stuck, skip records, or see aborted records.",
             "Restore the objects from the archive, an earlier version or a copy, and run the command"
                     + " again. If you cannot, follow docs/guides/repair.md#give-up-a-damaged-segment."),
     SEGMENT_NOT_DECRYPTED(
-            "The storage plugin cannot decrypt a segment: a key is wrong, or the objects are damaged.",
-            "Give the storage plugin every key that it has ever used. If the keys open other segments of"
-                    + " the same age, restore the objects."),
+            "The storage plugin cannot decrypt a segment, either because a key is wrong or because"
+                    + " the objects are damaged.",
+            "Configure the storage plugin with every key that it has ever used. If those keys work"
+                    + " for other segments of the same age, restore the objects."),
     OUTSIDE_LOG(
-            "A segment has records that are not in the brokers' log: the brokers' disks are older than the"
-                    + " segment, or were lost.",
-            "If these brokers are a copy of a cluster, the segment belongs to the original: give the copy"
-                    + " a bucket or prefix of its own. Bring the newest disks back if you can. Otherwise retire the"
-                    + " row and delete the objects, before producers use these offsets again."),
+            "A segment contains records that are not in the brokers' log. This happens when the"
+                    + " brokers' disks are lost, or restored from an older snapshot.",
+            "If these brokers are a copy of another cluster, the segment belongs to the original,"
+                    + " and the copy needs its own bucket or prefix. Otherwise, restore the newest disks if"
+                    + " you can. If you cannot, retire the row and delete the objects before producers reuse"
+                    + " these offsets."),
     ONLY_LOCAL(
-            "Brokers count offsets as tiered that no readable segment holds. The records are still on the"
-                    + " brokers' disks, but are not uploaded again, and local retention will delete them.",
-            "Set the topic's local.retention.ms and local.retention.bytes to -2 now, and keep its leaders"
-                    + " where they are. Then follow docs/guides/repair.md#save-records-that-only-the-brokers-have."),
+            "Brokers consider some offsets to be tiered, although no readable segment contains them."
+                    + " The records are still on the brokers' disks, but they will not be uploaded again, and"
+                    + " local retention will delete them.",
+            "Set the topic's local.retention.ms and local.retention.bytes to -2 immediately, and"
+                    + " avoid leader changes. Then follow"
+                    + " docs/guides/repair.md#save-records-that-only-the-brokers-have."),
     GAP(
-            "No readable segment holds some tiered offsets.",
-            "'shelfmark check' with the bucket finds the objects if they exist; then"
-                    + " follow docs/guides/restore.md. Otherwise it prints how to move consumers past the gap."),
+            "Some tiered offsets are not in any readable segment. Consumers that reach the gap skip"
+                    + " ahead or keep starting over. If the gap is at either end of the tiered log, Kafka may"
+                    + " drop those offsets permanently at the next leader change.",
+            "Run 'shelfmark check' with --bucket to look for the objects. If they exist, follow"
+                    + " docs/guides/restore.md. If they are gone, the command shows how to move"
+                    + " consumers past the gap."),
     STALLED_UPLOAD(
-            "A partition's uploads hang, fail or do not begin, so the brokers' disks fill up.",
-            "'shelfmark explain' shows the partition."),
+            "A partition's uploads are hanging, failing or not starting, so the brokers'" + " disks will fill up.",
+            "Run 'shelfmark explain' on the topic for details."),
     EMPTY_CLEANUP_POLICY(
-            "A tiered topic has an empty cleanup.policy, which promises unlimited retention. Kafka still"
-                    + " deletes its tiered segments.",
+            "A tiered topic has an empty cleanup.policy, which should mean unlimited retention."
+                    + " However, Kafka still deletes its tiered segments.",
             "Set retention.ms and retention.bytes to -1, or cleanup.policy to delete."),
     LEFTOVER_SEGMENT(
-            "Kafka should have deleted a segment, and does not try again.",
-            "Once the rows are retired, 'shelfmark clean' deletes the objects."),
+            "A segment was left behind when its topic was deleted or its tiering was turned off."
+                    + " Kafka will not try to delete it again.",
+            "Retire the rows, and then run 'shelfmark clean' to delete the objects."),
     INCOMPLETE_ROW(
-            "A row was left unfinished, or lacks a value.",
-            "Missing values are filled in. An upload or deletion is retired if the brokers show that it"
-                    + " was abandoned; then 'shelfmark clean' deletes its objects."),
+            "An upload or deletion was never finished, or a segment's metadata lacks a value that can"
+                    + " be recomputed.",
+            "Run a repair, which fills in missing values and retires the uploads and deletions that"
+                    + " brokers have abandoned. Afterwards, 'shelfmark clean' can delete their objects."),
     ORPHAN(
-            "Objects have no live row, and nothing can read them again.",
-            "You pay for the objects until they are deleted."),
+            "Some objects do not belong to any live segment, so Kafka will never read or delete them.",
+            "Delete the objects to stop paying for them."),
     UNDELETED_SEGMENT(
-            "A broker has deleted a segment, but all its objects exist again. Somebody may have undeleted them.",
+            "A broker deleted a segment, but all of its objects exist again. Someone may have"
+                    + " undeleted them in order to restore the records.",
             "Delete the objects only after 'shelfmark restore topic' has copied their records, or if"
                     + " nobody needs the records."),
     OBJECT_OF_UNKNOWN_TOPIC(
-            "Objects have no row, and the brokers do not know or do not tier their topic.",
-            "Delete the objects only if no cluster of another catalogue uses this bucket and prefix."),
+            "Some objects have no metadata, and belong to a topic that the brokers do not" + " know or do not tier.",
+            "Before you delete the objects, make sure that no cluster with a different catalogue"
+                    + " uses this bucket and prefix."),
     PURGE_BACKLOG(
-            "Rows of deleted segments should have been purged long ago.",
-            "On PostgreSQL the brokers purge: look for failures in their logs. On DynamoDB run 'shelfmark"
-                    + " upgrade-schema', which enables time to live."),
+            "The rows of deleted segments are overdue for purging.",
+            "On PostgreSQL, the brokers purge these rows, so look for failures in their logs. On"
+                    + " DynamoDB, run 'shelfmark upgrade-schema' to enable time to live."),
     NOT_EXAMINED(
-            "The check could not examine everything, so it may have missed other findings.",
-            "Remove the obstacle that the detail names, and run the check again.");
+            "The check could not examine everything, so it may have missed other problems.",
+            "Fix the problem that is described in the finding, and run the check again.");
 
     private final String meaning;
     private final String advice;

@@ -41,7 +41,7 @@ public final class FindingsTable implements AutoCloseable {
             Column.of("since", row -> row.first.since(), Form.NOTE),
             Column.of("detail", Row::detail, Form.NOTE),
             Column.of("command", Row::command, Form.WIDE),
-            Column.of("cause", row -> row.first.cause(), Form.WIDE));
+            Column.of("cause", row -> row.first.cause(), Form.FOR_SCRIPTS));
 
     /**
      * The findings of one cause. To save memory while the table buffers its rows, a row keeps only the first finding,
@@ -139,7 +139,7 @@ public final class FindingsTable implements AutoCloseable {
         return counts;
     }
 
-    /** Marks the table as complete: every finding of these passes was added. */
+    /** Marks the table as complete: every finding of these runs was added. */
     public void complete(List<CheckSummary> summaries) {
         summaries.forEach(summary -> warnings.addAll(summary.warnings()));
         if (!text || rows.rows() > 0) {
@@ -152,27 +152,22 @@ public final class FindingsTable implements AutoCloseable {
         rows.close();
         counts.keySet().stream().map(FindingCause::kind).distinct().sorted().forEach(this::explain);
         if (!resets.isEmpty()) {
-            messages.line(
-                    "If a gap stays, stop each consumer group that has reached it, and move it on (--wide shows all commands):");
+            messages.line("If a gap cannot be filled, stop each consumer group that has reached it and move the"
+                    + " group past it (--wide shows all commands):");
             resets.forEach(command -> messages.line("    " + command));
         }
         warnings.forEach(warning -> messages.line("warning: " + warning));
     }
 
-    /** Prints what a kind means, which of its causes were found, and what to do. */
+    /** Prints what a kind of finding means, and what to do about it. */
     private void explain(FindingType kind) {
-        List<FindingCause> causes =
-                kind.causes().stream().filter(counts::containsKey).toList();
-        long total = causes.stream().mapToLong(counts::get).sum();
-        messages.line(Formats.count(total) + " x " + kind + ": " + advice.meaning(kind));
-        counts.forEach((cause, count) -> {
-            if (causes.contains(cause) && !advice.meaning(cause).isEmpty()) {
-                messages.line("    " + Formats.count(count) + " x " + cause + ": " + advice.meaning(cause));
-            }
-        });
+        long count = kind.causes().stream()
+                .mapToLong(cause -> counts.getOrDefault(cause, 0L))
+                .sum();
+        messages.line(Formats.count(count) + " x " + kind + ": " + advice.meaning(kind));
         if (unresolved.contains(kind)) {
             messages.line("    " + advice.nextStep(kind));
-            causes.stream()
+            kind.causes().stream()
                     .filter(withCommand::contains)
                     .map(FindingCause::command)
                     .distinct()

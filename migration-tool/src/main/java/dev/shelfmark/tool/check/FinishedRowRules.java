@@ -49,7 +49,7 @@ final class FinishedRowRules {
             String problem = Objects.requireNonNull(snapshot.objectsOf(row)).problem();
             if (intact.covers(row, snapshot.log().start())) {
                 findings.add(snapshot.finding(
-                        FindingCause.CONTRADICTION, row, problem + "; other segments have its records"));
+                        FindingCause.CONTRADICTION, row, problem + "; other segments contain the same records"));
             } else {
                 findings.add(snapshot.finding(FindingCause.DAMAGED_OBJECT, row, problem));
             }
@@ -63,7 +63,7 @@ final class FinishedRowRules {
     }
 
     private static Optional<Finding> reasonToRemove(PartitionSnapshot snapshot, SegmentRecord row) {
-        if (snapshot.isClosed() && snapshot.isBelowLogStart(row)) {
+        if (snapshot.isPaused() && snapshot.isBelowLogStart(row)) {
             return Optional.of(expired(snapshot, row));
         }
         if (snapshot.isInFlight(row)) {
@@ -84,7 +84,8 @@ final class FinishedRowRules {
         Finding finding = snapshot.finding(
                 FindingCause.EXPIRED_ROW,
                 row,
-                "the segment has expired: the log starts at " + snapshot.log().start());
+                "the segment has expired, because the log starts at offset "
+                        + snapshot.log().start());
         boolean objectsAreGone = snapshot.objects() != null && snapshot.objectsOf(row) == null;
         if (objectsAreGone) {
             return finding.withAction(snapshot.retirementOf(row));
@@ -108,7 +109,8 @@ final class FinishedRowRules {
         BucketIndex.Segment objects = snapshot.objectsOf(row);
         if (snapshot.isLost(row)) {
             // The row stays, because the bucket may be a replica that lags.
-            return Optional.of(withoutObjects(snapshot, row, "; younger than --age, so it is too early to give it up"));
+            return Optional.of(withoutObjects(
+                    snapshot, row, "; the segment is more recent than --age, so it cannot be retired yet"));
         }
         if (objects == null || objects.hasProblem() || snapshot.isBelowLogStart(row)) {
             return Optional.empty();

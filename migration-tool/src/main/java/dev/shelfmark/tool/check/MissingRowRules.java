@@ -89,7 +89,7 @@ final class MissingRowRules {
             }
             // A duplicate may have lost its row too. That is ruled out only if the catalogue is in use and has seen
             // later uploads.
-            boolean oldDuplicate = !snapshot.isClosed()
+            boolean oldDuplicate = !snapshot.isPaused()
                     && segment.eventTimestampMs() < lastKnownUploadMs
                     && covered.covers(segment, snapshot.log().start());
             if (!oldDuplicate) {
@@ -101,10 +101,10 @@ final class MissingRowRules {
     }
 
     /**
-     * Without brokers, a catalogue in use shows how far retention has come. A closed catalogue may lack its first rows.
+     * Without brokers, a catalogue in use shows how far retention has come. A paused catalogue may lack its first rows.
      */
     private static long firstOffsetWorthRestoring(PartitionSnapshot snapshot) {
-        if (snapshot.isClosed() || snapshot.topic().existence() == TopicExistence.PRESENT) {
+        if (snapshot.isPaused() || snapshot.topic().existence() == TopicExistence.PRESENT) {
             return 0;
         }
         List<SegmentRecord> finished = snapshot.rows().in(COPY_SEGMENT_FINISHED);
@@ -169,8 +169,10 @@ final class MissingRowRules {
 
     private static String describe(@Nullable SegmentRecord row) {
         if (row == null) {
-            return "the segment has no row";
+            return "the segment is in the bucket, but has no row";
         }
-        return row.state().live() ? "the segment's row is unfinished" : "the segment's row was retired";
+        return row.state().live()
+                ? "the segment is complete in the bucket, but its row is unfinished"
+                : "the segment is in the bucket, but its row was retired";
     }
 }

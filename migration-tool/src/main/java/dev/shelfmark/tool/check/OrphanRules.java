@@ -59,17 +59,20 @@ public final class OrphanRules {
     private Optional<Finding> classify(BucketIndex.Segment objects) {
         SegmentRecord row = snapshot.rows().find(objects.id());
         if (wasUndeleted(objects, row) && snapshot.topic().existence() != TopicExistence.UNCERTAIN) {
-            return possibleLastCopy(FindingCause.UNDELETED_SEGMENT, objects, "a broker has reported its deletion");
+            return possibleLastCopy(
+                    FindingCause.UNDELETED_SEGMENT, objects, "a broker has reported the segment as deleted");
         }
         if (snapshot.isTieringOff()) {
             return classifyLeftover(objects, row, "its topic is not tiered");
         }
         return switch (snapshot.topic().existence()) {
             case PRESENT, ASSUMED -> classifyInExistingTopic(objects, row);
-            case DELETED -> classifyLeftover(objects, row, "its topic is deleted");
+            case DELETED -> classifyLeftover(objects, row, "its topic was deleted");
             case UNKNOWN ->
                 possibleLastCopy(
-                        FindingCause.OBJECT_OF_UNKNOWN_TOPIC, objects, "its topic is not known to be this cluster's");
+                        FindingCause.OBJECT_OF_UNKNOWN_TOPIC,
+                        objects,
+                        "its topic is not known to belong to this cluster");
             case UNCERTAIN, RECENTLY_DELETED -> Optional.empty();
         };
     }
@@ -103,19 +106,19 @@ public final class OrphanRules {
         long logStart = snapshot.log().start();
 
         if (!MissingRowRules.isRestorable(row)) {
-            return orphan(objects, "a broker has reported its deletion");
+            return orphan(objects, "a broker has reported the segment as deleted");
         }
         if (segment.isPresent() && snapshot.isBelowLogStart(segment.get())) {
-            return orphan(objects, "it ends below the log start " + logStart);
+            return orphan(objects, "the segment ends before the log start offset " + logStart);
         }
         if (outsideLog.isPresent()) {
             return possibleLastCopy(FindingCause.OUTSIDE_LOG, objects, outsideLog.get());
         }
         if (segment.isPresent() && intactRecords.covers(segment.get(), logStart)) {
-            return orphan(objects, "other segments have all its records");
+            return orphan(objects, "other segments contain all of its records");
         }
         if (!objects.complete() && !wasEverFinished(row) && isLogProvedComplete()) {
-            return orphan(objects, "an upload or deletion did not end; " + objects.problem());
+            return orphan(objects, "an upload or deletion did not finish; " + objects.problem());
         }
         if (described.isEmpty()) {
             return classifyUnreadable(objects);
@@ -129,7 +132,7 @@ public final class OrphanRules {
      * segment that lacks some objects may be an interrupted upload.
      */
     private Optional<Finding> classifyUnreadable(BucketIndex.Segment objects) {
-        if (objects.complete() && snapshot.isClosed() && snapshot.topic().existence() == TopicExistence.ASSUMED) {
+        if (objects.complete() && snapshot.isPaused() && snapshot.topic().existence() == TopicExistence.ASSUMED) {
             return Optional.of(finding(FindingCause.UNRECOVERED_SEGMENT, objects, objects.problem()));
         }
         return possibleLastCopy(FindingCause.UNREADABLE_SEGMENT, objects, objects.problem());
@@ -168,7 +171,7 @@ public final class OrphanRules {
      */
     private Optional<Finding> possibleLastCopy(FindingCause cause, BucketIndex.Segment objects, String why) {
         if (isRecent(objects)) {
-            return Optional.of(finding(cause, objects, why + "; younger than --age"));
+            return Optional.of(finding(cause, objects, why + "; more recent than --age"));
         }
         return Optional.of(deletion(cause, objects, why));
     }

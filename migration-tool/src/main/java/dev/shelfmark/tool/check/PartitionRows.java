@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
  * What the catalogue has of one partition.
  *
  * @param head read after the rows, so at least as new as the rows
- * @param headError why the head cannot be read or does not match its last commit; null normally. After such an error,
+ * @param headError why the summary cannot be read or does not match its last commit; null normally. After such an error,
  *     {@code head} has only a version
  * @param byId the live rows by start offset, then the deleted rows
  * @param byState the same rows in the same order, by their states
- * @param unreadable why rows cannot be read, by the ids of their segments. An unreadable head has the empty id
+ * @param unreadable why rows cannot be read, by the ids of their segments. An unreadable summary has the empty id
  */
 public record PartitionRows(
         PartitionHead head,
@@ -52,7 +52,7 @@ public record PartitionRows(
     }
 
     /**
-     * Reads a partition by the listings, which also show rows whose head is lost.
+     * Reads a partition by the listings, which also show rows whose summary is lost.
      *
      * @param listedVersion its version in the list of partitions, or 0
      */
@@ -75,7 +75,7 @@ public record PartitionRows(
                 return new PartitionRows(head, null, rows, unreadable);
             } catch (StoreException.Corrupt | StoreException.PartialCommit e) {
                 headError = String.valueOf(e.getMessage());
-                // A store may read the segments of the last commit with the head, and fail because one of those
+                // A store may read the segments of the last commit with the summary, and fail because one of those
                 // segments is unreadable.
                 if (e instanceof StoreException.Corrupt && unreadable.isEmpty()) {
                     unreadable.put("", headError);
@@ -104,7 +104,7 @@ public record PartitionRows(
         return byId.get(segmentId);
     }
 
-    /** The highest version of the head and the rows. */
+    /** The highest version of the summary and the rows. */
     long newestVersion() {
         long newest = head.version();
         for (SegmentRecord row : all()) {
@@ -113,7 +113,7 @@ public record PartitionRows(
         return newest;
     }
 
-    /** The highest offset that the head keeps for its last leader epoch, or -1. */
+    /** The highest offset that the summary keeps for its last leader epoch, or -1. */
     long highestOffset() {
         Map.Entry<Integer, Long> ofLastEpoch = head.highestOffsets().lastEntry();
         return ofLastEpoch == null ? -1 : ofLastEpoch.getValue();

@@ -68,8 +68,8 @@ record PartitionSnapshot(
         return new LogRange(start, log.leaderEpoch(), log.end());
     }
 
-    boolean isClosed() {
-        return mode == CatalogueMode.CLOSED;
+    boolean isPaused() {
+        return mode == CatalogueMode.PAUSED;
     }
 
     TopicIdPartition partition() {
@@ -87,7 +87,7 @@ record PartitionSnapshot(
 
     /** Whether a broker may still be working on a segment. */
     boolean isInFlight(SegmentRecord row) {
-        return !isClosed() && !Actor.isRepair(row.brokerId()) && isRecent(row.eventTimestampMs());
+        return !isPaused() && !Actor.isRepair(row.brokerId()) && isRecent(row.eventTimestampMs());
     }
 
     boolean isBelowLogStart(SegmentRecord row) {
@@ -98,11 +98,12 @@ record PartitionSnapshot(
     Optional<String> whyOutsideLog(SegmentRecord segment) {
         int lastEpoch = segment.leaderEpochs().lastEpoch();
         if (!isBelowLogStart(segment) && lastEpoch < log.leaderEpoch()) {
-            return Optional.of(
-                    "its last leader epoch is " + lastEpoch + ", and the log begins with " + log.leaderEpoch());
+            return Optional.of("the segment's last leader epoch is " + lastEpoch + ", but the log begins with epoch "
+                    + log.leaderEpoch());
         }
         if (segment.endOffset() >= log.end()) {
-            return Optional.of("it ends at offset " + segment.endOffset() + ", the log before " + log.end());
+            return Optional.of("the segment ends at offset " + segment.endOffset() + ", but the log ends before offset "
+                    + log.end());
         }
         return Optional.empty();
     }

@@ -25,7 +25,7 @@ final class RowRules {
                         .withSegment(id.isEmpty() ? null : id)
                         .withAction(new Finding.DiscardUnreadable())));
         if (rows.unreadable().isEmpty()) {
-            findings.addAll(HeadRules.evaluate(rows, place));
+            findings.addAll(SummaryRules.evaluate(rows, place));
         }
         for (SegmentRecord row : rows.live()) {
             Optional<String> error = epochError(row);
@@ -45,14 +45,14 @@ final class RowRules {
     static Optional<String> epochError(SegmentRecord row) {
         LeaderEpochs epochs = row.leaderEpochs();
         if (epochs.startOffset(0) < row.startOffset()) {
-            return Optional.of(describeStart(epochs, 0) + ", but the segment at " + row.startOffset());
+            return Optional.of(describeStart(epochs, 0) + ", but the segment begins at " + row.startOffset());
         }
         for (int i = 0; i < epochs.size(); i++) {
             if (i > 0 && epochs.startOffset(i) < epochs.startOffset(i - 1)) {
                 return Optional.of(describeStart(epochs, i) + ", before epoch " + epochs.epoch(i - 1));
             }
             if (epochs.startOffset(i) > row.endOffset() + 1) {
-                return Optional.of(describeStart(epochs, i) + ", after the segment's end " + row.endOffset());
+                return Optional.of(describeStart(epochs, i) + ", after the segment's end at " + row.endOffset());
             }
         }
         return Optional.empty();
@@ -73,7 +73,7 @@ final class RowRules {
         if (due.getCount() == 0) {
             return Optional.empty();
         }
-        String detail = "not purged: " + Formats.count(due.getCount(), "row") + " of deleted segments";
+        String detail = "overdue for purging: " + Formats.count(due.getCount(), "row") + " of deleted segments";
         return Optional.of(Finding.of(FindingCause.PURGE_BACKLOG, snapshot.place(), detail)
                 .withSince(Instant.ofEpochMilli(due.getMin())));
     }

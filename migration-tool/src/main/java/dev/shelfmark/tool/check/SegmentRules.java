@@ -49,7 +49,7 @@ final class SegmentRules {
     private static List<Finding> evaluateDeletedTopic(PartitionSnapshot snapshot) {
         List<Finding> findings = new ArrayList<>();
         for (SegmentRecord row : snapshot.rows().live()) {
-            findings.add(snapshot.leftover(FindingCause.DELETED_TOPIC, row, "the cluster has no topic of this id")
+            findings.add(snapshot.leftover(FindingCause.DELETED_TOPIC, row, "the segment's topic no longer exists")
                     .withAction(snapshot.retirementOf(row)));
         }
         findings.addAll(OrphanRules.evaluate(snapshot, SegmentCoverage.EMPTY, List.of()));
@@ -60,7 +60,7 @@ final class SegmentRules {
         long stalledMs = snapshot.now().minus(snapshot.options().stalledAfter).toEpochMilli();
         List<Finding> findings = new ArrayList<>();
         for (SegmentRecord row : snapshot.rows().live()) {
-            String detail = "remote.storage.enable is false";
+            String detail = "the topic's tiering was turned off (remote.storage.enable is false)";
             if (!snapshot.isInFlight(row)) {
                 findings.add(snapshot.leftover(FindingCause.TIERING_OFF, row, detail)
                         .withAction(snapshot.retirementOf(row)));
@@ -68,7 +68,7 @@ final class SegmentRules {
                 findings.add(snapshot.leftover(
                         FindingCause.TIERING_OFF,
                         row,
-                        detail + "; younger than --age, so it is too early to give it up"));
+                        detail + "; the segment is more recent than --age, so it cannot be retired yet"));
             }
         }
         findings.addAll(OrphanRules.evaluate(snapshot, SegmentCoverage.EMPTY, List.of()));

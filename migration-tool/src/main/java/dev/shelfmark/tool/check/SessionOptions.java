@@ -27,18 +27,20 @@ public final class SessionOptions {
     @Mixin
     final OutputOption output = new OutputOption();
 
-    @Option(names = "--each", description = "Print a row for each segment, instead of one for each cause.")
+    @Option(
+            names = "--each",
+            description = "Print a row for each segment, instead of combining similar findings in a partition.")
     boolean each;
 
     @Option(
             names = "--compare",
-            description = "Compare every row with its manifest in the bucket. Without --compare, only the manifests of"
-                    + " segments that may need a repair are read.")
+            description = "Compare every row with its manifest in the bucket. By default, a manifest is only read"
+                    + " if its segment may need a repair.")
     private boolean compare;
 
     @Option(
             names = "--trust-bucket",
-            description = "Continue although the bucket looks like a wrong one, or like an old copy.")
+            description = "Continue even if the bucket appears to be the wrong one, or an old copy.")
     boolean trustBucket;
 
     @Option(
@@ -62,8 +64,8 @@ public final class SessionOptions {
     public void requireBucketOfTheseBrokers() {
         if (bucket.isFromFile() && brokers.differFromFile()) {
             throw CommandException.usage(
-                    "--bootstrap-server names other brokers than the configuration file does, so the"
-                            + " file's bucket may be another cluster's; give --bucket too");
+                    "--bootstrap-server differs from the brokers in the configuration file, so the bucket in"
+                            + " that file may belong to another cluster. Give --bucket too");
         }
     }
 

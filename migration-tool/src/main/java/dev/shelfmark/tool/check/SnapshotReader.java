@@ -23,7 +23,7 @@ import java.util.function.Function;
 import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the snapshots of the selected partitions for one pass. Memory holds one large partition, and a set of small ones. */
+/** Reads the snapshots of the selected partitions for one run. Memory holds one large partition, and a set of small ones. */
 final class SnapshotReader {
 
     private static final Comparator<PartitionKey> ORDER =
@@ -79,7 +79,7 @@ final class SnapshotReader {
     }
 
     private CatalogueMode modeOf(PartitionKey key) {
-        return topics.quarantinesOf(key).isEmpty() ? scope.mode() : CatalogueMode.CLOSED;
+        return topics.quarantinesOf(key).isEmpty() ? scope.mode() : CatalogueMode.PAUSED;
     }
 
     private Optional<String> topicNameIn(@Nullable Map<UUID, BucketIndex.Segment> objects) {
@@ -96,7 +96,7 @@ final class SnapshotReader {
 
     private PartitionRows readRows(PartitionScan.Partition partition) {
         PartitionRows rows = PartitionRows.read(partition, topics.version(partition.key()), pageCounter);
-        if (index != null && modeOf(partition.key()) == CatalogueMode.CLOSED) {
+        if (index != null && modeOf(partition.key()) == CatalogueMode.PAUSED) {
             // Restored rows get the same fields of custom metadata as the surviving rows.
             for (SegmentRecord row : rows.in(COPY_SEGMENT_FINISHED)) {
                 index.bucket().inferFieldsFrom(row.customMetadata());

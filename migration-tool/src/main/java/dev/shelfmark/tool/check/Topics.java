@@ -115,7 +115,7 @@ public final class Topics {
         unreadable.add(Finding.of(FindingCause.UNREADABLE_ROW, place, "cluster " + clusterId + ": " + row.reason()));
     }
 
-    /** The partitions of all clusters whose heads are missing or cannot be read. */
+    /** The partitions of all clusters whose summaries are missing or cannot be read. */
     public List<Finding> unreadable() {
         return unreadable;
     }
@@ -130,7 +130,7 @@ public final class Topics {
         Map<Uuid, TopicInfo> listed = cluster.topics();
         if (listed.isEmpty() && !topics.isEmpty()) {
             throw CommandException.kafka(
-                    "the brokers show this login no topic: it needs Describe and DescribeConfigs on every topic", null);
+                    "this login cannot see any topics. It needs Describe and DescribeConfigs on every topic", null);
         }
         Map<Uuid, String> names = new HashMap<>();
         topics.forEach((id, topic) -> names.put(KafkaMapping.uuid(id), topic.name()));
@@ -176,8 +176,8 @@ public final class Topics {
     }
 
     /**
-     * Whether only heads and records of deletions are left of a partition's topic. No broker will read them again, and
-     * there is nothing to repair or to delete, so no pass reads them either.
+     * Whether only summaries and records of deletions are left of a partition's topic. No broker will read them again, and
+     * there is nothing to repair or to delete, so no run reads them either.
      */
     public boolean isDeletedCompletely(PartitionKey key) {
         return deletedCompletely.contains(key.topicId());
@@ -279,7 +279,7 @@ public final class Topics {
      * may have lost.
      */
     List<PartitionKey> selected() {
-        // The catalogue's order first, because it is nearly the order that a pass needs.
+        // The catalogue's order first, because it is nearly the order that a run needs.
         Set<PartitionKey> keys = new LinkedHashSet<>(partitions.keySet());
         keys.addAll(tieredWithLeader());
         quarantineStatus.namedPartitions().stream()

@@ -4,6 +4,7 @@ import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.failure.CommandException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -32,15 +33,30 @@ final class WrongBucketCheck {
         this.mode = mode;
     }
 
+    /**
+     * Fails if the bucket looks like a wrong one.
+     *
+     * @param wayOut sentences to append to the error, each with a full stop before it; may be empty
+     */
+    void require(String wayOut) {
+        Optional<String> why = evaluate();
+        if (why.isPresent()) {
+            throw CommandException.refused(bucket.bucket() + " " + why.get()
+                    + ", so it may be the wrong bucket, the wrong prefix or an old copy. A sample shows that "
+                    + bucket.bucket().hint() + wayOut);
+        }
+    }
+
     /** Says why the bucket looks like a wrong one, as words that follow its name; empty if it does not. */
-    Optional<String> evaluate() {
+    private Optional<String> evaluate() {
         if (bucket.partitions().stream().anyMatch(key -> topics.isOurs(key.topicId()))) {
             return whyOldCopy();
         }
         if (mayBeUnused()) {
             return Optional.empty();
         }
-        return Optional.of("has no segment of cluster " + checker.sources().clusterId());
+        return Optional.of(
+                "does not contain any segments of cluster " + checker.sources().clusterId());
     }
 
     /** Whether the bucket is empty, and a catalogue that brokers use expects nothing in it. */
@@ -74,8 +90,8 @@ final class WrongBucketCheck {
                 || newestWithoutRow.stream().anyMatch(segment -> bucket.uploadedMs(segment) >= newestLostMs)) {
             return Optional.empty();
         }
-        return Optional.of("lacks the newest tiered segment, of " + Instant.ofEpochMilli(newestLostMs) + ", and "
-                + Formats.count(lostMs.getCount() - 1) + " more");
+        return Optional.of("lacks the newest tiered segment (uploaded at " + Instant.ofEpochMilli(newestLostMs)
+                + ") and " + Formats.count(lostMs.getCount() - 1) + " more");
     }
 
     private static List<SegmentRecord> rowsWithObjects(PartitionSnapshot snapshot) {

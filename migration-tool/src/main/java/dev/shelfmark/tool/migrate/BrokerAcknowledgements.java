@@ -94,7 +94,7 @@ final class BrokerAcknowledgements {
                 if (!objection.isEmpty()) {
                     objections.put(id, objection);
                 } else if (beat != null && silent) {
-                    objections.put(id, "broker " + id + " ran the plugin, but" + describeSilence(beat));
+                    objections.put(id, "broker " + id + " was running the plugin, but" + describeSilence(beat));
                 }
             }
         });
@@ -121,7 +121,7 @@ final class BrokerAcknowledgements {
                     .toList();
             return silent.isEmpty()
                     ? ""
-                    : ". No heartbeats come from broker " + Obstacles.some(silent) + ", which may be frozen";
+                    : ". Broker " + Obstacles.some(silent) + " is not sending heartbeats, and may be frozen";
         } catch (StoreException alsoFailing) {
             // The failure that is being reported matters more.
             return "";
@@ -130,7 +130,7 @@ final class BrokerAcknowledgements {
 
     private static String describeSilence(BrokerHeartbeat beat) {
         return " it has stopped sending heartbeats (the last was at " + Formats.time(beat.at())
-                + "): is it frozen, was it started without the plugin, or does it not reach the store?";
+                + "). Check whether it is frozen, was started without the plugin, or cannot reach the store";
     }
 
     /**
@@ -141,14 +141,15 @@ final class BrokerAcknowledgements {
     private String objection(int id, @Nullable BrokerHeartbeat beat, ClusterRecord record, boolean silent) {
         if (beat == null) {
             return "broker " + id
-                    + " has never written a heartbeat: it runs Kafka's own manager without the plugin, or cannot write to the store";
+                    + " has never written a heartbeat, so it is either running without the plugin or unable to"
+                    + " write to the store";
         } else if (record.migrating() && beat.mode() != Mode.BRIDGE && acknowledges(beat, record)) {
             return "broker " + id + " has not switched to the short lease that this step needs; it runs release "
                     + beat.version();
         } else if (blocks(beat.topicManager(), record.state())
                 && (beat.topicManager().isFailure() || acknowledges(beat, record))) {
             return silent
-                    ? "broker " + id + " ran the plugin, but" + describeSilence(beat)
+                    ? "broker " + id + " was running the plugin, but" + describeSilence(beat)
                     : new TopicManagers(run).explain(beat);
         } else if (!acknowledges(beat, record)) {
             ClusterState acknowledged = beat.acknowledged();
@@ -157,7 +158,7 @@ final class BrokerAcknowledgements {
                     + "); it has acknowledged "
                     + (acknowledged == null ? "no state" : StateMeaning.name(acknowledged)) + " (revision "
                     + beat.acknowledgedRevision() + ")"
-                    + (beat.waitingFor().isEmpty() ? "" : " and waits for " + beat.waitingFor())
+                    + (beat.waitingFor().isEmpty() ? "" : " and is waiting for " + beat.waitingFor())
                     + (silent ? ";" + describeSilence(beat) : "");
         }
         return objectionAfterAcknowledging(beat, record);
@@ -167,7 +168,7 @@ final class BrokerAcknowledgements {
     private String objectionAfterAcknowledging(BrokerHeartbeat beat, ClusterRecord record) {
         boolean precedesDrain = record.preparingRollback() && route.to() == ClusterState.BRIDGED;
         return precedesDrain && !beat.waitingFor().isEmpty()
-                ? "broker " + beat.brokerId() + " waits for " + beat.waitingFor()
+                ? "broker " + beat.brokerId() + " is waiting for " + beat.waitingFor()
                 : "";
     }
 
@@ -303,8 +304,9 @@ final class BrokerAcknowledgements {
         // In a ready cluster a broker writes only one heartbeat a minute.
         boolean mayCome = !record.migrating() || !isSilent(id);
         String why = question == Question.OF_THOSE_THAT_SERVE && mayCome
-                ? "; its next heartbeat shows whether it still runs the plugin"
-                : ", but has sent no heartbeat since: is it frozen, or was it started again without the plugin?";
+                ? "; its next heartbeat will show whether it is still running the plugin"
+                : ", but has sent no heartbeat since. Check whether it is frozen or was restarted"
+                        + " without the plugin";
         return new Missing("broker " + id + " has acknowledged " + StateMeaning.name(record.state()) + why, mayCome);
     }
 
@@ -332,7 +334,7 @@ final class BrokerAcknowledgements {
             }
             return missing;
         } catch (StoreException.Unavailable | StoreException.OutcomeUnknown e) {
-            return List.of(new Missing("the store does not answer: " + e.getMessage(), true, e));
+            return List.of(new Missing("the store is not responding: " + e.getMessage(), true, e));
         } catch (CommandException e) {
             if (e.getCause() instanceof RetriableException) {
                 return List.of(new Missing(String.valueOf(e.getMessage()), true, e));
@@ -362,7 +364,8 @@ final class BrokerAcknowledgements {
             String gone = "broker " + beat.brokerId() + " is down or frozen; ";
             if (record.state() == ClusterState.DRAINING_TO_BRIDGED) {
                 missing.add(new Missing(
-                        gone + "only its journal shows whether the catalogue has lost commits: start it", true));
+                        gone + "start it, because only its journal can show whether the database has lost commits",
+                        true));
             } else if (left > 0) {
                 long seconds = Duration.ofNanos(left).toSeconds() + 1;
                 missing.add(new Missing(gone + "it may still write for another " + seconds + " s", true));

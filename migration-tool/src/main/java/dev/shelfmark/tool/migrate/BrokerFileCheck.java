@@ -42,7 +42,7 @@ final class BrokerFileCheck {
     private static final Pattern CLIENT_SETTING =
             Pattern.compile("remote\\.log\\.metadata\\.(common\\.client|producer|consumer|admin)\\..+");
     private static final String KEEP =
-            "Kafka's own manager serves the tiered data until the cutover: keep its settings";
+            "Keep the settings of Kafka's own manager, because it serves the tiered data" + " until the cutover";
 
     private final Migration run;
     private final BrokerFile file;
@@ -91,7 +91,9 @@ final class BrokerFileCheck {
         run.context.providers().forEach(store -> known.addAll(store.configDef().names()));
         for (String key : known) {
             if (file.settings().containsKey(key)) {
-                wrong("the broker does not pass " + key + " to the plugin", "Give it the prefix " + file.prefix());
+                wrong(
+                        "the broker does not pass " + key + " to the plugin",
+                        "Add the prefix " + file.prefix() + " to the setting");
             }
         }
     }
@@ -122,7 +124,7 @@ final class BrokerFileCheck {
         Config running = run.kafka.brokerSettings(Set.of(broker)).get(broker);
         if (running == null) {
             notTried(
-                    "it was not compared with the settings of the running broker " + broker,
+                    "could not be compared with the settings of the running broker " + broker,
                     "Grant this login DescribeConfigs on the cluster");
             return;
         }
@@ -148,7 +150,10 @@ final class BrokerFileCheck {
                 .sorted()
                 .toList();
         if (!dropped.isEmpty()) {
-            wrong("it lacks " + String.join(", ", dropped) + ", with which broker " + broker + " runs", KEEP);
+            wrong(
+                    String.join(", ", dropped) + " is missing, although broker " + broker
+                            + " is currently running with it",
+                    KEEP);
         }
     }
 
@@ -174,7 +179,7 @@ final class BrokerFileCheck {
         if (classPath.isEmpty()) {
             notTried(
                     CLASS_PATH + " is not set",
-                    "That is right only if the plugin's single jar is on the broker's own class path");
+                    "This only works if the plugin's single jar is on the broker's own class path");
             return;
         }
         try (ChildFirstClassLoader loader =
@@ -185,8 +190,8 @@ final class BrokerFileCheck {
                     .allMatch(name -> loader.findResource(name.replace('.', '/') + ".class") != null);
             if (!isComplete) {
                 missingHere(
-                        CLASS_PATH + "=" + classPath + " does not hold the plugin for the store " + store.name(),
-                        "Unpack that plugin, and name its directory, followed by /*");
+                        CLASS_PATH + "=" + classPath + " does not contain the plugin for the store " + store.name(),
+                        "Unpack that plugin, and set the class path to its directory, followed by /*");
             }
             checkReadable(Stream.of(loader.getURLs())
                     .map(jar -> Path.of(URI.create(jar.toString())))
@@ -220,7 +225,7 @@ final class BrokerFileCheck {
                 notTried(
                         user + ", who can read " + needed + " only through a group or an access control list: "
                                 + barrier,
-                        "To try it, run this check as that user");
+                        "To test the access, run this check as that user");
             }
             return;
         }
@@ -234,7 +239,7 @@ final class BrokerFileCheck {
                     && !Files.exists(Path.of(path))) {
                 missingHere(
                         "the broker's login needs " + path + " (" + setting.getKey() + "), which does not exist",
-                        "Create that file, for Kafka's user alone");
+                        "Create that file, and make it readable only by Kafka's user");
                 return;
             }
         }
@@ -259,8 +264,8 @@ final class BrokerFileCheck {
                     Kind.BROKER_LOGIN,
                     file + ": the broker could not use the catalogue: " + e.getMessage(),
                     file.isOnItsBroker()
-                            ? "Restart no broker with this file"
-                            : "If only a broker can log in so, run this check on one"));
+                            ? "Do not restart any broker with this file"
+                            : "If this login only works from a broker's machine, run this check there"));
         } catch (ConfigException e) {
             refused(e);
         }
@@ -280,15 +285,18 @@ final class BrokerFileCheck {
     private void warnOfMissingSchema(CatalogueStore store) {
         String otherAddress = store.address().equals(run.store.address())
                 ? ""
-                : ", nor whether " + store.address() + " is the command's " + run.store.address();
+                : ". It is also unknown whether " + store.address() + " is the same catalogue as this command's "
+                        + run.store.address();
         notTried(
-                "the broker's login works, but without a catalogue its privileges cannot be tried" + otherAddress,
-                "Give 'shelfmark migrate' the same --broker-config: it tries again before the first restart");
+                "the broker's login works, but its privileges cannot be tested until the catalogue exists"
+                        + otherAddress,
+                "Give 'shelfmark migrate' the same --broker-config, so that it repeats the test before"
+                        + " the first restart");
     }
 
     private void refused(ConfigException e) {
         wrong(
-                "the plugin refuses its settings: "
+                "the plugin rejects its settings: "
                         + String.valueOf(e.getMessage()).replaceFirst("\\.$", ""),
                 "The broker would not start");
     }
@@ -306,7 +314,9 @@ final class BrokerFileCheck {
         if (file.isOnItsBroker()) {
             wrong(problem, cure);
         } else {
-            notTried("on this machine, " + problem, "To try it, run this check on the broker, as Kafka's user");
+            notTried(
+                    "on this machine, " + problem,
+                    "To test this properly, run this check on the broker as Kafka's user");
         }
     }
 }

@@ -22,7 +22,7 @@ final class CheckResult {
         out.flush();
         long errors = obstacles.stream().filter(Obstacle::blocks).count();
         run.progress.line(
-                "cluster " + run.clusterId + ": " + (errors == 0 ? "no obstacle" : Formats.count(errors, "obstacle"))
+                "cluster " + run.clusterId + ": " + (errors == 0 ? "no obstacles" : Formats.count(errors, "obstacle"))
                         + ", " + Formats.count(obstacles.size() - errors, "warning") + ". Nothing was changed");
         return errors == 0 ? ExitCode.OK.code() : ExitCode.REFUSED.code();
     }

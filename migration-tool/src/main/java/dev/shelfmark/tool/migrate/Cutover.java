@@ -18,7 +18,8 @@ import org.apache.kafka.common.errors.AuthorizationException;
 final class Cutover implements Switchover.Work {
     private static final Duration RENEWAL = Duration.ofSeconds(10);
     private static final String START_AGAIN =
-            "The topic is still the source of truth; import it into an empty catalogue (docs/guides/migration.md#start-again)";
+            "The topic is still the source of truth, so you can import it into an empty catalogue"
+                    + " (docs/guides/migration.md#start-again)";
 
     private final Migration run;
     private final SkippedEvents skipped;
@@ -87,8 +88,9 @@ final class Cutover implements Switchover.Work {
             if (verifying.multipliedBy(2).compareTo(run.options.deadline()) < 0) {
                 verify(loader, imported);
             } else {
-                run.progress.line("note     the last records are imported, but not compared: that takes "
-                        + verifying.toSeconds() + " s, more than half of --deadline");
+                run.progress.line(
+                        "note     the last records will be imported but not compared, because a comparison takes "
+                                + verifying.toSeconds() + " s, which is more than half of --deadline");
             }
         }
     }
@@ -125,7 +127,7 @@ final class Cutover implements Switchover.Work {
                 .checkpoints(run.clusterId)
                 .forEach((partition, checkpoint) -> reached.put(partition, checkpoint.nextOffset()));
         if (imported.from(reached).records() > 0) {
-            throw CommandException.refused("the database has lost a part of the import, as in a failover");
+            throw CommandException.refused("the database has lost part of the import, for example in a failover");
         }
     }
 
@@ -162,24 +164,26 @@ final class Cutover implements Switchover.Work {
                 && ends.keySet().stream()
                         .allMatch(partition -> loader.progress(partition).isEmpty())) {
             throw CommandException.refused(
-                    "the catalogue of this cluster is not empty, and no import wrote it. " + START_AGAIN);
+                    "the catalogue already contains rows of this cluster that did not come from an import. "
+                            + START_AGAIN);
         }
         checkpoints.forEach((partition, checkpoint) -> {
             if (!checkpoint.sourceId().equals(topic.id().toString())) {
-                throw CommandException.refused("an earlier import read another topic " + MetadataTopic.NAME + " (id "
-                        + checkpoint.sourceId() + "): it was deleted and created again. " + Migration.RECOVERY);
+                throw CommandException.refused("the topic " + MetadataTopic.NAME
+                        + " has been deleted and created again since an earlier import, which read the topic id "
+                        + checkpoint.sourceId() + ". To recover, " + Migration.RECOVERY);
             }
             if (checkpoint.nextOffset() > ends.getOrDefault(partition, 0L)) {
                 throw CommandException.refused("partition " + partition + " of " + MetadataTopic.NAME
                         + " ends at offset "
-                        + ends.get(partition) + ", but an earlier import read up to " + checkpoint.nextOffset() + ". "
-                        + Migration.RECOVERY);
+                        + ends.get(partition) + ", but an earlier import read up to " + checkpoint.nextOffset()
+                        + ". To recover, " + Migration.RECOVERY);
             }
         });
         if (checkpoints.isEmpty() && topic.removed() > 0) {
             run.progress.line("warning  the first " + topic.removed()
-                    + " records of the topic were deleted. Missing segments are noticed"
-                    + " only in topics that this login may describe");
+                    + " records of the topic were deleted. The command can only detect missing segments in"
+                    + " topics that this login may describe");
         }
     }
 

@@ -71,8 +71,8 @@ final class EventDecoder {
             throw CommandException.kafka(
                     "the record at partition " + record.partition() + ", offset " + record.offset() + " of "
                             + MetadataTopic.NAME + " cannot be read (" + e.getMessage()
-                            + "). If a newer Kafka wrote it, use a newer Shelfmark; if something else did, add --skip-record "
-                            + record.partition() + ":" + record.offset(),
+                            + "). If a newer Kafka wrote it, use a newer Shelfmark. If another program wrote it, add"
+                            + " --skip-record " + record.partition() + ":" + record.offset(),
                     e);
         }
         ignored.accept(value == null ? SkippedEvents.Reason.TOMBSTONE : SkippedEvents.Reason.SNAPSHOT);

@@ -40,7 +40,7 @@ final class ImportedSegments {
     private final CatalogueStore store;
     private final BitSet loadedIds = new BitSet();
 
-    /** The current head of each partition all of whose segments are in {@link #loadedIds}. */
+    /** The current summary of each partition all of whose segments are in {@link #loadedIds}. */
     private final Map<PartitionKey, PartitionHead> heads = new HashMap<>();
 
     /** The loads of the last step, each of which the store may or may not have yet. */
@@ -65,7 +65,7 @@ final class ImportedSegments {
     }
 
     /**
-     * Passes on those of the segments that the partition has, and returns its head.
+     * Passes on those of the segments that the partition has, and returns its summary.
      *
      * @throws CommandException if the store shows that someone else changes the partition
      */
@@ -144,8 +144,9 @@ final class ImportedSegments {
 
     private static void requireVersion(PartitionKey key, PartitionHead head, long expected) {
         if (head.version() != expected) {
-            throw CommandException.refused("partition " + key + " is being changed by someone else during the "
-                    + "import; find out who writes to this catalogue, then run the same command again");
+            throw CommandException.refused("another process is changing partition " + key
+                    + " during the import. Find out what is writing to this catalogue, then run the"
+                    + " same command again");
         }
     }
 

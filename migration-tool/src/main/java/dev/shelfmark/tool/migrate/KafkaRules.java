@@ -65,8 +65,8 @@ final class KafkaRules {
             return Optional.of(Obstacle.error(
                     Kind.NO_METADATA_TOPIC,
                     problem + ", so it does not tier with Kafka's own manager",
-                    "If it has never tiered, 'shelfmark init' registers it. If the topic was deleted, "
-                            + Migration.RECOVERY));
+                    "If the cluster has never used tiered storage, register it with 'shelfmark init'. If the"
+                            + " topic was deleted, " + Migration.RECOVERY));
         }
         if (options.createTopic != null) {
             return Optional.empty();
@@ -74,8 +74,8 @@ final class KafkaRules {
         return Optional.of(Obstacle.error(
                 Kind.NO_METADATA_TOPIC,
                 problem,
-                "--create-topic PARTITIONS creates it. Give the brokers' remote.log.metadata.topic.num.partitions (50"
-                        + " unless you set it)"));
+                "Create it with --create-topic PARTITIONS, using the brokers'"
+                        + " remote.log.metadata.topic.num.partitions (50 by default)"));
     }
 
     /** Finds brokers that are too old for the plugin. They cannot say which offsets are tiered either. */
@@ -87,7 +87,7 @@ final class KafkaRules {
         return Optional.of(Obstacle.error(
                 Kind.OLD_KAFKA,
                 "a migration needs Kafka 3.9 or newer, but broker " + Obstacles.some(old) + " runs an older release",
-                "Upgrade Kafka before you give any broker the plugin"));
+                "Upgrade Kafka before you install the plugin on any broker"));
     }
 
     /** Returns the obstacle of a login that is asked to create the metadata topic, and may not. */
@@ -171,8 +171,8 @@ final class KafkaRules {
         return Optional.of(Obstacle.error(
                 Kind.TOPIC_COMPACTED,
                 TOPIC + " is compacted (cleanup.policy=" + settings.cleanupPolicy() + ")",
-                "If somebody set the policy by hand, set it to delete. If this Kafka did, the topic has a format"
-                        + " (remote.log.metadata.version 1 or 2) that needs a newer Shelfmark"));
+                "If someone set this policy manually, set it to delete. If Kafka set it, the topic uses"
+                        + " a newer format (remote.log.metadata.version 1 or 2), which needs a newer Shelfmark"));
     }
 
     /** Finds a metadata topic that does not keep all records. The cutover marker must stay too. */
@@ -211,7 +211,8 @@ final class KafkaRules {
         if (!layout.seesAllTopics()) {
             found.add(Obstacle.warning(
                     Kind.HIDDEN_TOPICS,
-                    "this login may not describe every topic, so missing segments and brokers of other topics go unnoticed",
+                    "this login may not describe every topic, so the command cannot detect missing segments"
+                            + " or brokers for the hidden topics",
                     "Grant Describe and DescribeConfigs on the topic '*'"));
         }
         List<String> leaderless = layout.topics().stream()
@@ -222,7 +223,7 @@ final class KafkaRules {
             found.add(Obstacle.error(
                     Kind.PARTITION_WITHOUT_LEADER,
                     "there is no leader for " + Obstacles.some(leaderless)
-                            + ", so nobody can say which offsets are tiered",
+                            + ", so it is unknown which offsets are tiered",
                     "Start a broker that has a replica, or elect a leader with kafka-leader-election.sh"));
         }
         return found;
@@ -240,7 +241,7 @@ final class KafkaRules {
     static Obstacle brokerDown(int broker) {
         return Obstacle.error(
                 Kind.BROKER_DOWN,
-                "broker " + broker + " is down or frozen, and may come back with any settings",
+                "broker " + broker + " is down or frozen, and might come back without the plugin",
                 "Start it with the plugin, or confirm with --absent " + broker + " that its process has ended");
     }
 }

@@ -28,12 +28,15 @@ import picocli.CommandLine.Option;
 @Command(
         name = "migrate",
         description = {
-            "Moves a running cluster from Kafka's metadata topic to the catalogue: imports __remote_log_metadata,"
-                    + " compares the result with Kafka's own cache, waits until you have restarted every broker with"
-                    + " the plugin, asks you, cuts over, and marks the topic as out of date for Kafka's own manager.",
-            "It begins with the tests of --dry-run. During the cutover, uploads and remote deletions pause for seconds;"
-                    + " producers and consumers do not. If a run was stopped or killed, run it again. On a migrated cluster"
-                    + " it checks the brokers and the topic's mark."
+            "Migrates a running cluster from Kafka's metadata topic to the catalogue. The command"
+                    + " imports __remote_log_metadata, verifies the result against Kafka's own cache, and"
+                    + " waits while you restart every broker with the plugin. After you confirm, it cuts over"
+                    + " and writes the cutover marker, which stops Kafka's own manager from using the"
+                    + " outdated topic.",
+            "The checks of --dry-run always run first. During the cutover, uploads and remote"
+                    + " deletions pause for a few seconds, while producers and consumers continue. If the"
+                    + " command is interrupted, run it again. On a cluster that is already migrated, it checks"
+                    + " the brokers and the cutover marker."
         },
         footer = {"", "Example:", "  shelfmark migrate --config owner.properties --bootstrap-server broker:9092"})
 public final class MigrateCommand extends ToolCommand {
@@ -43,17 +46,16 @@ public final class MigrateCommand extends ToolCommand {
     @Mixin
     private final RoleOptions roles = new RoleOptions();
 
-    @Option(names = "--import-only", description = "Import and compare, but do not cut over. Writes nothing to Kafka.")
+    @Option(names = "--import-only", description = "Import and verify, but do not cut over or write anything to Kafka.")
     private boolean importOnly;
 
     @Option(
             names = "--broker-config",
             paramLabel = "FILE",
             arity = "1..*",
-            description =
-                    "The new server.properties of one or more brokers. Their settings, class paths and logins to the"
-                            + " store are tried before any restart. Run the command on a broker to also try whether Kafka's user"
-                            + " can read the files that they name.")
+            description = "The new server.properties of one or more brokers, so that their settings, class paths"
+                    + " and database logins can be tested before any restart. On a broker's machine, the"
+                    + " command also tests whether Kafka's user can read the files that the settings refer to.")
     private List<Path> brokerConfigs = new ArrayList<>();
 
     @Option(
@@ -66,7 +68,7 @@ public final class MigrateCommand extends ToolCommand {
     @Option(
             names = "--skipped-events",
             paramLabel = "FILE",
-            description = "Append events that changed nothing to FILE, one line of JSON each; the default is"
+            description = "Append the events that the import skips to FILE, as JSON lines. The default is"
                     + " shelfmark-skipped-CLUSTER.jsonl in the working directory.")
     private @Nullable Path skippedEvents;
 
@@ -129,8 +131,8 @@ public final class MigrateCommand extends ToolCommand {
             }
         }
         if (!unusable.isEmpty()) {
-            throw CommandException.refused("restart no broker with " + Obstacles.some(unusable)
-                    + ": correct the errors above, and run the command again");
+            throw CommandException.refused("do not restart any broker with " + Obstacles.some(unusable)
+                    + ". Correct the errors above, and run the command again");
         }
     }
 
@@ -152,7 +154,9 @@ public final class MigrateCommand extends ToolCommand {
                 throw run.state.wrongState();
             }
             work.prepare();
-            progress().line("next     'shelfmark topics' shows what was imported; 'shelfmark migrate' continues");
+            progress()
+                    .line("next     run 'shelfmark topics' to see what was imported, and 'shelfmark"
+                            + " migrate' to continue");
             return;
         }
         Switchover switchover = new Switchover(run, Switchover.Route.TO_THE_CATALOGUE);
@@ -184,7 +188,7 @@ public final class MigrateCommand extends ToolCommand {
             default -> throw run.state.wrongState();
         }
         switchover.confirm();
-        progress().line("done     the migration is complete, and no broker needs another restart");
+        progress().line("done     the migration is complete, and the brokers do not need another restart");
     }
 
     /** Looks for obstacles, and makes the cluster importing if its migration has not begun. */
@@ -214,7 +218,9 @@ public final class MigrateCommand extends ToolCommand {
                 && brokerConfigs.isEmpty()
                 && !brokersRunThePlugin(run)) {
             BrokerInstructions.print(target(), out());
-            progress().line("note     restart no broker with these settings until 'shelfmark migrate' tells you to");
+            progress()
+                    .line("note     do not restart any broker with these settings until 'shelfmark"
+                            + " migrate' tells you to");
         }
     }
 

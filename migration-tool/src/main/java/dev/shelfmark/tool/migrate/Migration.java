@@ -19,7 +19,7 @@ import org.apache.kafka.common.errors.RetriableException;
 /** What the steps of one run of {@code migrate} or {@code rollback} work with: the cluster, the store and the operator. */
 final class Migration {
     /** The way out wherever metadata is missing but the objects are not. */
-    static final String RECOVERY = "'shelfmark repair --bucket' brings back every segment whose objects exist"
+    static final String RECOVERY = "run 'shelfmark repair --bucket' to restore every segment whose objects still exist"
             + " (docs/guides/migration.md#metadata-is-missing)";
 
     /** The pause between two polls. */

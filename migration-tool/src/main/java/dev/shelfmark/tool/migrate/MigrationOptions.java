@@ -21,27 +21,29 @@ final class MigrationOptions {
 
     @Option(
             names = "--dry-run",
-            description = "Only list what stands in the way, and change nothing. The exit code is 1 if anything does.")
+            description = "Only check for obstacles, without changing anything. The exit code is 1 if an obstacle"
+                    + " would stop the command.")
     boolean check;
 
     @Option(
             names = "--yes",
-            description = "Cut over, or roll back, as soon as every broker is ready for it. Without it the command asks"
-                    + " on a terminal. Without a terminal, give this or --prepare-only.")
+            description = "Cut over or roll back as soon as every broker is ready, without asking for"
+                    + " confirmation. If there is no terminal, either --yes or --prepare-only is required.")
     boolean yes;
 
     @Option(
             names = "--prepare-only",
-            description = "End when every broker is ready and the data is copied and compared. The source of"
-                    + " truth stays where it is.")
+            description = "Stop once every broker is ready and the metadata has been copied and verified, without"
+                    + " changing the source of truth.")
     boolean prepareOnly;
 
     @Option(
             names = "--deadline",
             paramLabel = "DURATION",
             defaultValue = "60s",
-            description = "Give up and return to the previous state when uploads have been paused for this long. After"
-                    + " two minutes, uploads that wait fail and are repeated later. The default is ${DEFAULT-VALUE}.")
+            description = "Give up and return to the previous state if uploads have been paused for this long."
+                    + " Uploads that wait for more than two minutes fail, and Kafka retries them later. The"
+                    + " default is ${DEFAULT-VALUE}.")
     private Duration deadline = Duration.ZERO;
 
     @Option(
@@ -55,30 +57,31 @@ final class MigrationOptions {
             names = "--absent",
             paramLabel = "ID",
             split = ",",
-            description = "Brokers that are down: you confirm that their processes have ended, and that they come back "
-                    + "with the plugin or not at all.")
+            description = "Continue without these brokers, which are down. You confirm that their processes have"
+                    + " ended, and that they will only be started again with the plugin.")
     Set<Integer> absent = new TreeSet<>();
 
     @Option(
             names = "--accept-missing-offsets",
             paramLabel = "N",
-            description = "Continue although no segment is known for up to N tiered offsets. Without it the command"
-                    + " says how many there are, and where.")
+            description = "Continue even if up to N tiered offsets are not in any known segment. Without this"
+                    + " option, the command stops and lists the missing offsets.")
     long acceptedMissing;
 
     @Option(
             names = "--create-topic",
             paramLabel = "PARTITIONS",
-            description = "Create __remote_log_metadata if a ready cluster has none. PARTITIONS must be the brokers'"
-                    + " remote.log.metadata.topic.num.partitions (50 unless you set it).")
+            description = "Create __remote_log_metadata if a ready cluster does not have it. PARTITIONS must equal"
+                    + " the brokers' remote.log.metadata.topic.num.partitions (50 by default).")
     @Nullable
     Integer createTopic;
 
     /** Fails unless the options say whether to take the last step, or the operator can be asked. */
     void requireAnswer(ToolContext context) {
         if (!check && !yes && !prepareOnly && context.keyboard().isEmpty()) {
-            throw CommandException.usage("there is no terminal on which to ask before the last step; give --yes to take"
-                    + " it, or --prepare-only to end before it");
+            throw CommandException.usage(
+                    "there is no terminal on which to confirm the last step. Give --yes to confirm it in"
+                            + " advance, or --prepare-only to stop before it");
         }
     }
 
@@ -95,7 +98,7 @@ final class MigrationOptions {
         }
 
         if (absent.stream().anyMatch(id -> id < 0)) {
-            throw CommandException.usage("--absent names brokers, whose ids are 0 or more");
+            throw CommandException.usage("--absent takes broker ids, which must be 0 or more");
         }
         if (createTopic != null && createTopic < 1) {
             throw CommandException.usage("--create-topic must be 1 or more");

@@ -156,7 +156,7 @@ final class MissingEvents {
     }
 
     private CommandException ahead(String what) {
-        return CommandException.refused("the topic has something for " + partition + " that the catalogue lacks: "
-                + what + ". Someone else writes to the topic; run this again");
+        return CommandException.refused("the topic contains metadata for " + partition + " that the catalogue lacks: "
+                + what + ". Another process is writing to the topic; run this again");
     }
 }

@@ -45,12 +45,13 @@ final class MissingOffsets {
                 gaps.stream().mapToLong(gap -> gap.end() - gap.start() + 1).sum();
         String missing = "no segment is known for " + offsets + " tiered offsets: " + Coverage.describe(gaps);
         if (offsets <= run.options.acceptedMissing) {
-            return Optional.of(Obstacle.warning(Obstacle.Kind.MISSING_OFFSETS, missing, "You have accepted that"));
+            return Optional.of(Obstacle.warning(
+                    Obstacle.Kind.MISSING_OFFSETS, missing, "You have accepted this with --accept-missing-offsets"));
         }
         return Optional.of(Obstacle.error(
                 Obstacle.Kind.MISSING_OFFSETS,
                 missing,
-                "Restart no broker yet: " + Migration.RECOVERY
-                        + ". To continue without them, add --accept-missing-offsets " + offsets));
+                "Do not restart any broker yet. First " + Migration.RECOVERY
+                        + ". To continue without these offsets, add --accept-missing-offsets " + offsets));
     }
 }

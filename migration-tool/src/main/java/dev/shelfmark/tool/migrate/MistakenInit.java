@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 /**
  * Makes a cluster importing that {@code init} has registered as new by mistake. A broker that has opened its catalogue
  * holds the long lease, and could commit to the catalogue after the topic has become the source of truth. So the cluster
- * is closed first.
+ * is paused first.
  */
 final class MistakenInit {
 
@@ -28,15 +28,16 @@ final class MistakenInit {
         for (List<Integer> open = openBrokers(run); !open.isEmpty(); open = openBrokers(run)) {
             if (deadline.passed()) {
                 throw CommandException.refused("broker " + Obstacles.some(open)
-                        + " may still write to the catalogue, so the cluster stays closed. Start it with the plugin, or confirm with --absent"
-                        + " that its last process with the plugin has ended, and run 'shelfmark migrate' again");
+                        + " may still write to the catalogue, so tiered storage remains paused. Start the broker"
+                        + " with the plugin, or confirm with --absent that its last process with the plugin has"
+                        + " ended. Then run 'shelfmark migrate' again");
             }
             run.cancellation.pause(Migration.POLL);
         }
         if (!run.registeredByMistake()) {
             throw CommandException.refused(
-                    "a broker has written to the catalogue meanwhile, so nothing can be imported, and"
-                            + " the cluster stays closed; " + Migration.RECOVERY);
+                    "a broker has written to the catalogue in the meantime, so an import is no longer"
+                            + " possible and tiered storage remains paused; " + Migration.RECOVERY);
         }
         run.state.move(ClusterState.IMPORTING, "shelfmark migrate");
     }

@@ -49,7 +49,8 @@ public final class Obstacles {
             throw first.toFailure(first.text() + ". Nothing was changed");
         }
         errors.forEach(error -> progress.line("error    " + error.text()));
-        throw first.toFailure("the " + errors.size() + " obstacles above stand in the way. Nothing was changed");
+        throw first.toFailure(
+                "cannot continue because of the " + errors.size() + " obstacles above. Nothing was changed");
     }
 
     /** Names the first few of some things, as in "a, b, c and 4 more". */

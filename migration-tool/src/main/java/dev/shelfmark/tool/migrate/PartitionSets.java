@@ -23,7 +23,7 @@ import java.util.function.BiConsumer;
  */
 final class PartitionSets {
 
-    /** How many segments a set has at most, by the counts of its heads. A larger partition is read alone. */
+    /** How many segments a set has at most, by the counts of its summaries. A larger partition is read alone. */
     private static final int MAX_SEGMENTS = 10_000;
 
     private final CatalogueStore store;
@@ -36,7 +36,7 @@ final class PartitionSets {
     }
 
     /**
-     * Passes on each partition, in the order of the keys, with its head and live segments as of one version.
+     * Passes on each partition, in the order of the keys, with its summary and live segments as of one version.
      *
      * @return the partitions that had another version after they were passed on than before they were read
      */
@@ -54,7 +54,7 @@ final class PartitionSets {
         return changed;
     }
 
-    /** Returns the head of each partition, in the order of the keys. */
+    /** Returns the summary of each partition, in the order of the keys. */
     Map<PartitionKey, PartitionHead> heads(List<PartitionKey> keys) {
         Map<PartitionKey, PartitionHead> heads = new LinkedHashMap<>();
         for (List<PartitionKey> set : Lists.partition(keys, CatalogueStore.MAX_SET_SIZE)) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Tests all that can be known before a migration or a rollback, and changes nothing. */
 final class Preflight {
 
-    private static final String STATE = "'shelfmark state' shows the next step";
+    private static final String STATE = "Run 'shelfmark state' to see the next step";
 
     private final Migration run;
     private final Goal goal;
@@ -205,8 +205,9 @@ final class Preflight {
             return Optional.of(Obstacle.error(
                     Kind.WRONG_STATE,
                     "cluster " + run.clusterId
-                            + " was registered as new and uses the catalogue, so nothing can be imported",
-                    "If it had tiered before, " + Migration.RECOVERY));
+                            + " was registered as new and already uses the catalogue, so its metadata topic"
+                            + " cannot be imported",
+                    "If the cluster had tiered data before that, " + Migration.RECOVERY));
         }
         boolean fits = switch (record.state()) {
             case IMPORTING, BRIDGED -> true;
@@ -228,9 +229,8 @@ final class Preflight {
         if (run.registeredByMistake()) {
             return Optional.of(Obstacle.error(
                     Kind.WRONG_STATE,
-                    "cluster " + run.clusterId
-                            + " was never imported: its empty catalogue would replace the history in "
-                            + MetadataTopic.NAME,
+                    "cluster " + run.clusterId + " was never imported, so a rollback would replace the history in "
+                            + MetadataTopic.NAME + " with an empty catalogue",
                     "Run 'shelfmark migrate'"));
         }
         return record.state().sourceOfTruth() == SourceOfTruth.CATALOGUE
@@ -242,8 +242,9 @@ final class Preflight {
     private void checkBrokersForRollback() {
         found.add(Obstacle.warning(
                 Kind.NOT_IN_BRIDGE_MODE,
-                "brokers try the settings and the heap for Kafka's own manager only when a rollback begins",
-                "'shelfmark rollback --prepare-only' rehearses that"));
+                "brokers only test whether they have the settings and the heap for Kafka's own manager"
+                        + " when a rollback begins",
+                "Run 'shelfmark rollback --prepare-only' to test this in advance"));
     }
 
     private void checkRestartedBrokers(ClusterLayout layout, @Nullable ClusterRecord record) {
@@ -259,9 +260,10 @@ final class Preflight {
         if (!others.isEmpty()) {
             found.add(Obstacle.warning(
                     Kind.NOT_IN_BRIDGE_MODE,
-                    "not restarted with the plugin yet, so Kafka's own manager was not tried there: broker "
-                            + Obstacles.some(others),
-                    "The command tells you when to restart them. Check again after the first one"));
+                    "Kafka's own manager was not tested on broker " + Obstacles.some(others)
+                            + ", which has not been restarted with the plugin yet",
+                    "The migration tells you when to restart the brokers. Run this check again after"
+                            + " the first restart"));
         }
     }
 }

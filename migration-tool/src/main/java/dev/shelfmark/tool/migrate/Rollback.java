@@ -61,7 +61,7 @@ final class Rollback implements Switchover.Work {
         // The second pass writes what came during the first, and shows differences early.
         Verification verification = work.verification();
         work.exportAndCompare(verification);
-        work.report("compared while brokers still write: ", verification);
+        work.report("compared while brokers are still writing: ", verification);
         return work;
     }
 
@@ -87,7 +87,8 @@ final class Rollback implements Switchover.Work {
             }
         }
         throw CommandException.refused(
-                "the catalogue keeps changing although no broker writes; find out who writes to it");
+                "the catalogue keeps changing although the brokers have stopped writing. Find out what"
+                        + " else is writing to it");
     }
 
     @Override
@@ -165,8 +166,8 @@ final class Rollback implements Switchover.Work {
                 throw e;
             }
             // Until the drain, a broker may be writing the same rows. No pass is complete while the mark is there.
-            run.progress.line("partition " + partition.key() + " is being deleted, and is left to a later pass: "
-                    + e.getMessage());
+            run.progress.line(
+                    "partition " + partition.key() + " is being deleted, and will be handled later: " + e.getMessage());
         }
     }
 
@@ -215,12 +216,12 @@ final class Rollback implements Switchover.Work {
     }
 
     private void report(String label, Verification verification) {
-        run.progress.line(label + verification.result("Stay with the catalogue and report this"));
+        run.progress.line(label + verification.result("Keep using the catalogue, and report this as a bug"));
         verification
                 .readHoles()
                 .ifPresent(holes -> run.progress.line(
-                        "warning  Kafka's own manager will not find some offsets, because a segment that finished"
-                                + " later hides them: " + holes));
+                        "warning  Kafka's own manager will not find some offsets, because they are hidden by a"
+                                + " segment that finished later: " + holes));
     }
 
     /** The catalogue has what was exported, so a later migration imports only what follows it. */

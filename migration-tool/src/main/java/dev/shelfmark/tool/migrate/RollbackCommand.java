@@ -18,11 +18,13 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "rollback",
         description = {
-            "Moves a running cluster from the catalogue to Kafka's metadata topic: checks that every broker could"
-                    + " start Kafka's own manager, writes the catalogue to __remote_log_metadata, compares Kafka's own cache of it"
-                    + " with the catalogue, asks you, and deletes the topic's outdated records.",
-            "It begins with the tests of --dry-run. At the end, uploads and remote deletions pause for seconds; producers"
-                    + " and consumers do not. If a run was stopped or killed, run it again."
+            "Moves a running cluster from the catalogue back to Kafka's metadata topic. The command"
+                    + " checks that every broker can start Kafka's own manager, writes the catalogue to"
+                    + " __remote_log_metadata, and verifies the result with Kafka's own cache. After you"
+                    + " confirm, it deletes the topic's outdated records and switches the brokers over.",
+            "The checks of --dry-run always run first. During the switch, uploads and remote"
+                    + " deletions pause for a few seconds, while producers and consumers continue. If the"
+                    + " command is interrupted, run it again."
         },
         footer = {"", "Example:", "  shelfmark rollback --config owner.properties --bootstrap-server broker:9092"})
 public final class RollbackCommand extends ToolCommand {
@@ -119,8 +121,8 @@ public final class RollbackCommand extends ToolCommand {
         String state = StateChanges.describe(run.state.record());
         if (run.topic.countMarkers() > 0) {
             throw CommandException.refused(
-                    state + ", but its topic is marked as out of date: this database is an older copy. "
-                            + Migration.RECOVERY);
+                    state + ", but its topic is marked as out of date, which means that this database is an older"
+                            + " copy. To recover, " + Migration.RECOVERY);
         }
         if (run.state.record().state() == ClusterState.IMPORTING) {
             // The new revision ends a migration that still waits to cut over.

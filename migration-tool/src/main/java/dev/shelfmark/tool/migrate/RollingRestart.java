@@ -28,9 +28,9 @@ final class RollingRestart {
     /** From the best to the worst. */
     private enum Condition {
         /** Runs the plugin, and serves tiered data. */
-        WELL,
+        RESTARTED,
         /** Runs without the plugin. */
-        UNTOUCHED,
+        NOT_YET_RESTARTED,
         /** Sends no heartbeat, and this login cannot tell whether the broker has the plugin. */
         UNKNOWN,
         /** Is down, or not yet ready after its start. */
@@ -135,7 +135,7 @@ final class RollingRestart {
     private static Status objectedStatus(int id, String objection, boolean hasHeartbeat, @Nullable Config settings) {
         ConfigEntry manager = settings == null ? null : settings.get(BrokerFile.CLASS_NAME);
         if (manager != null && !BrokerFile.isPlugin(String.valueOf(manager.value()))) {
-            return new Status(Condition.UNTOUCHED, "");
+            return new Status(Condition.NOT_YET_RESTARTED, "");
         } else if (hasHeartbeat) {
             return new Status(Condition.TROUBLE, objection);
         } else if (manager == null) {
@@ -143,15 +143,15 @@ final class RollingRestart {
         }
         return new Status(
                 Condition.TROUBLE,
-                "broker " + id + " runs the plugin, but has not reached the catalogue, and so serves no tiered data."
-                        + " If it is not just starting, its log says why, and"
-                        + " 'shelfmark migrate --dry-run --broker-config FILE' tries its file");
+                "broker " + id + " is running the plugin but has not reached the catalogue, so it cannot serve tiered"
+                        + " data. Unless it is still starting, look for the reason in its log, or test its file"
+                        + " with 'shelfmark migrate --dry-run --broker-config FILE'");
     }
 
     private static Status acceptedStatus(int id, @Nullable BrokerHeartbeat beat) {
         return beat != null && beat.topicManager() == TopicManagerStatus.RUNNING
-                ? new Status(Condition.WELL, "")
-                : new Status(Condition.WAITING, "broker " + id + " still reads " + MetadataTopic.NAME);
+                ? new Status(Condition.RESTARTED, "")
+                : new Status(Condition.WAITING, "broker " + id + " is still reading " + MetadataTopic.NAME);
     }
 
     private static String summary(Map<Integer, Status> statuses) {
@@ -164,17 +164,19 @@ final class RollingRestart {
     private static String advice(Map<Integer, Status> statuses) {
         Set<Integer> inTrouble = with(Condition.TROUBLE, statuses);
         if (!inTrouble.isEmpty()) {
-            return "restart no other broker: first correct broker " + list(inTrouble);
+            return "do not restart another broker until you have fixed broker " + list(inTrouble);
         }
         Set<Integer> waiting = with(Condition.WAITING, statuses);
         if (!waiting.isEmpty()) {
-            return "restart no other broker yet: wait for broker " + list(waiting);
+            return "wait for broker " + list(waiting) + " before you restart another broker";
         }
         if (!with(Condition.UNKNOWN, statuses).isEmpty()) {
-            return "restart the next broker with the plugin only if each one that you have restarted is well. This login"
-                    + " needs DescribeConfigs on the cluster to tell an untouched broker from one in trouble";
+            return "restart the next broker with the plugin only if all restarted brokers are healthy. To"
+                    + " distinguish a failing broker from one that is not yet restarted, this login needs"
+                    + " DescribeConfigs on the cluster";
         }
-        return "restart one of the untouched brokers with the plugin, or let Strimzi roll them now; all replicas are in sync";
+        return "all replicas are in sync, so restart the next broker with the plugin, or let Strimzi"
+                + " roll the brokers now";
     }
 
     private static Set<Integer> with(Condition condition, Map<Integer, Status> statuses) {
@@ -188,7 +190,7 @@ final class RollingRestart {
     }
 
     private static String name(Condition condition) {
-        return condition.name().toLowerCase(Locale.ROOT);
+        return condition.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
     private static String line(String label, String text) {

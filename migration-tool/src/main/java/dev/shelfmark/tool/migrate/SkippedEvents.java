@@ -27,13 +27,13 @@ final class SkippedEvents {
 
     /** Why an event was skipped. */
     enum Reason {
-        DELETION_OF_UNKNOWN("deletes a segment that is deleted already, or whose beginning is not in the topic"),
+        DELETION_OF_UNKNOWN("deletes a segment that was already deleted, or whose first event is not in the topic"),
         /** The segment's first record had its offsets, so it cannot be imported. */
-        FINISHED_WITHOUT_START("finishes a segment whose beginning is not in the topic"),
-        ILLEGAL_TRANSITION("is a transition that Kafka drops too"),
+        FINISHED_WITHOUT_START("finishes a segment whose first event is not in the topic"),
+        ILLEGAL_TRANSITION("is a state transition that Kafka also ignores"),
         TOMBSTONE("has no value"),
         /** Kafka itself never writes one. */
-        SNAPSHOT("is a snapshot record, which names no partition");
+        SNAPSHOT("is a snapshot record, which does not belong to a partition");
 
         /** Completes the sentence "The event ...". */
         final String meaning;

@@ -84,22 +84,22 @@ final class StateChanges {
 
     private CommandException changedMeanwhile(ClusterRecord stored) {
         String what = stored.revision() > record().revision()
-                ? "someone else changed the cluster's record meanwhile: "
-                : "the database has lost a change of the cluster's record, as in a failover: ";
-        return CommandException.refused(what + describe(stored) + "; 'shelfmark state' shows the next step");
+                ? "another process has changed the cluster's state in the meantime: "
+                : "the database has lost a change of the cluster's state, for example in a failover: ";
+        return CommandException.refused(what + describe(stored) + ". Run 'shelfmark state' to see the next step");
     }
 
     /** Gives the brokers the long lease again if the record says that a rollback is being prepared. That ends the rollback. */
     void restoreLongLease(String note) {
         if (record().preparingRollback()) {
             move(ClusterState.READY, note);
-            progress.line("the cluster stays ready, and its brokers outlast an outage of the database as before");
+            progress.line("the cluster stays ready, and its brokers can tolerate a database outage as before");
         }
     }
 
     /** The failure for a state from which this command cannot begin. */
     CommandException wrongState() {
-        return CommandException.refused(describe(record()) + "; 'shelfmark state' shows the next step");
+        return CommandException.refused(describe(record()) + ". Run 'shelfmark state' to see the next step");
     }
 
     static String describe(ClusterRecord record) {

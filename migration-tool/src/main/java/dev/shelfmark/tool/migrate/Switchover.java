@@ -132,7 +132,7 @@ final class Switchover {
             return false;
         }
         if (!run.options.yes) {
-            run.progress.line("Every broker is ready. Uploads and remote deletions will pause for some seconds;"
+            run.progress.line("Every broker is ready. Uploads and remote deletions will pause for a few seconds, while"
                     + " producers and consumers continue.");
             run.progress.line("Type 'yes' to " + route.step() + " now, or anything else to stop:");
             String answer = run.context
@@ -157,13 +157,13 @@ final class Switchover {
         run.state.move(route.draining(), route.command());
         ClusterRecord drained = run.state.record();
         run.progress.line(StateMeaning.name(route.draining())
-                + ": uploads and remote deletions pause; the command begins to give up after "
+                + ": uploads and remote deletions pause now. The command will give up if this takes more than "
                 + run.options.deadline().toSeconds() + " s");
         long began = System.nanoTime();
         try {
             Deadline deadline = run.cancellation.endIn(run.options.deadline());
             brokers.await(drained, deadline);
-            run.progress.line("no broker writes metadata any more");
+            run.progress.line("all brokers have stopped writing metadata");
             work.finish();
             // A broker may have joined meanwhile, or may have restarted without the plugin. So each must write another
             // heartbeat.
@@ -209,7 +209,7 @@ final class Switchover {
         run.progress.line(state + "; every running broker uses " + source);
         for (int broker : brokers.notRunning()) {
             run.progress.line("warning  broker " + broker
-                    + " is down or frozen, and was not asked. It must come back with the plugin");
+                    + " is down or frozen, so it could not confirm the change. Only start it again with the plugin");
         }
     }
 
@@ -237,22 +237,21 @@ final class Switchover {
         String previous = StateMeaning.name(route.from());
         String nextStep = refusal.isPresent()
                 ? ""
-                : ". While 'shelfmark state' shows " + StateMeaning.name(route.draining())
-                        + ", uploads stay paused: run '" + route.command() + "' again";
+                : ". Uploads remain paused as long as 'shelfmark state' shows " + StateMeaning.name(route.draining())
+                        + ", so run '" + route.command() + "' again";
         try {
             if (!work.reversible()) {
                 return CommandException.as(failure, reason + nextStep);
             }
             // A failover may have taken the cluster back already.
             if (!run.state.stored().equals(Optional.of(route.from()))) {
-                run.state.move(route.from(), "given up: " + reason);
+                run.state.move(route.from(), "gave up: " + reason);
             }
         } catch (RuntimeException e) {
             return CommandException.as(
                     e,
-                    "given up (" + reason + "), but returning to " + previous + " failed: " + e.getMessage()
-                            + nextStep);
+                    "gave up (" + reason + "), but returning to " + previous + " failed: " + e.getMessage() + nextStep);
         }
-        return CommandException.as(failure, "given up; the cluster is " + previous + " again: " + reason);
+        return CommandException.as(failure, "gave up, and the cluster is " + previous + " again: " + reason);
     }
 }

@@ -67,9 +67,9 @@ final class TopicAccess {
     Obstacle outdated() {
         return Obstacle.error(
                 Obstacle.Kind.TOPIC_FENCED,
-                "cluster " + kafka.clusterId() + " was migrated before: " + MetadataTopic.NAME
-                        + " is marked as out of date, and lacks what was tiered since",
-                "If this database is another one or an older copy, check --config. If the catalogue is gone, "
-                        + Migration.RECOVERY);
+                "cluster " + kafka.clusterId() + " was migrated before, so " + MetadataTopic.NAME
+                        + " is marked as out of date and lacks the segments that were tiered since then",
+                "Check whether --config points to the wrong database or to an older copy. If the"
+                        + " catalogue is gone, " + Migration.RECOVERY);
     }
 }

@@ -282,13 +282,16 @@ final class TopicImport {
             case LOADED -> {}
             case NOT_IMPORTING ->
                 throw CommandException.refused(
-                        "someone else changed the cluster's state during the import; 'shelfmark state' shows the next step");
+                        "someone else changed the cluster's state during the import. Run 'shelfmark state' to"
+                                + " see the next step");
             case CLAIM_LOST ->
-                throw CommandException.refused("another import of this cluster took over, because this one was"
-                        + " silent for too long; let that one finish, or stop it and run this again");
+                throw CommandException.refused(
+                        "another import of this cluster took over, because this import was unresponsive for too"
+                                + " long. Let the other import finish, or stop it and run this again");
             case VERSION_CONFLICT ->
-                throw CommandException.refused("a partition was changed by someone else during the import; find out "
-                        + "who writes to this catalogue, then run the same command again");
+                throw CommandException.refused(
+                        "a partition was changed by someone else during the import. Find out what is writing to"
+                                + " this catalogue, then run the same command again");
         }
     }
 }

@@ -39,15 +39,15 @@ final class TopicManagers {
                     case NOT_REPORTED -> "does not report whether Kafka's own manager could start";
                     case CHECKING -> "is checking whether Kafka's own manager could start";
                     case STARTABLE -> "could start Kafka's own manager";
-                    case LOADING -> "has started Kafka's own manager, which still reads " + MetadataTopic.NAME;
+                    case LOADING -> "has started Kafka's own manager, which is still reading " + MetadataTopic.NAME;
                     case RUNNING -> "runs Kafka's own manager";
-                    case NO_CONNECTION -> cannot + "no broker answers its clients";
+                    case NO_CONNECTION -> cannot + "its clients cannot reach any broker";
                     case LOGIN_FAILED -> cannot + "its SASL login or TLS handshake fails";
                     case NOT_AUTHORIZED -> cannot + "its login may not use " + MetadataTopic.NAME;
                     case NO_TOPIC -> cannot + MetadataTopic.NAME + " does not exist";
                     case WRONG_PARTITION_COUNT ->
-                        cannot + "it expects another number of partitions in " + MetadataTopic.NAME;
-                    case START_FAILED -> cannot + "it or its clients reject their settings";
+                        cannot + "it expects a different number of partitions in " + MetadataTopic.NAME;
+                    case START_FAILED -> cannot + "the manager or its Kafka clients reject their settings";
                     case NOT_ENOUGH_HEAP ->
                         cannot + "its cache of the broker's segments would not fit into the free heap";
                 };
@@ -57,16 +57,16 @@ final class TopicManagers {
     private String cure(TopicManagerStatus status) {
         String restart = ", and restart the broker";
         return switch (status) {
-            case NOT_REPORTED, CHECKING, STARTABLE, LOADING, RUNNING -> "If this lasts, read the broker's log";
+            case NOT_REPORTED, CHECKING, STARTABLE, LOADING, RUNNING -> "If this persists, check the broker's log";
             case NO_CONNECTION, LOGIN_FAILED, START_FAILED ->
                 "Check remote.log.metadata.manager.listener.name and the security settings in " + SETTINGS
                         + "common.client.*" + restart;
             case NOT_AUTHORIZED -> "Grant that login Describe, Read and Write on the topic";
-            case NOT_ENOUGH_HEAP -> "Give the broker the heap that its log names" + restart;
-            case NO_TOPIC -> "If the cluster is ready, --create-topic PARTITIONS creates it";
+            case NOT_ENOUGH_HEAP -> "Increase the broker's heap to the size given in its log" + restart;
+            case NO_TOPIC -> "If the cluster is ready, create the topic with --create-topic PARTITIONS";
             case WRONG_PARTITION_COUNT ->
-                "The topic has " + run.topic.describe().partitions().size() + ". Set " + SETTINGS
-                        + "topic.num.partitions (50 by default) to that" + restart;
+                "The topic has " + run.topic.describe().partitions().size() + " partitions. Set " + SETTINGS
+                        + "topic.num.partitions (50 by default) to that number" + restart;
         };
     }
 

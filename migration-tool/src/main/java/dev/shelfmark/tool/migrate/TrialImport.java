@@ -85,8 +85,9 @@ public final class TrialImport implements AutoCloseable {
 
     private CommandException alreadyMigrated() {
         return CommandException.refused(
-                "cluster " + run.clusterId + " is migrated already, so " + MetadataTopic.NAME
-                        + " is out of date; with --config, 'shelfmark explain', 'shelfmark topics' and 'shelfmark check' read its catalogue");
+                "cluster " + run.clusterId + " has already been migrated, so " + MetadataTopic.NAME
+                        + " is out of date. To read its catalogue, run 'shelfmark explain', 'shelfmark topics' or"
+                        + " 'shelfmark check' with --config");
     }
 
     /**

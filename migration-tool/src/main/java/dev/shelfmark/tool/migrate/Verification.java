@@ -85,8 +85,8 @@ final class Verification {
                     readByKafka,
                     (partition, catalogue) ->
                             compare(Objects.requireNonNull(caches.get(partition)), partition, catalogue));
-            changed.forEach(partition ->
-                    different.put(run.key(partition), partition.topicPartition() + ", to which someone else writes"));
+            changed.forEach(partition -> different.put(
+                    run.key(partition), partition.topicPartition() + ", which another process is writing to"));
         });
         different.keySet().removeAll(misplaced);
         seen.addAll(misplaced);

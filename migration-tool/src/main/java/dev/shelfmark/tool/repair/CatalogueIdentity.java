@@ -57,6 +57,7 @@ final class CatalogueIdentity {
 
     private static CommandException failedOver() {
         return CommandException.refused(
-                "the catalogue stays closed: the database has failed over during the repair; run this again");
+                "tiered storage remains paused, because the database has failed over during the repair;"
+                        + " run this again");
     }
 }

@@ -22,12 +22,14 @@ import picocli.CommandLine.Option;
 @Command(
         name = "clean",
         description = {
-            "Deletes orphaned objects: those that have no live row, and that no consumer can read again. Run"
-                    + " 'repair' first: it retires the rows of abandoned uploads and of deleted topics.",
-            "Without --yes, this is a dry run that writes a plan. With --yes it checks everything again, and"
-                    + " deletes only what is in the plan and has not changed. It refuses unless every cluster of the"
-                    + " catalogue is ready, and if the catalogue lacks segments that the bucket has.",
-            "Needs the brokers, the bucket, an auditor's privileges, and the permission to delete objects."
+            "Deletes orphaned objects, which have no live row and can never be read by a consumer"
+                    + " again. Run 'repair' first, so that the rows of abandoned uploads and deleted"
+                    + " topics are retired.",
+            "Without --yes, the command only writes a plan. With --yes, it checks everything again,"
+                    + " and deletes the objects in the plan that have not changed since. It refuses to run"
+                    + " unless every cluster in the catalogue is ready, or if the bucket contains segments"
+                    + " that are missing from the catalogue.",
+            "Needs the brokers, the bucket, the auditor's privileges, and permission to delete objects."
         },
         footer = {
             "",
@@ -44,8 +46,8 @@ public final class CleanCommand extends ToolCommand {
             names = "--plan",
             paramLabel = "FILE",
             defaultValue = "shelfmark-clean.jsonl",
-            description =
-                    "The plan: a line of JSON for each segment. Remove a line to keep its objects. The default is ${DEFAULT-VALUE}.")
+            description = "The plan file, which has one line of JSON per segment. Remove a line to keep that"
+                    + " segment's objects. The default is ${DEFAULT-VALUE}.")
     private Path planFile = Path.of("shelfmark-clean.jsonl");
 
     @Mixin
@@ -55,8 +57,9 @@ public final class CleanCommand extends ToolCommand {
             names = "--include",
             paramLabel = "KIND",
             split = ",",
-            description = "Also plan objects that may be the last copy of their records: DAMAGED_SEGMENT, OUTSIDE_LOG,"
-                    + " UNDELETED_SEGMENT, OBJECT_OF_UNKNOWN_TOPIC. Objects with a live row are never planned.")
+            description = "Also include objects of these kinds, which may be the last copy of their records:"
+                    + " DAMAGED_SEGMENT, OUTSIDE_LOG, UNDELETED_SEGMENT, OBJECT_OF_UNKNOWN_TOPIC. Objects that"
+                    + " have a live row are never included.")
     private Set<FindingType> include = EnumSet.noneOf(FindingType.class);
 
     @Override
@@ -70,7 +73,7 @@ public final class CleanCommand extends ToolCommand {
             } else {
                 ResultFile file = new ResultFile("--plan", planFile);
                 exitWith(openCleanup(session).plan(include, file).code());
-                err().println("the plan is " + planFile + ", and --yes applies it");
+                err().println("the plan is in " + planFile + "; add --yes to apply it");
             }
         }
     }
@@ -84,7 +87,8 @@ public final class CleanCommand extends ToolCommand {
         options.requireBucketOfTheseBrokers();
         if (!options.bucket.given() || options.brokers.connection().isEmpty()) {
             throw CommandException.usage(
-                    "give --bucket and --bootstrap-server, or name both in the configuration file: only the brokers know what their logs still need");
+                    "give --bucket and --bootstrap-server, or set both in the configuration file. The"
+                            + " brokers are required because only they know which segments their logs still need");
         }
         for (FindingType kind : include) {
             if (kind.causes().stream().noneMatch(cause -> cause.remedy() == Remedy.CLEAN_IF_NAMED)) {

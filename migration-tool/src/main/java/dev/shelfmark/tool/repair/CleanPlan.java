@@ -72,7 +72,7 @@ record CleanPlan(OutputStream out) {
                 lines.add(items.nextValue().fingerprint());
             }
         } catch (JsonProcessingException e) {
-            throw CommandException.usage("--plan: " + saved + " is not what 'shelfmark clean' writes", e);
+            throw CommandException.usage("--plan: " + saved + " was not written by 'shelfmark clean'", e);
         } catch (IOException e) {
             throw CommandException.usage(
                     "cannot read the plan: " + FileErrors.reason(e) + "; run the command without --yes first", e);

@@ -93,7 +93,7 @@ final class Cleanup {
         }
         String left = changedSegments > 0
                 ? "; " + Formats.count(changedSegments, "segment")
-                        + " had changed since the plan was made, so plan again"
+                        + " had changed since the plan was made, so make a new plan"
                 : "";
         session.print("deleted " + total() + left);
         return summary.isComplete() && changedSegments == 0 && quarantinedPartitions == 0
@@ -140,13 +140,13 @@ final class Cleanup {
     }
 
     private String total() {
-        return Formats.count(objectSizes.getCount(), "object") + " of " + Formats.bytes(objectSizes.getSum());
+        return Formats.count(objectSizes.getCount(), "object") + " (" + Formats.bytes(objectSizes.getSum()) + ")";
     }
 
     private void requireTrustedCatalogue() {
         requireNoSignOfLostRows(checker.clusterFindings());
         ObjectDeleter.requireReadyClusters(checker);
-        // This includes other clusters: an unreadable head may hide that a topic belongs to another cluster.
+        // This includes other clusters: an unreadable summary may hide that a topic belongs to another cluster.
         requireNoSignOfLostRows(checker.topics().unreadable());
         session.requireRightBucket(checker, CatalogueMode.IN_USE);
     }
@@ -163,21 +163,22 @@ final class Cleanup {
         for (Finding finding : findings) {
             if (finding.needsRecovery() || UNTRUSTED.contains(finding.cause())) {
                 throw finding.toRefusal(
-                        "The catalogue may lack rows of objects that are needed, so no object may be deleted."
-                                + " Make sure that the brokers use this catalogue; 'shelfmark check' names the next step");
+                        "The catalogue may be missing the rows of objects that are still needed, so no object"
+                                + " may be deleted. Make sure that the brokers use this catalogue, and run 'shelfmark"
+                                + " check' to see the next step");
             }
         }
     }
 
     private static void requireCompleteCheck(CheckSummary summary) {
         if (summary.omitted(Unexamined.COVERAGE)) {
-            throw CommandException.refused(
-                    String.join("; ", summary.warnings()) + ". Objects may be the last copy of records that"
-                            + " brokers miss, so nothing is deleted; run this again when every partition has a leader");
+            throw CommandException.refused(String.join("; ", summary.warnings())
+                    + ". Some objects may be the last copy of records that the brokers are missing, so nothing"
+                    + " is deleted. Run this again when every partition has a leader");
         }
         if (summary.omitted(Unexamined.SIZES)) {
             throw CommandException.refused(String.join("; ", summary.warnings())
-                    + ". A duplicate may be the only whole copy of a segment, so nothing is deleted");
+                    + ". An apparent duplicate may be the only complete copy of a segment, so nothing is deleted");
         }
     }
 }

@@ -53,9 +53,9 @@ record ObjectDeleter(ConsistencyChecker checker, Bucket bucket, Workers requests
     }
 
     private static CommandException untrusted(String cluster, String why) {
-        return CommandException.refused(
-                "cluster " + cluster + " " + why
-                        + ", so the catalogue may lack rows of objects that are needed, and nothing more is deleted; 'shelfmark check' names the next step");
+        return CommandException.refused("cluster " + cluster + " " + why
+                + ", so the catalogue may be missing the rows of objects that are still needed, and"
+                + " nothing more is deleted. Run 'shelfmark check' to see the next step");
     }
 
     /**

@@ -6,7 +6,7 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
 import dev.shelfmark.tool.check.CatalogueMode;
-import dev.shelfmark.tool.check.CheckPass;
+import dev.shelfmark.tool.check.CheckRun;
 import dev.shelfmark.tool.check.CheckScope;
 import dev.shelfmark.tool.check.CheckSession;
 import dev.shelfmark.tool.check.ConsistencyChecker;
@@ -35,7 +35,7 @@ import org.apache.kafka.common.TopicIdPartition;
  * partition without a leader cannot be proved complete, so it stays locked for repair until a {@link PartitionRepair}
  * opens it.
  *
- * @param brokerWait waits for the brokers to see that the catalogue is closed
+ * @param brokerWait waits for the brokers to see that tiered storage is paused
  * @param reason why a recovery is needed
  * @param modeBefore whether brokers were using the catalogue when the reason was found
  */
@@ -51,11 +51,12 @@ record OfflineRepair(
     @Override
     public ExitCode preview() {
         Set<PartitionKey> leaderless = leaderlessPartitions();
-        RepairPlan plan = RepairPass.previewing(session, checker, policy).runOnce(CheckScope.closedExcept(leaderless));
-        session.print("with --yes the catalogue is closed meanwhile: brokers neither upload nor read tiered data");
-        Optional<String> why = reasonToStayClosed(plan, leaderless);
+        RepairPlan plan = RepairRun.previewing(session, checker, policy).runOnce(CheckScope.pausedExcept(leaderless));
+        session.print("with --yes, tiered storage is paused during the repair, so brokers cannot upload or"
+                + " read tiered data");
+        Optional<String> why = reasonToStayPaused(plan, leaderless);
         if (why.isPresent()) {
-            throw CommandException.refused("the catalogue would stay closed: " + why.get());
+            throw CommandException.refused("tiered storage would remain paused: " + why.get());
         }
         return report(quarantinesOf(leaderless));
     }
@@ -64,7 +65,7 @@ record OfflineRepair(
     public ExitCode apply() {
         Brokers brokers = checker.sources().brokers();
         if (brokers == null) {
-            recoverAndStayClosed();
+            recoverAndStayPaused();
             return ExitCode.OK;
         }
         return recoverAndOpen(brokers);
@@ -87,16 +88,17 @@ record OfflineRepair(
                     unproved,
                     new PartitionLocker(checker.sources().administration(), brokers, brokerWait));
         }
-        session.print("cluster " + clusterId() + " is ready: brokers use the catalogue within seconds");
+        session.print("cluster " + clusterId() + " is ready: tiered storage will resume within seconds");
         return report(unproved);
     }
 
-    private void recoverAndStayClosed() {
+    private void recoverAndStayPaused() {
         try (Recovery recovery = closeCatalogue()) {
             repairRows(recovery, Set.of());
             recovery.markReconciled();
         }
-        session.print("the catalogue stays closed, because no broker was asked; see docs/guides/restore.md");
+        session.print("tiered storage remains paused, because the catalogue could not be verified without"
+                + " brokers; see docs/guides/restore.md");
     }
 
     /**
@@ -106,19 +108,19 @@ record OfflineRepair(
      */
     private void requireCatalogueWouldReopen(Brokers brokers) {
         Set<PartitionKey> leaderless = leaderlessPartitions();
-        CheckScope scope = CheckScope.closedExcept(leaderless);
+        CheckScope scope = CheckScope.pausedExcept(leaderless);
         RepairPlan.Builder builder = new RepairPlan.Builder(policy);
         RepairPlan plan = builder.build(checker.checkPartitions(scope, builder::add));
         RepairPlan ofAllPartitions =
                 hasGapOutsideSelection(brokers, leaderless) ? plan.withLoss(FindingCause.GAP) : plan;
-        Optional<String> why = reasonToStayClosed(ofAllPartitions, leaderless);
+        Optional<String> why = reasonToStayPaused(ofAllPartitions, leaderless);
         if (why.isPresent()) {
-            try (RepairPass pass = RepairPass.previewing(session, checker, policy)) {
+            try (RepairRun pass = RepairRun.previewing(session, checker, policy)) {
                 pass.showUnrepaired(scope);
             }
             throw reason.toRefusal(
-                    "The repair would have to close the catalogue, and it would stay closed: " + why.get()
-                            + ". Nothing was changed; to close the catalogue anyway, follow docs/guides/restore.md");
+                    "The repair would have to pause tiered storage, and could not resume it afterwards: " + why.get()
+                            + ". Nothing was changed. To pause tiered storage anyway, follow docs/guides/restore.md");
         }
     }
 
@@ -151,7 +153,7 @@ record OfflineRepair(
     private ExitCode report(List<QuarantinedPartition> unproved) {
         for (QuarantinedPartition partition : unproved) {
             session.print(partition.topicName() + "-" + partition.key().partition() + " stays quarantined: "
-                    + CheckPass.NO_LEADER);
+                    + CheckRun.NO_LEADER);
         }
         return unproved.isEmpty() ? ExitCode.OK : ExitCode.REFUSED;
     }
@@ -165,7 +167,7 @@ record OfflineRepair(
                 () -> clusters.claim(
                         clusterId(), ClusterState.RESTORING, session::print, session.context()::requireRunning),
                 RenewedClaim.RENEWAL);
-        session.print("the catalogue of cluster " + clusterId() + " is closed");
+        session.print("tiered storage is paused in cluster " + clusterId());
         return recovery;
     }
 
@@ -180,12 +182,12 @@ record OfflineRepair(
             return;
         }
         if (brokers.hasMetadataTopic()) {
-            throw staysClosed("not every broker uses this database, and some may still write to Kafka's metadata"
+            throw staysPaused("not every broker uses this database, and some may still write to Kafka's metadata"
                     + " topic. Restart them with the plugin, which needs Kafka 3.9 or newer. If the cluster was never migrated, set it to importing"
                     + " and run 'shelfmark migrate'");
         }
-        session.print("warning: not every broker has confirmed that it uses this database. If a broker refuses the"
-                + " catalogue later, run this again");
+        session.print("warning: not every broker has confirmed that it uses this database. If a broker refuses"
+                + " the catalogue later, run this again");
     }
 
     private boolean havePaused(Map<Integer, Boolean> brokers, Recovery recovery) {
@@ -197,17 +199,17 @@ record OfflineRepair(
     private void repairRows(Recovery recovery, Set<PartitionKey> leaderless) {
         RepairExecutor executor = new RepairExecutor(session.store().store(), recovery::check);
         RepairPlan plan =
-                RepairPass.applying(session, checker, policy, executor).runOnce(CheckScope.closedExcept(leaderless));
-        Optional<String> why = reasonToStayClosed(plan, leaderless);
+                RepairRun.applying(session, checker, policy, executor).runOnce(CheckScope.pausedExcept(leaderless));
+        Optional<String> why = reasonToStayPaused(plan, leaderless);
         if (why.isPresent()) {
-            throw staysClosed(why.get());
+            throw staysPaused(why.get());
         }
     }
 
-    private Optional<String> reasonToStayClosed(RepairPlan plan, Set<PartitionKey> leaderless) {
+    private Optional<String> reasonToStayPaused(RepairPlan plan, Set<PartitionKey> leaderless) {
         PartitionFilter filter = checker.sources().filter();
         // Whatever closed the catalogue before this run may concern any topic.
-        if (filter.isPartial() && modeBefore == CatalogueMode.CLOSED) {
+        if (filter.isPartial() && modeBefore == CatalogueMode.PAUSED) {
             return Optional.of("only " + filter + " was checked; run this again for all topics");
         }
         if (leaderless.size() > QuarantineNotice.MAX_NAMED) {
@@ -215,7 +217,7 @@ record OfflineRepair(
                     + Formats.count(QuarantineNotice.MAX_NAMED)
                     + " can stay quarantined. Start their replicas, or delete their topics, and run this again");
         }
-        return plan.reasonToStayClosed(clusterId());
+        return plan.reasonToStayPaused(clusterId());
     }
 
     /** Verifies the repaired rows by reading the store as a broker would, instead of trusting the findings. */
@@ -225,7 +227,8 @@ record OfflineRepair(
         }
         List<Coverage.Gap> gaps = gaps(brokers, leaderless);
         if (!gaps.isEmpty()) {
-            throw staysClosed("it has no segment for " + Coverage.describe(gaps) + "; run this again for all topics");
+            throw staysPaused(
+                    "the catalogue has no segment for " + Coverage.describe(gaps) + "; run this again for all topics");
         }
     }
 
@@ -243,7 +246,7 @@ record OfflineRepair(
         return checker.sources().clusterId();
     }
 
-    private static CommandException staysClosed(String why) {
-        return CommandException.refused("the catalogue stays closed: " + why);
+    private static CommandException staysPaused(String why) {
+        return CommandException.refused("tiered storage remains paused: " + why);
     }
 }

@@ -11,8 +11,8 @@ record OnlineRepair(CheckSession session, ConsistencyChecker checker, RepairPoli
 
     @Override
     public ExitCode preview() {
-        RepairPlan plan = RepairPass.previewing(session, checker, policy).runOnce(CheckScope.all(CatalogueMode.IN_USE));
-        new HeadRemoval(session, checker).preview();
+        RepairPlan plan = RepairRun.previewing(session, checker, policy).runOnce(CheckScope.all(CatalogueMode.IN_USE));
+        new SummaryRemoval(session, checker).preview();
         return exitCode(plan);
     }
 
@@ -20,8 +20,8 @@ record OnlineRepair(CheckSession session, ConsistencyChecker checker, RepairPoli
     public ExitCode apply() {
         RepairExecutor executor = new RepairExecutor(session.store().store(), checker::requireReady);
         RepairPlan plan =
-                RepairPass.applying(session, checker, policy, executor).runOnce(CheckScope.all(CatalogueMode.IN_USE));
-        new HeadRemoval(session, checker).apply();
+                RepairRun.applying(session, checker, policy, executor).runOnce(CheckScope.all(CatalogueMode.IN_USE));
+        new SummaryRemoval(session, checker).apply();
         return exitCode(plan);
     }
 

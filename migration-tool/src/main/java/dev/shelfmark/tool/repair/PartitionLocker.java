@@ -29,7 +29,7 @@ record PartitionLocker(StoreAdministration administration, Brokers brokers, Brok
     private static final int ATTEMPTS = 10;
     private static final Backoff PAUSES = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(1));
 
-    /** Returns the entry that locks a partition. A recounted head does not end that lock. */
+    /** Returns the entry that locks a partition. A recounted summary does not end that lock. */
     static QuarantinedPartition entryOf(CheckedPartition partition) {
         Finding.Place place = partition.place();
         return new QuarantinedPartition(
@@ -80,11 +80,13 @@ record PartitionLocker(StoreAdministration administration, Brokers brokers, Brok
 
     /** Waits until the running brokers have acknowledged a revision, and returns the brokers that have not done so in time. */
     Set<Integer> awaitBrokers(long revision) {
-        return brokerWait.until(() -> brokersBehind(revision).isEmpty()) ? Set.of() : brokersBehind(revision);
+        return brokerWait.until(() -> brokersYetToAcknowledge(revision).isEmpty())
+                ? Set.of()
+                : brokersYetToAcknowledge(revision);
     }
 
     /** Asks Kafka each time, because Kafka takes some seconds to notice that a broker has died. */
-    private Set<Integer> brokersBehind(long revision) {
+    private Set<Integer> brokersYetToAcknowledge(long revision) {
         Map<Integer, Boolean> registered = brokers.registeredBrokers();
         CoordinationState coordination = coordination();
         Set<Integer> unacknowledged = new TreeSet<>();

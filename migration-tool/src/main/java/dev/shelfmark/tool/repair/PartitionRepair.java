@@ -86,7 +86,7 @@ final class PartitionRepair implements Repair {
     @Override
     public ExitCode preview() {
         RepairPlan planOfOthers;
-        try (RepairPass pass = RepairPass.previewing(session, checker, policy)) {
+        try (RepairRun pass = RepairRun.previewing(session, checker, policy)) {
             for (List<PartitionKey> batch : Lists.partition(List.copyOf(damaged), QuarantineNotice.MAX_NAMED)) {
                 List<CheckedPartition> provable = selectProvable(batch, pass);
                 pass.run(CheckScope.locked(keysOf(provable)));
@@ -97,7 +97,7 @@ final class PartitionRepair implements Repair {
             pass.complete();
         }
         if (opened > 0) {
-            session.print("--yes locks " + Formats.count(opened, "partition")
+            session.print("with --yes, the command locks " + Formats.count(opened, "partition")
                     + " for the repair; other partitions are not affected");
         }
         return finish(planOfOthers);
@@ -108,7 +108,7 @@ final class PartitionRepair implements Repair {
         RepairPlan planOfOthers;
         try (RenewedClaim claim = claim()) {
             RepairExecutor executor = new RepairExecutor(session.store().store(), claim::check);
-            try (RepairPass pass = RepairPass.applying(session, checker, policy, executor)) {
+            try (RepairRun pass = RepairRun.applying(session, checker, policy, executor)) {
                 unlockOpenPartitions();
                 for (List<PartitionKey> batch = nextBatch(); !batch.isEmpty(); batch = nextBatch()) {
                     attempted.addAll(batch);
@@ -120,8 +120,8 @@ final class PartitionRepair implements Repair {
             }
         }
         if (opened > 0) {
-            session.print(
-                    "proved " + Formats.count(opened, "partition") + " complete: brokers open them within seconds");
+            session.print("verified " + Formats.count(opened, "partition")
+                    + ": tiered storage will resume there within seconds");
         }
         return finish(planOfOthers);
     }
@@ -168,8 +168,9 @@ final class PartitionRepair implements Repair {
                                 .limit(Math.max(0, QuarantineNotice.MAX_NAMED - locked.size())))
                 .toList();
         if (batch.isEmpty() && !pending.isEmpty()) {
-            failures.add(Formats.count(pending.size(), "partition") + " must wait until the unfinished repairs of "
-                    + Formats.count(locked.size()) + " others have ended");
+            failures.add(
+                    Formats.count(pending.size(), "partition") + " cannot be repaired until the unfinished repairs of "
+                            + Formats.count(locked.size()) + " other partitions have completed");
         }
         return batch;
     }
@@ -184,7 +185,7 @@ final class PartitionRepair implements Repair {
                 .toList();
     }
 
-    private void repair(List<PartitionKey> batch, RepairPass pass, RepairExecutor executor) {
+    private void repair(List<PartitionKey> batch, RepairRun pass, RepairExecutor executor) {
         checker.reloadTopics();
         List<CheckedPartition> provable = selectProvable(batch, pass);
         if (provable.isEmpty()) {
@@ -209,7 +210,7 @@ final class PartitionRepair implements Repair {
      * Leaves out the partitions that could not be opened again: brokers may still be serving them, and a lock would
      * stop that for good.
      */
-    private List<CheckedPartition> selectProvable(List<PartitionKey> batch, RepairPass pass) {
+    private List<CheckedPartition> selectProvable(List<PartitionKey> batch, RepairRun pass) {
         List<CheckedPartition> provable = new ArrayList<>();
         checker.checkEach(CheckScope.locked(batch), partition -> {
             Optional<String> obstacle = obstacleAfterRepair(partition);
@@ -220,7 +221,9 @@ final class PartitionRepair implements Repair {
             boolean isQuarantined = !quarantinesOf(partition).isEmpty();
             addFailure(
                     partition.place(),
-                    isQuarantined ? "stays quarantined" : "is left as it is, because it would not open again",
+                    isQuarantined
+                            ? "stays quarantined"
+                            : "is left as it is, because tiered storage could not resume there after the repair",
                     obstacle.get());
             pass.showUnrepaired(partition.findings());
             showQuarantine(partition, Outcome.LEFT, pass);
@@ -239,7 +242,8 @@ final class PartitionRepair implements Repair {
             // It is safe to continue: a commit of these brokers changes the version, and a proof holds for one version
             // only.
             session.print("warning: the brokers " + silent
-                    + " have not acknowledged the repair lock; a partition that they write to will not open");
+                    + " have not acknowledged the repair lock. If they write to a locked partition, it will"
+                    + " stay quarantined");
         }
     }
 
@@ -247,7 +251,7 @@ final class PartitionRepair implements Repair {
     private Set<PartitionKey> proveAndOpen(List<PartitionKey> keys, RepairExecutor executor) {
         // The new generation carries this time. Brokers keep relying on later changes, which the proof may not cover.
         Instant proofBegan = checker.now();
-        // The heads are read first, so a commit during the proof is a conflict afterwards.
+        // The summaries are read first, so a commit during the proof is a conflict afterwards.
         Map<PartitionKey, PartitionHead> heads = new HashMap<>();
         keys.forEach(key -> readHead(key).ifPresent(head -> heads.put(key, head)));
         checker.reloadTopics();
@@ -267,7 +271,10 @@ final class PartitionRepair implements Repair {
                     && executor.beginGeneration(place, head, openingVersion(status, place.key(), head, proofBegan))) {
                 proved.add(place.key());
             } else {
-                addFailure(place, "stays quarantined", "its head has changed during the proof; run this again");
+                addFailure(
+                        place,
+                        "stays quarantined",
+                        "the partition changed while it was being verified; run this again");
             }
         }
         return proved;
@@ -295,7 +302,7 @@ final class PartitionRepair implements Repair {
         plan.add(partition.findings());
         plan.addNotApplied(notApplied);
         return plan.build(new CheckSummary(1, 0, partition.omissions()))
-                .reasonToStayClosed(partition.place().clusterId());
+                .reasonToStayPaused(partition.place().clusterId());
     }
 
     private Optional<PartitionHead> readHead(PartitionKey key) {
@@ -330,7 +337,7 @@ final class PartitionRepair implements Repair {
         return checker.topics().quarantinesOf(partition.place().key());
     }
 
-    private void showQuarantine(CheckedPartition partition, Outcome outcome, RepairPass pass) {
+    private void showQuarantine(CheckedPartition partition, Outcome outcome, RepairRun pass) {
         pass.showQuarantines(partition.place(), quarantinesOf(partition), outcome);
     }
 

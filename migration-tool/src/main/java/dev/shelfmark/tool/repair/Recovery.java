@@ -56,7 +56,7 @@ final class Recovery implements AutoCloseable {
         return heartbeat.acknowledgedRevision() == cluster.revision();
     }
 
-    /** Fails if the catalogue is no longer closed, or someone else recovers it. */
+    /** Fails if tiered storage is no longer paused, or someone else recovers it. */
     void check() {
         claim.check();
     }

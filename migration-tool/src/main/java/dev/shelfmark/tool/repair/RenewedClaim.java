@@ -51,7 +51,7 @@ final class RenewedClaim implements AutoCloseable {
 
     CommandException takenOver() {
         return CommandException.refused("someone else changed the state of cluster " + clusterId
-                + ", or took over its repair; check 'shelfmark state', and run this again");
+                + ", or took over its repair. Check 'shelfmark state', and run this again");
     }
 
     @Override

@@ -24,19 +24,21 @@ import picocli.CommandLine.Option;
 @Command(
         name = "repair",
         description = {
-            "Repairs the rows that 'check' finds wrong. Without --yes, this is a dry run. It deletes no object."
-                    + " It also removes the heads of deleted topics of which nothing else is left, and puts a missing"
-                    + " cutover marker back.",
-            "A partition that is quarantined or has lost rows is repaired while brokers use all others: the"
-                    + " command adds the missing rows from the bucket, verifies that they cover the leader's log, and ends"
-                    + " the quarantine. A catalogue that is lost, or refused by brokers, is closed and recovered as a whole"
-                    + " (docs/guides/restore.md). Both need the brokers and the bucket.",
-            "Needs the owner's privileges. If a run was stopped, run it again. The exit code is 1 if something"
-                    + " needs your decision, if records still cannot be read, or if something cannot be examined."
+            "Repairs the problems that 'check' finds in the catalogue. Without --yes, it only shows"
+                    + " what it would do. It also removes the partition summaries that deleted topics leave"
+                    + " behind, and restores a missing cutover marker. It never deletes objects.",
+            "If a partition is quarantined or has lost rows, the command adds the missing rows from"
+                    + " the bucket, verifies that they cover the leader's log, and ends the quarantine. Other"
+                    + " partitions keep working in the meantime. If the whole catalogue is lost or the brokers"
+                    + " refuse it, tiered storage is paused until the recovery is complete"
+                    + " (docs/guides/restore.md). In both cases, the command needs the brokers and the bucket.",
+            "Needs the owner's privileges. If the command is interrupted, run it again. The exit"
+                    + " code is 1 if something needs your decision, if records still cannot be read, or if"
+                    + " something could not be examined."
         },
         footer = {
             "",
-            "Example: cure a quarantined partition; first a dry run",
+            "Example: preview the repair of a quarantined partition, then apply it",
             "  shelfmark repair",
             "  shelfmark repair --yes"
         })
@@ -52,35 +54,34 @@ public final class RepairCommand extends ToolCommand {
             names = "--retire",
             paramLabel = "TOPIC",
             split = ",",
-            description =
-                    "Retire finished rows of these topics (names, patterns or ids) if their objects are lost, their"
-                            + " topic is deleted, or the log does not have them. Kafka may then move the log start permanently.")
+            description = "Retire the finished rows of these topics (names, patterns or ids) if their objects are"
+                    + " lost, their topic was deleted, or their records are not in the log. Kafka may then"
+                    + " move the log start offset permanently.")
     private List<String> retire = new ArrayList<>();
 
     @Option(
             names = "--rewrite",
-            description =
-                    "Rewrite rows from their objects if they cannot be read, or contradict them. Implies --compare.")
+            description = "Rewrite a row from its segment's objects if the row is unreadable or contradicts them."
+                    + " Implies --compare.")
     private boolean rewrite;
 
     @Option(
             names = "--yes-lose-history-of",
             paramLabel = "CLUSTER",
-            description =
-                    "Open the catalogue or a partition although records are missing. Confirm by the cluster's id that they are lost.")
+            description = "Resume tiered storage even though records are missing. Give the cluster's id to confirm"
+                    + " that you accept their loss.")
     private @Nullable String loseHistoryOf;
 
     @Option(
             names = "--no-bucket-check",
-            description =
-                    "Recover without the bucket: you confirm that the bucket has nothing that the catalogue lacks.")
+            description = "Recover without listing the bucket. You confirm that every segment in the bucket is"
+                    + " already in the catalogue.")
     private boolean noBucketCheck;
 
     @Option(
             names = "--unknown-topics",
-            description =
-                    "With --cluster and --bucket, and without brokers: take every topic in the bucket as this cluster's. The"
-                            + " catalogue stays closed.")
+            description = "Assume that every topic in the bucket belongs to this cluster. Use this with --cluster"
+                    + " and --bucket when there are no brokers. Tiered storage remains paused afterwards.")
     private boolean unknownTopics;
 
     @Option(
@@ -133,12 +134,12 @@ public final class RepairCommand extends ToolCommand {
         if (index != null
                 && !index.partitions().isEmpty()
                 && checker.topics().listed().isEmpty()) {
-            session.print("warning: the catalogue has no row of cluster "
-                    + checker.sources().clusterId() + ", so nothing shows whose"
-                    + " objects are in " + index.bucket()
-                    + ". If this cluster is a copy of one that still runs, they are the"
-                    + " original's, and this cluster's retention and topic deletions would delete them. A copy needs a bucket or"
-                    + " prefix of its own: see docs/guides/lifecycle.md#copy-a-cluster");
+            session.print("warning: the catalogue has no rows of cluster "
+                    + checker.sources().clusterId() + ", so the command cannot tell who owns the objects in "
+                    + index.bucket()
+                    + ". If this cluster is a copy of one that is still running, they belong to the original,"
+                    + " and this cluster's retention and topic deletions would delete them. A copy needs a"
+                    + " bucket or prefix of its own: see docs/guides/lifecycle.md#copy-a-cluster");
         }
     }
 
@@ -157,7 +158,7 @@ public final class RepairCommand extends ToolCommand {
             throw CommandException.usage("--rewrite needs --bucket");
         }
         if (unknownTopics && options.brokers.connection().isPresent()) {
-            throw CommandException.usage("the brokers know their topics: leave out --unknown-topics");
+            throw CommandException.usage("--unknown-topics is only for a recovery without brokers, so leave it out");
         }
     }
 

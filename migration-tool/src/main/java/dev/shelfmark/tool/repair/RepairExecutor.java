@@ -70,13 +70,13 @@ final class RepairExecutor {
         return changes.get();
     }
 
-    /** Carries out the actions of one partition's findings, heads first. Returns the findings whose action was not applied. */
+    /** Carries out the actions of one partition's findings, summaries first. Returns the findings whose action was not applied. */
     Set<Finding> apply(List<Finding> findings) {
         Set<Finding> failed = new HashSet<>();
         List<Finding> rows = new ArrayList<>();
         for (Finding finding : findings) {
             PartitionKey key = finding.place().key();
-            if (finding.action() instanceof Finding.PutHead put) {
+            if (finding.action() instanceof Finding.PutSummary put) {
                 if (!putHead(key, put)) {
                     return Set.copyOf(findings);
                 }
@@ -95,9 +95,9 @@ final class RepairExecutor {
     }
 
     /**
-     * Replaces a head with a recounted one, and returns whether the change was applied.
+     * Replaces a summary with a recounted one, and returns whether the change was applied.
      */
-    private boolean putHead(PartitionKey key, Finding.PutHead put) {
+    private boolean putHead(PartitionKey key, Finding.PutSummary put) {
         PartitionHead head = put.head();
         retry(() -> {
             send(key, new PartitionCommit(put.expectedVersion(), head, List.of(), List.of()));
@@ -113,11 +113,11 @@ final class RepairExecutor {
     }
 
     /**
-     * Adds an empty commit after a recounted head, so that the partition can be read again.
+     * Adds an empty commit after a recounted summary, so that the partition can be read again.
      *
-     * <p>DynamoDB detects a half-visible commit by counting: the rows with a version above that of the previous head must
-     * be exactly those that the last commit has written. A recount writes no rows, but rows that have outlived their head
-     * have such versions, so the count would never match. No row is newer than the recounted head, so for the empty
+     * <p>DynamoDB detects a half-visible commit by counting: the rows with a version above that of the previous summary must
+     * be exactly those that the last commit has written. A recount writes no rows, but rows that have outlived their summary
+     * have such versions, so the count would never match. No row is newer than the recounted summary, so for the empty
      * commit the count does match.
      */
     private void commitNothingAfter(PartitionKey key, PartitionHead recounted) {
@@ -127,7 +127,7 @@ final class RepairExecutor {
     /**
      * Makes a partition's version jump, which tells brokers that the partition is complete.
      *
-     * @param proved the head at which the partition was proved complete
+     * @param proved the summary at which the partition was proved complete
      * @return false if the partition has changed since
      */
     boolean beginGeneration(Finding.Place place, PartitionHead proved, long version) {

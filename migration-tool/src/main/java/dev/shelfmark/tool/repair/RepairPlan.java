@@ -16,10 +16,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What follows from the findings of one pass: whether the catalogue must be closed to repair them, what is left
+ * What follows from the findings of one run: whether the catalogue must be paused to repair them, what is left
  * afterwards, and whether the catalogue may then be opened.
  *
- * @param reasonToRecover the first finding that can be repaired only while the catalogue is closed, or null
+ * @param reasonToRecover the first finding that can be repaired only while tiered storage is paused, or null
  * @param topicsToRetire the topics with rows that wait for {@code --retire}
  * @param losses the causes of loss that are left after the repair
  * @param notApplied how many changes the store has refused
@@ -41,12 +41,12 @@ record RepairPlan(
                 && (losses.isEmpty() || policy.permits(Permission.LOSE_HISTORY));
     }
 
-    /** Says why a closed catalogue or partition must not open after the repair; empty if it may. */
-    Optional<String> reasonToStayClosed(String clusterId) {
+    /** Says why a paused catalogue or partition must not open after the repair; empty if it may. */
+    Optional<String> reasonToStayPaused(String clusterId) {
         String omissions = String.join("; ", summary.warnings());
         if (losses.stream().anyMatch(cause -> cause.remedy() == Remedy.RETIRE)) {
-            return Optional.of(
-                    "consumers would get stuck at rows that they cannot read; restore what is missing, or add --retire");
+            return Optional.of("consumers would get stuck at segments that they cannot read. Restore the missing"
+                    + " objects, or add --retire");
         }
         if (summary.omitted(Unexamined.PARTITIONS)) {
             return Optional.of(omissions);
@@ -56,14 +56,15 @@ record RepairPlan(
         if (policy.permits(Permission.LOSE_HISTORY)) {
             return Optional.empty();
         }
-        String howToAccept = ". To give up what is missing permanently, add --yes-lose-history-of " + clusterId;
+        String howToAccept =
+                ". To accept the permanent loss of the missing records, add --yes-lose-history-of " + clusterId;
         if (summary.omitted(Unexamined.COVERAGE)) {
             return Optional.of(omissions + howToAccept);
         }
         if (!losses.isEmpty()) {
             return Optional.of("records cannot be read: 'shelfmark check' shows "
                     + losses.stream().map(FindingCause::kind).distinct().toList()
-                    + ". Make sure that --bucket names the brokers' own bucket, and no copy of it" + howToAccept);
+                    + ". Make sure that --bucket is the bucket that the brokers use, rather than a copy" + howToAccept);
         }
         if (notApplied > 0) {
             return Optional.of("not all changes were applied; run this again" + howToAccept);
@@ -71,7 +72,7 @@ record RepairPlan(
         return Optional.empty();
     }
 
-    /** Returns this plan with a loss that was found outside its pass. */
+    /** Returns this plan with a loss that was found outside its run. */
     RepairPlan withLoss(FindingCause cause) {
         List<FindingCause> all =
                 Stream.concat(losses.stream(), Stream.of(cause)).distinct().toList();

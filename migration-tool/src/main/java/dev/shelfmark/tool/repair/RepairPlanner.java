@@ -20,18 +20,18 @@ import java.util.Set;
 /**
  * Chooses how a catalogue is repaired, and refuses if it cannot be. Changes nothing.
  *
- * @param brokerWait waits for the brokers to acknowledge a repair lock, or that the catalogue is closed
+ * @param brokerWait waits for the brokers to acknowledge a repair lock, or that tiered storage is paused
  */
 record RepairPlanner(CheckSession session, ConsistencyChecker checker, RepairPolicy policy, BrokerWait brokerWait) {
 
     Repair choose() {
         List<Finding> ofCluster = checker.clusterFindings();
         requireRepairable(ofCluster);
-        Optional<Finding> alreadyClosed =
+        Optional<Finding> alreadyPaused =
                 ofCluster.stream().filter(Finding::needsRecovery).findFirst();
-        if (alreadyClosed.isPresent()) {
-            requireRecoverable(alreadyClosed.get(), CatalogueMode.CLOSED);
-            return new OfflineRepair(session, checker, policy, brokerWait, alreadyClosed.get(), CatalogueMode.CLOSED);
+        if (alreadyPaused.isPresent()) {
+            requireRecoverable(alreadyPaused.get(), CatalogueMode.PAUSED);
+            return new OfflineRepair(session, checker, policy, brokerWait, alreadyPaused.get(), CatalogueMode.PAUSED);
         }
 
         // Everything is checked first: a catalogue that has lost something must not be changed while brokers use it.
@@ -55,7 +55,7 @@ record RepairPlanner(CheckSession session, ConsistencyChecker checker, RepairPol
             requireRecoverable(plan.reasonToRecover(), CatalogueMode.IN_USE);
             return new PartitionRepair(session, checker, policy, brokerWait, damaged);
         }
-        requireRecoverable(plan.reasonToRecover(), CatalogueMode.CLOSED);
+        requireRecoverable(plan.reasonToRecover(), CatalogueMode.PAUSED);
         return new OfflineRepair(session, checker, policy, brokerWait, plan.reasonToRecover(), CatalogueMode.IN_USE);
     }
 
@@ -75,10 +75,10 @@ record RepairPlanner(CheckSession session, ConsistencyChecker checker, RepairPol
         session.requireRightBucket(checker, ofCatalogue);
         ConsistencyChecker.Sources sources = checker.sources();
         Brokers brokers = sources.brokers();
-        // Without brokers a recovery cannot open the catalogue, so the operator must expect it to stay closed.
-        boolean mayStayClosed =
+        // Without brokers a recovery cannot open the catalogue, so the operator must expect it to stay paused.
+        boolean mayStayPaused =
                 sources.bucketOwnership() == BucketOwnership.ALL_TOPICS || checker.state() == ClusterState.RESTORING;
-        boolean lacksBrokers = brokers == null && !mayStayClosed;
+        boolean lacksBrokers = brokers == null && !mayStayPaused;
         boolean lacksBucket = checker.bucketIndex() == null && !policy.permits(Permission.SKIP_BUCKET);
         if (lacksBrokers || lacksBucket) {
             throw reason.toRefusal(

@@ -55,14 +55,14 @@ record RepairPolicy(List<String> retirableTopics, Set<Permission> permissions) {
     private boolean repairs(Finding finding, CatalogueMode mode) {
         return switch (finding.cause().remedy()) {
             case REPAIR -> true;
-            case RECOVER -> mode == CatalogueMode.CLOSED;
+            case RECOVER -> mode == CatalogueMode.PAUSED;
             case RETIRE -> !needsRetireOption(finding);
             case REWRITE -> rewrites(finding);
             case CLEAN, CLEAN_IF_NAMED, BY_HAND -> false;
         };
     }
 
-    /** Whether a finding is repaired only while its partition is locked for repair, or the catalogue is closed. */
+    /** Whether a finding is repaired only while its partition is locked for repair, or tiered storage is paused. */
     boolean needsRecovery(Finding finding) {
         return finding.needsRecovery() || rewrites(finding);
     }

@@ -19,7 +19,7 @@ enum AcceptedLoss {
     void requireCovers(Proposal proposal) {
         if (this != GAPS && !proposal.gaps().isEmpty()) {
             throw CommandException.refused("no segment holds " + Planner.listSome(proposal.gaps())
-                    + "; check that the bucket is complete, or add --accept-gaps");
+                    + ". Check that the bucket is complete, or add --accept-gaps");
         }
         if (this == NONE && !proposal.missingStarts().isEmpty()) {
             throw CommandException.refused("no segment holds " + Planner.listSome(proposal.missingStarts())

@@ -42,8 +42,13 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "backup",
         description = {
-            "Saves what 'shelfmark restore cluster' cannot find in the remote storage: partition counts, replication factors, topic settings, log start offsets, ACLs, quotas and group offsets. It saves no passwords, and records only with --save-records.",
-            "Run it from a timer, and keep the file away from the brokers. The login needs Describe and DescribeConfigs on the cluster and all topics, and Describe on all groups: Kafka hides the others."
+            "Saves everything that 'shelfmark restore cluster' cannot recover from the remote"
+                    + " storage: partition counts, replication factors, topic settings, log start offsets,"
+                    + " ACLs, quotas and group offsets. Passwords are never saved, and records are only saved"
+                    + " with --save-records.",
+            "Run the command on a schedule, and store the file somewhere other than the brokers. The"
+                    + " login needs Describe and DescribeConfigs on the cluster and all topics, and Describe"
+                    + " on all groups, because Kafka silently omits whatever the login may not describe."
         },
         footer = {"", "Example:", "  shelfmark backup --file backup.json"})
 public final class BackupCommand implements Runnable {
@@ -69,8 +74,8 @@ public final class BackupCommand implements Runnable {
             names = "--save-records",
             split = ",",
             paramLabel = "TOPIC",
-            description =
-                    "Also save the last record of each key of these compacted topics, such as _schemas; at most 16 MiB of each. The login needs Read on them.")
+            description = "Also save the latest record for each key in these compacted topics, such as _schemas,"
+                    + " up to 16 MiB per topic. The login needs Read on the topics.")
     private Set<String> saveRecords = new TreeSet<>();
 
     @Spec
@@ -110,13 +115,14 @@ public final class BackupCommand implements Runnable {
         Backup saved = JsonFile.read(file, Backup.class, "backup");
         if (!saved.clusterId().equals(next.clusterId())) {
             throw CommandException.refused(
-                    file + " is the backup of cluster " + saved.clusterId() + ", but the brokers form cluster "
-                            + next.clusterId() + "; move the file away, or name another one");
+                    file + " is the backup of cluster " + saved.clusterId() + ", but the brokers belong to cluster "
+                            + next.clusterId() + ". Move the file away, or choose another file name");
         }
         Set<String> ids = saved.topics().stream().map(Backup.Topic::id).collect(Collectors.toSet());
         if (!ids.isEmpty() && next.topics().stream().noneMatch(topic -> ids.contains(topic.id()))) {
             throw CommandException.refused("the brokers show none of the topics in " + file
-                    + ". If their disks were lost, a restore needs that file; move it away, or name another one");
+                    + ". If their disks were lost, you will need that file for the restore. Move it away, or"
+                    + " choose another file name");
         }
     }
 
@@ -156,7 +162,8 @@ public final class BackupCommand implements Runnable {
         }
         if (!info.cleanupPolicy().contains(TopicConfig.CLEANUP_POLICY_COMPACT)) {
             throw CommandException.usage("--save-records: the topic " + topic.name()
-                    + " is not compacted, and only the last record of each key would be saved; tier it instead");
+                    + " is not compacted, but only the latest record for each key would be saved. Enable"
+                    + " tiering for the topic instead");
         }
         return CompactedRecords.read(kafka, topic.name(), KafkaClients.partitions(topic));
     }

@@ -61,7 +61,7 @@ final class ClusterRestore {
         catalogue.requireSoleOwner(proposal.plan(), lost.clusterId());
         if (proposal.plan().tiered().isEmpty()) {
             throw CommandException.refused("the catalogue has no segment of cluster " + lost.clusterId()
-                    + " to restore; add them with 'shelfmark repair' with the bucket");
+                    + " to restore. Add the segments first by running 'shelfmark repair' with --bucket");
         }
         return new ClusterRestore(catalogue, lost, request, planner, proposal);
     }

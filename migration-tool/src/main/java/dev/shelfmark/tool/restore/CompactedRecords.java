@@ -128,7 +128,8 @@ final class CompactedRecords {
                 silence = Deadline.in(SILENCE);
             } else if (silence.passed()) {
                 throw CommandException.kafka(
-                        "the brokers serve no record of " + partition + " from offset " + before + "; try again", null);
+                        "the brokers returned no records of " + partition + " from offset " + before + "; try again",
+                        null);
             }
         }
     }

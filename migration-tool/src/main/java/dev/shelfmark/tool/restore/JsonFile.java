@@ -33,13 +33,12 @@ final class JsonFile {
         try {
             JsonNode content = MAPPER.readTree(Files.readAllBytes(file));
             if (content.path("version").asInt() != VERSION) {
-                throw CommandException.usage(file + " is not a file of 'shelfmark " + writer + "' in format " + VERSION
-                        + "; name another file, or use the version of Shelfmark that wrote it");
+                throw CommandException.usage(file + " was not written by 'shelfmark " + writer + "' in format "
+                        + VERSION + ". Choose another file, or use the version of Shelfmark that wrote it");
             }
             return MAPPER.treeToValue(content, type);
         } catch (JacksonException e) {
-            throw CommandException.usage(
-                    file + " is damaged, or 'shelfmark " + writer + "' did not write it; name another file", e);
+            throw CommandException.usage(file + " is damaged, or was not written by 'shelfmark " + writer + "'", e);
         } catch (IOException e) {
             throw CommandException.usage("cannot read " + file + ": " + FileErrors.reason(e), e);
         }

@@ -55,8 +55,9 @@ final class KafkaHome {
         if (versions.size() != 1 || !versions.get(0).startsWith(SUPPORTED + ".")) {
             String found =
                     versions.isEmpty() ? "no libs/kafka-metadata-*.jar" : "Kafka " + String.join(" and ", versions);
-            throw CommandException.usage("--kafka-home: " + home + " has " + found
-                    + "; the new cluster must begin on Kafka " + SUPPORTED + ", whatever the lost one ran");
+            throw CommandException.usage(
+                    "--kafka-home: " + home + " has " + found + ", but the new cluster must start on Kafka " + SUPPORTED
+                            + ", regardless of which version the lost cluster ran");
         }
     }
 
@@ -87,7 +88,7 @@ final class KafkaHome {
             Path file = Path.of(job.directory(), NodeWriter.FAILURE);
             String reason = Files.exists(file)
                     ? Files.readString(file)
-                    : "Java ended with exit code " + process.exitValue() + " on the jars in " + libs
+                    : "Java exited with code " + process.exitValue() + " when it ran the jars in " + libs
                             + "; check that installation";
             throw process.exitValue() == ExitCode.STORAGE.code()
                     ? CommandException.storage(reason, new IOException(reason))

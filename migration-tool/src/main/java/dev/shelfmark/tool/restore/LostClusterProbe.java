@@ -44,8 +44,9 @@ record LostClusterProbe(String clusterId, Brokers.Connector connector, Consumer<
             return;
         }
         if (connection.acceptsConnections()) {
-            throw CommandException.refused("cluster " + clusterId + " may still be running: something listens at "
-                    + connection + ", and may need TLS or a login; give --bootstrap-server and --command-config");
+            throw CommandException.refused(
+                    "cluster " + clusterId + " may still be running, because something is listening at " + connection
+                            + " that may need TLS or a login. Give --bootstrap-server and --command-config");
         }
         report.accept("no cluster answers at " + connection);
     }

@@ -78,10 +78,10 @@ record Node(String file, Map<String, String> settings) {
         Set<String> servers = new TreeSet<>(list("controller.quorum.bootstrap.servers"));
         if (dynamicQuorum() && servers.size() > controllers.size()) {
             controllers.forEach(servers::remove);
-            throw CommandException.usage(file + ": controller.quorum.bootstrap.servers names more controllers than"
-                    + " --nodes has. For each of " + Planner.listSome(servers)
-                    + ", add its file, or remove it from this"
-                    + " copy of the file if it is not to be a voter");
+            throw CommandException.usage(file
+                    + ": controller.quorum.bootstrap.servers lists more controllers than --nodes does. For each of "
+                    + Planner.listSome(servers)
+                    + ", either add its file or, if it should not be a voter, remove it from this copy of the file");
         }
     }
 
@@ -100,7 +100,8 @@ record Node(String file, Map<String, String> settings) {
                     "set remote.log.storage.manager.class.name");
             require(
                     get("remote.log.metadata.manager.class.name").startsWith("dev.shelfmark."),
-                    "set remote.log.metadata.manager.class.name to Shelfmark's class, or the broker finds nothing tiered");
+                    "set remote.log.metadata.manager.class.name to Shelfmark's class, or the broker will not"
+                            + " find any tiered data");
         }
         if (controller() && dynamicQuorum()) {
             require(

@@ -195,7 +195,7 @@ final class Planner {
             if (source.isAmong(choices.excluded())) {
                 note("topics left out by --exclude", both);
             } else if (source.saved == null && source.lastSegments.isEmpty()) {
-                note("topics left out, because they have no segments and are in no backup", both);
+                note("topics left out, because they have no segments and are not in the backup", both);
             } else if (seemsDeletedBeforeBackup(source) && !source.isAmong(choices.included())) {
                 note(
                         "topics left out, because they were deleted before the backup (if they were only hidden from its login,"
@@ -242,11 +242,9 @@ final class Planner {
             config.put("cleanup.policy", "delete");
             retention = suspendRetention(config);
         } else if (source.savedRecords().isEmpty()) {
-            note("topics that come back empty, because they are compacted or nothing was tiered", source.name);
+            note("topics that will be empty, because they are compacted or nothing was tiered", source.name);
         } else {
-            note(
-                    "topics that come back with the records that they had at the time of the backup, under new offsets",
-                    source.name);
+            note("topics that are restored from the records in the backup, with new offsets", source.name);
         }
         for (String key : inherited) {
             if (!retention.containsKey(key) && defaults.allGive(key, config.getOrDefault(key, ""))) {
@@ -279,8 +277,8 @@ final class Planner {
         int replicas = Math.min(wanted, brokers.size());
         if (saved == null) {
             note(
-                    "topics that are in no backup; assuming replication factor " + replicas
-                            + ", default settings, unlimited retention, and no partition after the last tiered one",
+                    "topics that are not in the backup; assuming replication factor " + replicas
+                            + ", default settings, unlimited retention, and no partitions after the last tiered one",
                     source.name);
         } else if (replicas < wanted) {
             note("topics that get fewer replicas than they had, because there are too few brokers", source.name);
@@ -299,8 +297,8 @@ final class Planner {
         if (given == null) {
             if (source.saved != null && known > saved) {
                 note(
-                        "topics that have grown since the backup, and may have had further partitions without a segment (if so, add"
-                                + " --partitions TOPIC=N)",
+                        "topics that have gained partitions since the backup, and may have had more partitions"
+                                + " without tiered segments (if so, add --partitions TOPIC=N)",
                         source.name + " (from " + saved + " to at least " + known + ")");
             }
             return known;
@@ -317,7 +315,7 @@ final class Planner {
         Plan.Log log = source.logs.computeIfAbsent(
                 number, untiered -> new TieredLog(PartitionHead.NEW, new Lineage(List.of(), saved.start())).plan());
         if (log.segments() == 0 && !source.lastSegments.isEmpty()) {
-            note("partitions that come back empty, because they have no readable segment", source.name + "-" + number);
+            note("partitions that will be empty, because they have no readable segment", source.name + "-" + number);
         }
         if (source.expired.contains(number)) {
             note("partitions whose first records have expired since the backup", source.name + "-" + number);
@@ -384,7 +382,10 @@ final class Planner {
                     continue;
                 }
                 if (saved.offset() > log.end()) {
-                    note("groups that had read records that are lost, and continue with the first new one", group);
+                    note(
+                            "groups that had already read some of the lost records, and will continue with the"
+                                    + " first new record",
+                            group);
                 }
                 if (saved.offset() < log.start()) {
                     note("groups that skip unread records, because the log starts after their offset", group);

@@ -33,11 +33,12 @@ import picocli.CommandLine.Option;
 @Command(
         name = "cluster",
         description = {
-            "Experimental. Writes the log directories from which a new cluster on Kafka 4.4 starts with the"
-                    + " tiered records of a lost cluster.",
-            "Without --yes, this is a dry run that shows the plan. The new cluster gets a new id, and the lost"
-                    + " one is closed. No object is changed. Needs the owner's privileges, and a machine that can load the"
-                    + " brokers' storage plugin."
+            "Experimental. Writes the log directories for a new Kafka 4.4 cluster, which then starts"
+                    + " with the tiered records of a lost cluster.",
+            "Without --yes, the command only shows the plan. The new cluster gets a new id, and"
+                    + " tiered storage is paused for the lost cluster. The objects in the bucket are not"
+                    + " changed. Needs the owner's privileges, and a machine that can load the brokers'"
+                    + " storage plugin."
         },
         footer = {
             "",
@@ -68,7 +69,7 @@ public final class RestoreClusterCommand extends ToolCommand {
     @Option(
             names = "--backup",
             paramLabel = "FILE",
-            description = "The last file of 'shelfmark backup'. Without it the plan says what it assumes.")
+            description = "The latest file from 'shelfmark backup'. Without a backup, the plan lists its assumptions.")
     private @Nullable Path backupFile;
 
     @Option(
@@ -83,14 +84,14 @@ public final class RestoreClusterCommand extends ToolCommand {
             names = "--kafka-home",
             required = true,
             paramLabel = "DIR",
-            description = "The Kafka that the new nodes run.")
+            description = "The Kafka installation that the new nodes will run.")
     private Path kafkaHome = Path.of("");
 
     @Option(
             names = "--to",
             required = true,
             paramLabel = "DIR",
-            description = "Where to write; must be empty or not exist.")
+            description = "The output directory, which must be empty or not exist yet.")
     private Path to = Path.of("");
 
     @Option(
@@ -112,33 +113,33 @@ public final class RestoreClusterCommand extends ToolCommand {
             names = "--partitions",
             split = ",",
             paramLabel = "TOPIC=N",
-            description = "How many partitions a topic had, if that is more than the plan knows of.")
+            description = "The number of partitions that a topic had, if the plan shows too few.")
     private Map<String, Integer> partitionCounts = new HashMap<>();
 
     @Option(
             names = "--accept-gaps",
-            description = "Restore partitions that lack segments in the middle or at the start, too.")
+            description = "Also restore partitions that are missing segments at the start or in the middle.")
     private boolean acceptGaps;
 
     @Option(
             names = "--accept-later-start",
-            description =
-                    "Restore partitions that start later than in the backup, although neither the catalogue nor the saved retention explains that.")
+            description = "Also restore partitions that start at a later offset than in the backup, even if"
+                    + " neither the catalogue nor the saved retention explains why.")
     private boolean acceptLaterStart;
 
     @Option(
             names = "--scram-file",
             paramLabel = "FILE",
-            description =
-                    "The SCRAM users of nodes and clients, which no backup has: on each line a value as for 'kafka-storage.sh format --add-scram'.")
+            description = "A file with the SCRAM users of nodes and clients, because backups do not include them."
+                    + " Each line is a value for 'kafka-storage.sh format --add-scram'.")
     private @Nullable Path scramFile;
 
     @Option(
             names = "--wait",
             paramLabel = "DURATION",
             defaultValue = "15s",
-            description =
-                    "How long to wait for a heartbeat of the old brokers; at least twice their cluster.state.poll.ms. The default is ${DEFAULT-VALUE}.")
+            description = "How long to wait for a heartbeat from the old brokers. Choose at least twice their"
+                    + " cluster.state.poll.ms. The default is ${DEFAULT-VALUE}.")
     private Duration silence = Duration.ZERO;
 
     @Mixin
@@ -168,14 +169,16 @@ public final class RestoreClusterCommand extends ToolCommand {
                         + "; stop its nodes, and discard their directories"));
         acceptedLoss().requireCovers(restore.proposal());
         if (lost.state() == ClusterState.READY) {
-            err().println("warning: this plan trusts the database. If that is a backup, later segments are lost unless"
-                    + " you first run 'shelfmark repair' with the bucket (docs/guides/restore.md)");
+            err().println("warning: this plan assumes that the database is up to date. If you restored it from a"
+                    + " backup, first run 'shelfmark repair' with --bucket, or the later segments will be lost"
+                    + " (docs/guides/restore.md)");
         }
         if (confirmation.isGiven()) {
             restore.execute(context(), progress());
             showNextSteps(restore.proposal().plan(), request.nodes());
         } else {
-            err().println("nothing was changed; add --yes to write the directories and close cluster " + clusterId);
+            err().println("nothing was changed; add --yes to write the directories and pause tiered storage in cluster "
+                    + clusterId);
         }
     }
 
@@ -227,7 +230,7 @@ public final class RestoreClusterCommand extends ToolCommand {
     private void requireEmptyDirectory() {
         String[] entries = to.toFile().list();
         if (Files.exists(to) && (entries == null || entries.length > 0)) {
-            throw CommandException.usage("--to: " + to + " is not an empty directory; name a new one");
+            throw CommandException.usage("--to: " + to + " is not an empty directory; choose a new one");
         }
     }
 
@@ -258,7 +261,7 @@ public final class RestoreClusterCommand extends ToolCommand {
                                 + Instant.ofEpochMilli(backup.takenAtMs())));
         proposal.notes().forEach(err()::println);
         if (!proposal.gaps().isEmpty()) {
-            err().println("gaps, which consumers do not get past by themselves: " + Planner.listSome(proposal.gaps()));
+            err().println("gaps at which consumers will get stuck: " + Planner.listSome(proposal.gaps()));
         }
         if (!proposal.missingStarts().isEmpty()) {
             err().println("in the backup, but before the first readable segment: "
@@ -267,8 +270,8 @@ public final class RestoreClusterCommand extends ToolCommand {
     }
 
     private void showNextSteps(Plan plan, List<Node> nodes) {
-        err().println("cluster " + clusterId + " is closed, and the new cluster is " + plan.clusterId()
-                + ". Copy into empty directories, with hidden files:");
+        err().println("tiered storage is paused in cluster " + clusterId + ", and the new cluster is "
+                + plan.clusterId() + ". Copy the following into empty directories, including hidden files:");
         for (Node node : nodes) {
             for (String directory : node.directories()) {
                 err().println("  " + node.written(to, directory) + "/. to " + directory + " on node " + node.id());

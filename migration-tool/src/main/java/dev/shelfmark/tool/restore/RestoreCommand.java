@@ -10,15 +10,14 @@ import picocli.CommandLine.Command;
         name = "restore",
         subcommands = {RestoreClusterCommand.class, RestoreFinishCommand.class, RestoreTopicCommand.class},
         synopsisSubcommandLabel = "COMMAND",
-        description =
-                "Restores a Kafka cluster that has lost all its disks (docs/guides/restore.md), or a deleted topic"
-                        + " (docs/guides/restore-topic.md), from the bucket.",
+        description = "Restores data from the bucket, either for a Kafka cluster that has lost all its disks"
+                + " (docs/guides/restore.md) or for a deleted topic (docs/guides/restore-topic.md).",
         footer = {"", "Example:", "  shelfmark restore cluster --help"})
 public final class RestoreCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         throw CommandException.usage(
-                "name a step: 'shelfmark restore cluster' before the new nodes start, or 'shelfmark restore finish' afterwards;"
-                        + " or 'shelfmark restore topic' for a deleted topic");
+                "a subcommand is missing. Run 'shelfmark restore cluster' before the new nodes start and"
+                        + " 'shelfmark restore finish' afterwards, or 'shelfmark restore topic' for a deleted topic");
     }
 }

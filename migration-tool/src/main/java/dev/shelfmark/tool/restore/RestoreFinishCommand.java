@@ -20,8 +20,12 @@ import picocli.CommandLine.Option;
 @Command(
         name = "finish",
         description = {
-            "Checks that the new cluster started from the restored directories, commits the saved group offsets, writes the saved records, aborts transactions whose end was lost, opens the catalogue, and reads the first and last tiered record of each partition.",
-            "Keep clients away until it has succeeded. Running it again is harmless. Needs the owner's privileges, and a super user of Kafka."
+            "Completes the restore of a cluster. The command checks that the new cluster started"
+                    + " from the restored directories, commits the saved group offsets, writes the saved"
+                    + " records, and aborts transactions whose end was lost. It then resumes tiered storage,"
+                    + " and reads the first and last tiered record of each partition as a test.",
+            "Keep clients away until the command has succeeded. It is safe to run it again. Needs"
+                    + " the owner's privileges and a Kafka super user."
         },
         footer = {"", "Example:", "  shelfmark restore finish --from restored"})
 public final class RestoreFinishCommand extends ToolCommand {
@@ -29,13 +33,14 @@ public final class RestoreFinishCommand extends ToolCommand {
             names = "--from",
             required = true,
             paramLabel = "DIR",
-            description = "What 'shelfmark restore cluster' wrote.")
+            description = "The directory that 'shelfmark restore cluster' wrote.")
     private Path from = Path.of("");
 
     @Option(
             names = "--resume-retention",
-            description =
-                    "Give the topics their saved retention.ms and retention.bytes, unless these were changed after the restore. Brokers then delete what has expired; a run without this option shows how much.")
+            description = "Restore each topic's saved retention.ms and retention.bytes, unless you have changed"
+                    + " them since the restore. Brokers then delete the expired segments, so run the command"
+                    + " without this option first to see how much that is.")
     private boolean resumeRetention;
 
     @Option(
@@ -129,7 +134,7 @@ public final class RestoreFinishCommand extends ToolCommand {
             cluster.resumeRetention(changes);
             report("resumed the retention of " + Formats.count(limiting.size(), "topic"));
         } else if (!limiting.isEmpty()) {
-            report("retention is still suspended; --resume-retention sets these limits");
+            report("retention is still suspended; add --resume-retention to apply these limits");
         }
     }
 

@@ -78,7 +78,7 @@ final class RestoredCluster {
         String clusterId = callWithRetries(
                 "read the cluster's id", () -> admin.describeCluster().clusterId());
         if (!clusterId.equals(plan.clusterId())) {
-            throw CommandException.refused("the brokers form cluster " + clusterId + ", not the restored cluster "
+            throw CommandException.refused("the brokers belong to cluster " + clusterId + ", not the restored cluster "
                     + plan.clusterId() + "; correct --bootstrap-server or --from");
         }
         Set<String> ids = callWithRetries(
@@ -130,13 +130,15 @@ final class RestoredCluster {
         absent.removeAll(runningBrokers());
         if (absent.isEmpty()) {
             return CommandException.refused(
-                    noLeader + ", although all their brokers run. So the broker that started last"
-                            + " was formatted, had incomplete directories, or could not register at its first start"
+                    noLeader + ", although all of their brokers are running. This means that the broker that started"
+                            + " last was formatted, had incomplete directories, or could not register at its first start"
                             + START_AGAIN);
         }
-        return CommandException.refused(noLeader + ", because these brokers do not run: " + Planner.listSome(absent)
-                + ". Start them from their restored directories. If you cannot, elect other replicas with"
-                + " 'kafka-leader-election.sh --election-type unclean --all-topic-partitions'. Then run this again");
+        return CommandException.refused(
+                noLeader + ", because these brokers are not running: " + Planner.listSome(absent)
+                        + ". Start them from their restored directories. If you cannot, elect other replicas with"
+                        + " 'kafka-leader-election.sh --election-type unclean --all-topic-partitions'. Then"
+                        + " run this again");
     }
 
     private List<Integer> runningBrokers() {
@@ -188,10 +190,10 @@ final class RestoredCluster {
                         + Formats.count(topic.records().size(), "saved record"));
                 long unsaved = CompactedRecords.countUnsaved(kafka, topic);
                 if (unsaved > 0) {
-                    report.accept(
-                            "warning: " + topic.name() + ": a client has written " + Formats.count(unsaved, "record")
-                                    + " too early, such as a schema under an id that was taken. Saved records have replaced those"
-                                    + " with the same key; check the others, and restart that client");
+                    report.accept("warning: " + topic.name() + ": a client wrote " + Formats.count(unsaved, "record")
+                            + " before the restore had finished, which may for example have reused a schema id. The"
+                            + " saved records have replaced those with the same key. Check the remaining records, and"
+                            + " restart that client");
                 }
             }
         }
@@ -216,8 +218,8 @@ final class RestoredCluster {
         }
         if (!wrong.isEmpty()) {
             throw CommandException.refused("the leaders of " + Planner.listSome(wrong)
-                    + " lack their restored logs and would delete the tiered segments, so the catalogue stays closed"
-                    + START_AGAIN);
+                    + " lack their restored logs and would delete the tiered segments, so tiered storage"
+                    + " remains paused" + START_AGAIN);
         }
     }
 
@@ -229,7 +231,7 @@ final class RestoredCluster {
     }
 
     /**
-     * Commits the saved offsets, and overwrites any that a group has. While the catalogue is closed no consumer can
+     * Commits the saved offsets, and overwrites any that a group has. While tiered storage is paused no consumer can
      * read a tiered record, so a consumer that connected early has skipped the tiered records. Returns how many groups
      * were changed.
      */
@@ -331,8 +333,9 @@ final class RestoredCluster {
         while (!waiting.isEmpty()) {
             if (deadline.passed()) {
                 throw CommandException.kafka(
-                        "the brokers serve no tiered record of " + Planner.listSome(waiting.keySet())
-                                + "; their logs say why. Check their access to the catalogue and the bucket, and run this again",
+                        "the brokers did not return any tiered records of " + Planner.listSome(waiting.keySet())
+                                + ". Look for the reason in their logs, check their access to the catalogue and the"
+                                + " bucket, and run this again",
                         null);
             }
             showStep("reading " + partitions.get(0).name());
@@ -376,7 +379,8 @@ final class RestoredCluster {
         // Kafka has no conditional change, and the forecast for a large cluster takes a while.
         if (!Set.copyOf(planRetention()).containsAll(planned)) {
             throw CommandException.refused(
-                    "someone has just changed a topic's retention, so none was resumed; run this again");
+                    "someone has just changed a topic's retention, so retention was not resumed for any"
+                            + " topic; run this again");
         }
         List<Map<ConfigResource, Collection<AlterConfigOp>>> requests =
                 KafkaClients.batches(planned, KafkaClients.PER_REQUEST).stream()

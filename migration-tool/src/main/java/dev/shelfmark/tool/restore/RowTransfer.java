@@ -47,7 +47,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /**
- * Copies the rows of the lost cluster to the new cluster's id. The lost cluster stays closed, so an old broker that comes
+ * Copies the rows of the lost cluster to the new cluster's id. The lost cluster stays paused, so an old broker that comes
  * back can neither join the new cluster, nor change the new cluster's rows, nor close its catalogue.
  */
 final class RowTransfer {
@@ -92,9 +92,9 @@ final class RowTransfer {
                 && (lost.condition() == CatalogueCondition.RECONCILED
                         || lost.condition() == CatalogueCondition.REPLACED);
         if (lost.state() != ClusterState.READY && !reconciled) {
-            throw CommandException.refused(
-                    "cluster " + lost.clusterId() + " is " + StateMeaning.name(lost.state())
-                            + ", so its catalogue may lack segments; first run 'shelfmark repair' with the bucket until it succeeds (docs/guides/restore.md)");
+            throw CommandException.refused("cluster " + lost.clusterId() + " is " + StateMeaning.name(lost.state())
+                    + ", so its catalogue may lack segments. First run 'shelfmark repair' with --bucket until"
+                    + " it succeeds (docs/guides/restore.md)");
         }
         List<String> refusals =
                 Refusals.read(administration, lost.clusterId(), context.now()).ofCatalogue();
@@ -112,9 +112,9 @@ final class RowTransfer {
         QuarantineStatus quarantineStatus = QuarantineStatus.read(administration, clusterId);
         Optional<String> why = quarantineStatus.describeQuarantines(store.listing());
         if (why.isPresent()) {
-            throw CommandException.refused(
-                    why.get() + ". So the catalogue of cluster " + clusterId + " may lack segments;"
-                            + " first close it, and run 'shelfmark repair' with the bucket until it succeeds (docs/guides/restore.md)");
+            throw CommandException.refused(why.get() + ". The catalogue of cluster " + clusterId
+                    + " may therefore lack segments. First set the cluster to restoring, and run 'shelfmark"
+                    + " repair' with --bucket until it succeeds (docs/guides/restore.md)");
         }
     }
 
@@ -280,7 +280,7 @@ final class RowTransfer {
     }
 
     /**
-     * Closes the lost cluster, and registers the new one with the planned segments. The new cluster stays closed until
+     * Closes the lost cluster, and registers the new one with the planned segments. The new cluster stays paused until
      * {@link #open}.
      */
     void handOver(ClusterRecord lost, Plan plan, Planner planner) {

@@ -6,7 +6,7 @@ import dev.shelfmark.tool.storage.reader.Lineage;
 import java.util.List;
 import java.util.NavigableMap;
 
-/** What the catalogue has of a lost partition: its head, and the log that its segments form. */
+/** What the catalogue has of a lost partition: its summary, and the log that its segments form. */
 record TieredLog(PartitionHead head, Lineage lineage) {
     /**
      * How far the new leader epoch lies above the last tiered epoch. Kafka drops every epoch of a log that is not below

@@ -53,12 +53,12 @@ final class ExplainCommandTest {
         assertThat(explain(""))
                 .contains(
                         "the active segment (1.0 MiB) has not rolled",
-                        "by segment.ms with a record in 3 d",
+                        "segment.ms with the first record that arrives in 3 d",
                         "8 and 41 more",
-                        "4 d of data stay on disk only because",
+                        "4 d of data remain on disk only because",
                         "9.4 GiB in 150 segments",
-                        "50.0 MiB of it not tiered",
-                        "(offsets 0 to 99) is deleted in 9 d 23 h");
+                        "of which 50.0 MiB is not tiered",
+                        "(offsets 0 to 99) will be deleted in 9 d 23 h");
     }
 
     @Test
@@ -88,7 +88,7 @@ final class ExplainCommandTest {
     void aRecordFromTheFutureKeepsAllLaterSegments() {
         partition(0, -1_000);
         assertThat(explain("--retention 1d"))
-                .contains("keeps all later segments", "with offset 100", "would delete 0 B");
+                .contains("prevents all later segments from expiring", "with offset 100", "would delete 0 B");
     }
 
     @Test
@@ -118,7 +118,7 @@ final class ExplainCommandTest {
     void explainWithoutBrokersSaysWhatIsUnknown() {
         partition(0, 20);
         assertThat(shell.runConfigured("explain orders --output json").exits(0).out())
-                .contains("192.0 MiB in 3 segments", "The brokers were not asked");
+                .contains("192.0 MiB in 3 segments", "Without the brokers, the command cannot show");
         assertThat(shell.runConfigured("explain ordres").exits(1).err())
                 .contains("add --bootstrap-server", "did you mean 'orders'?");
     }
@@ -151,8 +151,8 @@ final class ExplainCommandTest {
         newestMs = NOW + 365 * DAY;
         partition(0, 20);
         assertThat(explain(""))
-                .contains("2027-05-03 10:15:30 UTC, in the future")
-                .doesNotContain("rolls after", "Set segment.ms");
+                .contains("2027-05-03 10:15:30 UTC, which is in the future")
+                .doesNotContain("also roll after", "Set segment.ms");
     }
 
     @Test
@@ -173,7 +173,7 @@ final class ExplainCommandTest {
         shell.brokers.latestTiered.put(new TopicPartition("orders", 0), 305L);
 
         assertThat(explain(""))
-                .contains("AT RISK: the leader counts offsets 300 to 305", "local.retention.bytes to -2");
+                .contains("AT RISK: the leader considers offsets 300 to 305", "local.retention.bytes to -2");
     }
 
     @Test

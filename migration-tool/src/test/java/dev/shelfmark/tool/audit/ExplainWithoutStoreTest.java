@@ -49,15 +49,15 @@ final class ExplainWithoutStoreTest {
                 .startsWith("source Read from __remote_log_metadata")
                 .contains(
                         "128.0 MiB in 2 segments",
-                        "leave the disk by local.retention.ms in 18 h",
-                        "Tiering frees no disk")
+                        "will be deleted from disk in 18 h",
+                        "Tiering does not free any disk space")
                 .doesNotContain("SILENT", "CLOSED");
     }
 
     @Test
     void localRetentionBySizeKeepsWholeSegments() {
         log(100, 65 * MIB, "local.retention.bytes=" + 32 * MIB);
-        assertThat(explain()).contains("when the partition has 32.0 MiB on disk without them");
+        assertThat(explain()).contains("once the partition has another 32.0 MiB on disk");
 
         log(0, 129 * MIB, "local.retention.bytes=" + 32 * MIB);
         assertThat(explain()).contains("offsets 0 to 99 are tiered, and due for deletion from disk");
@@ -77,21 +77,21 @@ final class ExplainWithoutStoreTest {
 
         assertThat(explain())
                 .contains(
-                        "the replica on broker 2 has 60.0 MiB more than the leader",
-                        "rolls its segments at other offsets");
+                        "the replica on broker 2 is 60.0 MiB larger than the leader",
+                        "rolls its segments at different offsets");
     }
 
     @Test
     void uploadsThatNeverBeginOrFailOrHangAreToldApart() {
         log(200, 900 * MIB);
-        assertThat(explain()).contains("STALLED", "broker 1 begins no upload");
+        assertThat(explain()).contains("STALLED", "broker 1 has not started an upload");
 
         upload(200, 3 * HOUR);
         upload(200, 2 * HOUR, DELETE_SEGMENT_STARTED, DELETE_SEGMENT_FINISHED);
         assertThat(explain()).contains("the upload of offsets 200 to 299 did not finish");
 
         upload(200, HOUR);
-        assertThat(explain()).contains("the upload of offsets 200 to 299 hangs on broker 1");
+        assertThat(explain()).contains("the upload of offsets 200 to 299 is hanging on broker 1");
 
         upload(200, 1_000, DELETE_SEGMENT_STARTED, DELETE_SEGMENT_FINISHED);
         assertThat(explain()).contains("has failed at least 4 times", "Error occurred while copying");
@@ -122,7 +122,7 @@ final class ExplainWithoutStoreTest {
     void anOutdatedOrMissingMetadataTopicExplainsNoTieredTopic() {
         log(200, MIB);
         shell.brokers.write(1, "Shelfmark fence: ".getBytes(StandardCharsets.US_ASCII));
-        assertThat(run().exits(1).err()).contains("is migrated already", "--config");
+        assertThat(run().exits(1).err()).contains("has already been migrated", "--config");
 
         shell.brokers = new MemoryBrokers(Shell.CLUSTER, 3);
         log(200, MIB);

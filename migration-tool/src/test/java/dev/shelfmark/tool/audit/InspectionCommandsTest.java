@@ -163,7 +163,7 @@ final class InspectionCommandsTest {
     void noLookupInAPartitionThatIsDeleted() {
         orders.commit(
                 new PartitionHead(9, "orders", 3, 99, PartitionDeletion.DELETE_PARTITION_FINISHED, new TreeMap<>()));
-        assertThat(lookup("--timestamp", "2h").exits(1).err()).contains("no segment answers");
+        assertThat(lookup("--timestamp", "2h").exits(1).err()).contains("no segment matches");
     }
 
     private Result lookup(String... more) {
@@ -189,21 +189,22 @@ final class InspectionCommandsTest {
                                 .contains("the latest upload"),
                         line -> assertThat(line)
                                 .startsWith("false," + TextualId.of(twoEpochs.segmentId()))
-                                .contains("in epoch 4 was finished later"));
+                                .contains("in epoch 4 finished uploading later"));
 
         Result other = lookup("--offset", "160", "--epoch", "3").exits(1);
-        assertThat(other.out()).contains("its epoch 3 spans 100 to 149 only", "it has no epoch 3");
-        assertThat(other.err()).contains("no segment answers");
+        assertThat(other.out()).contains("its epoch 3 only covers offsets 100 to 149", "does not contain epoch 3");
+        assertThat(other.err()).contains("no segment matches");
 
-        assertThat(lookup("--offset", "250").exits(1).out()).contains("not readable: it is COPY_SEGMENT_STARTED");
-        assertThat(lookup("--offset", "5000").err()).contains("no segment answers");
+        assertThat(lookup("--offset", "250").exits(1).out())
+                .contains("not readable, because its state is COPY_SEGMENT_STARTED");
+        assertThat(lookup("--offset", "5000").err()).contains("no segment matches");
     }
 
     @Test
     void lookupFindsASegmentByTimestamp() {
         assertThat(lookup("--timestamp", "2h").exits(0).out())
-                .contains("true," + TextualId.of(twoEpochs.segmentId()), "the first of epoch 3");
-        assertThat(lookup("--timestamp", "2026-05-03T10:00:00Z").exits(1).err()).contains("no segment answers");
+                .contains("true," + TextualId.of(twoEpochs.segmentId()), "the first segment of epoch 3");
+        assertThat(lookup("--timestamp", "2026-05-03T10:00:00Z").exits(1).err()).contains("no segment matches");
     }
 
     @Test

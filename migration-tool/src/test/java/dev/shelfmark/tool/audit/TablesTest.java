@@ -98,9 +98,7 @@ final class TablesTest {
     @Test
     void theReasonsOfARepairAreNeverCut() {
         assertThat(shell.runConfigured("repair").out())
-                .contains(
-                        LONG,
-                        "begun by broker 7; no leader is known, so it may continue (--bootstrap-server asks for the leader)");
+                .contains(LONG, "started by broker 7; it may still be running, because the leader is unknown");
     }
 
     @Test
@@ -173,7 +171,7 @@ final class TablesTest {
 
         assertThat(result.out().lines().map(line -> line.replaceAll(" +", " ").strip()))
                 .contains("sized 1.0 GiB 0.02", LONG);
-        assertThat(result.err()).contains("without REMOTE_SIZE leave STORED unknown in 2 rows");
+        assertThat(result.err()).contains("STORED is unknown in 2 rows, because some segments have no REMOTE_SIZE");
         Path folder = Files.createDirectories(
                 directory.resolve("bucket/sized-" + TextualId.of(sized.key().topicId()) + "/0"));
         Files.write(

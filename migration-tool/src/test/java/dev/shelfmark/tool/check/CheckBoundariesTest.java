@@ -180,7 +180,7 @@ final class CheckBoundariesTest {
                 .singleElement()
                 .asString()
                 .endsWith(",HEAD_MISMATCH")
-                .contains("version 1, one segment at 2");
+                .contains("version 1, but one segment is at version 2");
     }
 
     @Test
@@ -190,7 +190,7 @@ final class CheckBoundariesTest {
                 .singleElement()
                 .asString()
                 .endsWith(",HEAD_MISMATCH")
-                .contains("version 1, one segment at 2");
+                .contains("version 1, but one segment is at version 2");
     }
 
     @Test

@@ -74,7 +74,7 @@ final class CheckCommandTest {
                 .startsWith(cause.kind() + ",")
                 .endsWith("," + cause)
                 .contains(facts);
-        assertThat(result.err()).contains("1 x " + cause, cause.kind().advice());
+        assertThat(result.err()).contains("1 x " + cause.kind(), cause.kind().advice());
         assertThat(result.exit()).isEqualTo(1);
     }
 
@@ -157,7 +157,7 @@ final class CheckCommandTest {
         AuditFixture isOurs = healthy();
         PartitionHead head = isOurs.head();
         isOurs.headOf(head.liveSegments() + 1, head.maxOffsetSpan(), Map.of());
-        finds(FindingCause.HEAD_MISMATCH, "counts 7 live segments, there are 6");
+        finds(FindingCause.HEAD_MISMATCH, "counts 7 live segments, but there are 6");
     }
 
     @Test
@@ -165,7 +165,7 @@ final class CheckCommandTest {
         AuditFixture isOurs = healthy();
         PartitionHead head = isOurs.head();
         isOurs.headOf(head.liveSegments(), 42, Map.of());
-        finds(FindingCause.HEAD_MISMATCH, "span of 42");
+        finds(FindingCause.HEAD_MISMATCH, "spans 42 offsets");
     }
 
     @Test
@@ -189,7 +189,7 @@ final class CheckCommandTest {
         AuditFixture.of(shell.store(), "deleted well", 0)
                 .put(AuditFixture.segment(DELETE_SEGMENT_FINISHED, 0, 99, Map.of(1, 0L), Duration.ofDays(2)));
         assertThat(check("--bootstrap-server", "here:1").exits(4).err())
-                .contains("no topic")
+                .contains("cannot see any topics")
                 .hasLineCount(1);
 
         shell.topic(kept.key().topicId(), "kept", -1);
@@ -305,9 +305,9 @@ final class CheckCommandTest {
         shell.store().putRegistration(Shell.CLUSTER, 3, Shell.refusing(Shell.NOW, "another process works"));
         shell.store().putRegistration(Shell.CLUSTER, 4, Shell.refusing(Shell.NOW.minusSeconds(600), "long ago"));
 
-        finds(FindingCause.CLOSED_BROKER, "broker 3 stays closed: another process works");
+        finds(FindingCause.CLOSED_BROKER, "paused in a process of broker 3: another process works");
         assertThat(shell.runConfigured("state").exits(0).err())
-                .contains("broker 3 stays closed")
+                .contains("paused in a process of broker 3")
                 .doesNotContain("long ago");
     }
 

@@ -32,7 +32,7 @@ final class CoverageTest extends TieredCluster {
         brokerRefuses();
 
         assertThat(repair(" --yes").exits(1).terminal())
-                .contains("ONLY_LOCAL", "offsets 100 to 299", "local.retention.ms", "would stay closed")
+                .contains("ONLY_LOCAL", "offsets 100 to 299", "local.retention.ms", "could not resume it")
                 .doesNotContain(SKIP);
         shell.runConfigured("repair --yes --wait 0s --no-bucket-check" + BROKERS)
                 .exits(1);

@@ -13,31 +13,12 @@ import org.junit.jupiter.api.Test;
 final class FindingTypeTest {
 
     private static final Path PAGE = Path.of("..", "docs", "reference", "findings.md");
-    private static final String CAUSES = """
-
-            ## Causes
-            The field `cause` says what exactly was found, and decides the severity. A *loss* means that records cannot be read.
-            An *error* means that brokers do not work as they should. A *warning* can wait.
-
-            | kind | cause | severity | what was found |
-            |---|---|---|---|
-            """;
     private static final String BEGIN = "<!-- kinds: generated -->\n";
 
     @Test
-    void aCauseHasAMeaningOfItsOwnUnlessItIsTheOnlyOneOfItsKind() {
-        for (FindingType kind : FindingType.values()) {
-            assertThat(kind.causes())
-                    .as("%s", kind)
-                    .isNotEmpty()
-                    .allMatch(
-                            cause -> cause.meaning().isEmpty() == (kind.causes().size() == 1));
-        }
-    }
-
-    @Test
     void documentedKindsMatchTheCode() throws IOException {
-        StringBuilder table = new StringBuilder("| kind | what it is | what to do | command |\n|---|---|---|---|\n");
+        StringBuilder table = new StringBuilder(
+                "| kind | severity | what it means | what to do | command |\n|---|---|---|---|---|\n");
         for (FindingType kind : FindingType.values()) {
             String commands = kind.causes().stream()
                     .map(FindingCause::command)
@@ -45,14 +26,14 @@ final class FindingTypeTest {
                     .distinct()
                     .map(command -> "`" + command + "`")
                     .collect(Collectors.joining(", "));
-            table.append("| `%s` | %s | %s | %s |\n".formatted(kind, kind.meaning(), kind.advice(), commands));
-        }
-        table.append(CAUSES);
-        for (FindingType kind : FindingType.values()) {
-            for (FindingCause cause : kind.causes()) {
-                String severity = cause.severity().name().toLowerCase(Locale.ROOT);
-                table.append("| `%s` | `%s` | %s | %s |\n".formatted(kind, cause, severity, cause.meaning()));
-            }
+            String severities = kind.causes().stream()
+                    .map(FindingCause::severity)
+                    .distinct()
+                    .sorted()
+                    .map(severity -> severity.name().toLowerCase(Locale.ROOT))
+                    .collect(Collectors.joining(", "));
+            table.append("| `%s` | %s | %s | %s | %s |\n"
+                    .formatted(kind, severities, kind.meaning(), kind.advice(), commands));
         }
         String page = Files.readString(PAGE);
         String expected = page.substring(0, page.indexOf(BEGIN))

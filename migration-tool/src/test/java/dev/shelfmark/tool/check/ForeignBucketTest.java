@@ -48,7 +48,8 @@ final class ForeignBucketTest extends TieredCluster {
         Files.move(topic, topic.resolveSibling("eu-" + topic.getFileName()));
         localStart(100);
 
-        assertThat(repair(" --yes").exits(1).err()).contains("has no segment", "such as prod/eu-orders-");
+        assertThat(repair(" --yes").exits(1).err())
+                .contains("does not contain any segments", "such as prod/eu-orders-");
         assertThat(state()).isNull();
 
         assertThat(repair(" --yes --prefix prod/eu-").exits(0).err()).contains("repaired 1", "is ready");
@@ -73,7 +74,7 @@ final class ForeignBucketTest extends TieredCluster {
         upload(segment(start, start + 99));
 
         assertThat(repair(" --yes --each --wide" + LOSE).exits(0).terminal())
-                .contains(attacks.size() + " x UNREADABLE_SEGMENT", "is ready", "[2J")
+                .contains(attacks.size() + " x DAMAGED_SEGMENT", "is ready", "[2J")
                 .doesNotContain("\u001b", "\0");
 
         assertThat(rows()).map(SegmentRecord::startOffset).containsExactly(0L, start);
@@ -89,7 +90,7 @@ final class ForeignBucketTest extends TieredCluster {
             String repair = WITHOUT_BROKERS + " --bucket s3://bucket/prod/ --bucket-endpoint " + s3.endpoint();
 
             assertThat(shell.runConfigured(repair).exits(1).terminal())
-                    .contains("1 x UNRECOVERED_SEGMENT", "is archived", LOSE);
+                    .contains("1 x DAMAGED_SEGMENT", "is archived", LOSE);
             shell.runConfigured(repair + LOSE).exits(0);
 
             s3.archived.clear();
@@ -105,7 +106,7 @@ final class ForeignBucketTest extends TieredCluster {
         upload(at(Shell.NOW, segment(100, 199)), "log");
 
         assertThat(offline(WITHOUT_BROKERS).exits(0).terminal())
-                .contains("2 x UNREADABLE_SEGMENT", "prod/orders-")
+                .contains("2 x DAMAGED_SEGMENT", "prod/orders-")
                 .doesNotContain("ORPHAN");
     }
 }

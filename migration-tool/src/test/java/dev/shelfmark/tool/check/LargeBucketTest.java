@@ -107,7 +107,7 @@ final class LargeBucketTest extends TieredCluster implements ObjectStorage {
                         directory)) {
             checker.listBucket(index);
             checker.checkPartitions(
-                    CheckScope.all(CatalogueMode.CLOSED),
+                    CheckScope.all(CatalogueMode.PAUSED),
                     findings -> missing.addAndGet(findings.stream()
                             .filter(finding -> finding.cause() == FindingCause.MISSING_ROW)
                             .count()));

@@ -148,7 +148,7 @@ final class SafeguardsTest extends TieredCluster {
                         test -> test.shell.brokers.denied.add(AclOperation.READ),
                         test -> test.shell.brokers.denied.clear()),
                 new Row(
-                        "no brokers are named",
+                        "no brokers are configured",
                         null,
                         "cutover marker was not examined",
                         test -> test.brokers = "",
@@ -216,8 +216,8 @@ final class SafeguardsTest extends TieredCluster {
     @Test
     void checkNamesThePartsThatWereNotConfigured() {
         assertThat(check().exits(0).err()).doesNotContain("note");
-        assertThat(shell.runConfigured("check" + BROKERS).exits(0).err()).contains("note: no bucket");
-        assertThat(offline("check").exits(0).err()).contains("note: no brokers");
+        assertThat(shell.runConfigured("check" + BROKERS).exits(0).err()).contains("no bucket is configured");
+        assertThat(offline("check").exits(0).err()).contains("no brokers are configured");
     }
 
     @Test

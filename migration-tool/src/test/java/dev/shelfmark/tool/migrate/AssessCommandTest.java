@@ -98,12 +98,13 @@ class AssessCommandTest extends MigratingCluster {
 
         Path report = directory.resolve("report.html");
         String screen = assess("--report", report.toString()).exits(0).out();
-        assertThat(screen).contains("orders: 2.0 KiB in 2 segments", "1 INCOMPLETE_ROW", "Kafka's default will do");
+        assertThat(screen)
+                .contains("orders: 2.0 KiB in 2 segments", "1 INCOMPLETE_ROW", "Kafka's default is sufficient");
         assertThat(screen.lines()).hasSizeLessThan(25);
         assertThat(report).content().contains("INCOMPLETE_ROW", "shelfmark assess");
         assertThat(report)
                 .content()
-                .contains("default will do", "broker 1: about", "a month on demand", "stands in the way");
+                .contains("default is sufficient", "broker 1: about", "a month on demand", "no obstacles in Kafka");
     }
 
     @Test
@@ -116,7 +117,7 @@ class AssessCommandTest extends MigratingCluster {
 
         shell.brokers.topics.put(ORDERS.topicId(), MemoryBrokers.tiered("orders", "retention.bytes=1000000"));
         assertThat(assess().exits(0).out())
-                .contains("Kafka's default will do", "Risk: retention.bytes is set on 1 tiered topic");
+                .contains("Kafka's default is sufficient", "Risk: retention.bytes is set on 1 tiered topic");
         assertThat(json(0).get("topicsWithRetentionBytes").asLong()).isEqualTo(1);
     }
 
@@ -138,7 +139,9 @@ class AssessCommandTest extends MigratingCluster {
                                 .exits(0)
                                 .out())
                         .size());
-        assertThat(assess().exits(1).err()).contains("is migrated already").hasLineCount(1);
+        assertThat(assess().exits(1).err())
+                .contains("has already been migrated")
+                .hasLineCount(1);
     }
 
     @Test

@@ -175,7 +175,7 @@ final class ComparisonTest {
             ImportFixture catalogue = imported((head, rows) ->
                     head.with(head.version() + writes.getAndAdd(rows.isEmpty() ? 0 : 1), head.storedOffsets()));
 
-            assertThatThrownBy(catalogue::verify).hasMessageContaining("orders-1, to which someone else writes");
+            assertThatThrownBy(catalogue::verify).hasMessageContaining("orders-1, which another process is writing to");
             assertThat(rollbackPass(catalogue)).isFalse();
         }
 

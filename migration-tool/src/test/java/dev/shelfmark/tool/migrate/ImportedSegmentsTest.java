@@ -141,6 +141,6 @@ class ImportedSegmentsTest {
 
         assertThatThrownBy(() -> imported.read(KEY, Set.of(id(1)), unused -> {}))
                 .isInstanceOf(CommandException.class)
-                .hasMessageContaining("changed by someone else");
+                .hasMessageContaining("another process is changing");
     }
 }

@@ -51,7 +51,7 @@ class MigrateCommandTest extends MigratingCluster {
                         "verified",
                         "waiting: the broker restarts",
                         "verified",
-                        "no broker writes",
+                        "all brokers have stopped writing",
                         "verified",
                         "marked as out of date",
                         "every running broker uses the catalogue");
@@ -105,7 +105,7 @@ class MigrateCommandTest extends MigratingCluster {
             }
         };
 
-        assertThat(migrate().exits(1).err()).contains("someone else changed", "is bridged");
+        assertThat(migrate().exits(1).err()).contains("another process has changed", "is bridged");
         assertThat(fenced()).isEmpty();
     }
 
@@ -196,10 +196,12 @@ class MigrateCommandTest extends MigratingCluster {
 
         String error = result.err().substring(result.err().indexOf("shelfmark: error:"));
         assertThat(error)
-                .contains("given up; the cluster is importing again", "broker 2 has not acknowledged draining_to_ready")
-                .contains("waits for 2 writes that are under way");
+                .contains(
+                        "gave up, and the cluster is importing again",
+                        "broker 2 has not acknowledged draining_to_ready")
+                .contains("is waiting for 2 writes that are under way");
         assertThat(now().state()).isEqualTo(ClusterState.IMPORTING);
-        assertThat(now().note()).contains("given up");
+        assertThat(now().note()).contains("gave up");
         brokers.deaf.clear();
         deadline = "60";
         migrate().exits(0);
@@ -218,7 +220,7 @@ class MigrateCommandTest extends MigratingCluster {
         assertThat(migrate().exits(1).err())
                 .contains("broker 1 cannot start Kafka's own manager", "topic.num.partitions")
                 .contains("broker 2 has not switched to the short lease")
-                .contains("broker 3 ran the plugin, but it has stopped sending heartbeats")
+                .contains("broker 3 was running the plugin, but it has stopped sending heartbeats")
                 .contains("broker 4 has never written a heartbeat")
                 .contains("broker 5 is down", "--absent 5");
         assertUntouched();
@@ -244,7 +246,7 @@ class MigrateCommandTest extends MigratingCluster {
             }
         };
 
-        assertThat(migrate().exits(1).err()).contains("broker 2 has acknowledged", "started again without the plugin");
+        assertThat(migrate().exits(1).err()).contains("broker 2 has acknowledged", "restarted without the plugin");
         assertThat(now().state()).isEqualTo(ClusterState.IMPORTING);
     }
 
@@ -264,7 +266,7 @@ class MigrateCommandTest extends MigratingCluster {
 
         assertThat(migrate("--absent", "3").exits(0).err())
                 .doesNotContain("may still write")
-                .contains("broker 3 is down or frozen, and was not asked");
+                .contains("broker 3 is down or frozen, so it could not confirm");
     }
 
     @Test
@@ -295,7 +297,7 @@ class MigrateCommandTest extends MigratingCluster {
         assertThat(claim).isInstanceOf(LoadClaim.Granted.class);
         shell.stopped = true;
 
-        assertThat(migrate().exits(1).err()).contains("waiting: the command of bob", "error: stopped");
+        assertThat(migrate().exits(1).err()).contains("waiting: a command started by bob", "error: stopped");
         assertUntouched();
     }
 
@@ -310,7 +312,7 @@ class MigrateCommandTest extends MigratingCluster {
             brokers.awaitAll(Shell.CLUSTER);
         };
 
-        assertThat(migrate().exits(1).err()).contains("someone else changed", "is ready since");
+        assertThat(migrate().exits(1).err()).contains("another process has changed", "is ready since");
         assertThat(now().state()).isEqualTo(ClusterState.READY);
     }
 
@@ -323,7 +325,8 @@ class MigrateCommandTest extends MigratingCluster {
             }
         };
 
-        assertThat(migrate().exits(3).err()).contains("given up; the cluster is importing again", "the right is gone");
+        assertThat(migrate().exits(3).err())
+                .contains("gave up, and the cluster is importing again", "the right is gone");
         assertThat(now().state()).isEqualTo(ClusterState.IMPORTING);
     }
 
@@ -337,8 +340,8 @@ class MigrateCommandTest extends MigratingCluster {
         deadline = "1";
 
         assertThat(migrate().exits(3).err())
-                .contains("given up", "the database went away", "run 'shelfmark migrate' again")
-                .contains("While 'shelfmark state' shows draining_to_ready");
+                .contains("gave up", "the database went away", "run 'shelfmark migrate' again")
+                .contains("as long as 'shelfmark state' shows draining_to_ready");
         assertThat(now().state()).isEqualTo(ClusterState.DRAINING_TO_READY);
     }
 
@@ -352,7 +355,7 @@ class MigrateCommandTest extends MigratingCluster {
         brokers.deaf.add(2);
         deadline = "4";
 
-        assertThat(migrate().exits(3).err()).contains("given up; the cluster is importing again", "too busy");
+        assertThat(migrate().exits(3).err()).contains("gave up, and the cluster is importing again", "too busy");
         assertThat(now().state()).isEqualTo(ClusterState.IMPORTING);
     }
 
@@ -366,7 +369,7 @@ class MigrateCommandTest extends MigratingCluster {
         deadline = "2";
 
         assertThat(migrate().exits(4).err())
-                .contains("given up; the cluster is importing again", "no answer from the brokers");
+                .contains("gave up, and the cluster is importing again", "no answer from the brokers");
         assertThat(now().state()).isEqualTo(ClusterState.IMPORTING);
     }
 
@@ -378,7 +381,7 @@ class MigrateCommandTest extends MigratingCluster {
             }
         };
 
-        assertThat(migrate().exits(5).err()).contains("given up; the cluster is importing again: internal error");
+        assertThat(migrate().exits(5).err()).contains("gave up, and the cluster is importing again: internal error");
         assertThat(now().state()).isEqualTo(ClusterState.IMPORTING);
     }
 
@@ -413,7 +416,7 @@ class MigrateCommandTest extends MigratingCluster {
             }
         };
 
-        assertThat(migrate().exits(4).err()).contains("No heartbeats come from broker 2, which");
+        assertThat(migrate().exits(4).err()).contains("Broker 2 is not sending heartbeats");
     }
 
     @Test
@@ -469,7 +472,7 @@ class MigrateCommandTest extends MigratingCluster {
             assertThat(rollback().exits(0).err()).contains("remove the plugin's settings");
         };
 
-        assertThat(migrate().exits(1).err()).contains("someone else changed");
+        assertThat(migrate().exits(1).err()).contains("another process has changed");
         assertThat(fenced()).isEmpty();
     }
 }

@@ -142,7 +142,7 @@ class MigrateImportTest extends MigratingCluster {
             }
         };
 
-        assertThat(migrate().exits(1).err()).contains("has written to the catalogue meanwhile");
+        assertThat(migrate().exits(1).err()).contains("has written to the catalogue in the meantime");
         assertThat(now().state()).isEqualTo(ClusterState.RESTORING);
     }
 
@@ -153,7 +153,7 @@ class MigrateImportTest extends MigratingCluster {
         assertThat(migrate().exits(1).err()).contains("registered as new", "shelfmark repair --bucket");
 
         move(ClusterState.IMPORTING);
-        assertThat(migrate().exits(1).err()).contains("no import wrote it");
+        assertThat(migrate().exits(1).err()).contains("did not come from an import");
     }
 
     @Test
@@ -178,7 +178,7 @@ class MigrateImportTest extends MigratingCluster {
         ScheduledExecutorService eve = Executors.newSingleThreadScheduledExecutor();
         try {
             var unused = eve.scheduleWithFixedDelay(claim.loader()::renew, 0, 20, TimeUnit.MILLISECONDS);
-            assertThat(migrate().exits(1).err()).contains("is running, by eve");
+            assertThat(migrate().exits(1).err()).contains("is running, started by eve");
         } finally {
             eve.shutdownNow();
         }
@@ -211,6 +211,6 @@ class MigrateImportTest extends MigratingCluster {
 
         shell.brokers = new MemoryBrokers(Shell.CLUSTER, 2);
         shell.brokers.createMetadataTopic(2, (short) 1);
-        assertThat(migrate().exits(1).err()).contains("read another topic");
+        assertThat(migrate().exits(1).err()).contains("has been deleted and created again");
     }
 }

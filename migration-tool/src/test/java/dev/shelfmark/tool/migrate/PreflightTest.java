@@ -38,7 +38,7 @@ class PreflightTest extends MigratingCluster {
     @Test
     void aCheckCreatesNeitherSchemaNorRecord() {
         assertThat(migrate("--dry-run").exits(0).terminal())
-                .contains("not restarted with the plugin yet", "no obstacle");
+                .contains("has not been restarted with the plugin yet", "no obstacle");
 
         assertThat(shell.provider.schemaVersion).isZero();
         assertThat(shell.provider.database.clusters()).isEmpty();

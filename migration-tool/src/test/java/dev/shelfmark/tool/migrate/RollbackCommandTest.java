@@ -117,7 +117,7 @@ class RollbackCommandTest extends MigratingCluster {
                 });
 
         // The other run has deleted the records that this one was about to read.
-        assertThat(rollback().exits(4).err()).contains("someone else changed", "is bridged", "no longer has offset");
+        assertThat(rollback().exits(4).err()).contains("another process has changed", "is bridged", "no longer has offset");
 
         assertThat(shell.brokers.size()).isEqualTo(records.get());
         assertRolledBack();
@@ -133,7 +133,8 @@ class RollbackCommandTest extends MigratingCluster {
         };
         deadline = "3";
 
-        assertThat(rollback().exits(1).err()).contains("broker 3 is down or frozen; only its journal shows");
+        assertThat(rollback().exits(1).err())
+                .contains("broker 3 is down or frozen; start it, because only its journal can show");
         assertThat(now().state()).isEqualTo(ClusterState.READY);
     }
 
@@ -233,7 +234,7 @@ class RollbackCommandTest extends MigratingCluster {
             }
         };
 
-        assertThat(rollback().exits(0).err()).contains("broker 3 is down or frozen, and was not asked");
+        assertThat(rollback().exits(0).err()).contains("broker 3 is down or frozen, so it could not confirm");
         assertThat(now().state()).isEqualTo(ClusterState.BRIDGED);
     }
 
@@ -251,8 +252,8 @@ class RollbackCommandTest extends MigratingCluster {
         brokers.topicManagers.put(2, Map.of(ClusterState.BRIDGED, TopicManagerStatus.LOADING));
         deadline = "2";
 
-        assertThat(rollback().exits(1).err()).contains("is bridged", "broker 2 has started", "still reads");
-        assertThat(rollback().exits(1).err()).contains("still reads").doesNotContain("remove the plugin");
+        assertThat(rollback().exits(1).err()).contains("is bridged", "broker 2 has started", "is still reading");
+        assertThat(rollback().exits(1).err()).contains("is still reading").doesNotContain("remove the plugin");
 
         brokers.topicManagers.clear();
         rollback().exits(0);
@@ -286,7 +287,7 @@ class RollbackCommandTest extends MigratingCluster {
             }
         };
 
-        assertThat(rollback().exits(1).err()).contains("given up; the cluster is ready again", "deadline");
+        assertThat(rollback().exits(1).err()).contains("gave up, and the cluster is ready again", "deadline");
         assertThat(polls).hasValueLessThan(3);
         assertThat(fenced()).hasSize(3);
     }

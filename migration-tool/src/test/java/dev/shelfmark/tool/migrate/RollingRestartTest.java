@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Broker 1 has the plugin and is well. The test restarts broker 2. */
 final class RollingRestartTest {
 
-    private static final String GO_ON = "next     restart one of the untouched brokers";
+    private static final String GO_ON = "next     all replicas are in sync, so restart the next broker";
     private static final Map<Integer, String> TWO_ARE_LEFT = Map.of(2, "objection to 2", 3, "objection to 3");
 
     private final Shell shell;
@@ -52,7 +52,7 @@ final class RollingRestartTest {
 
     @Test
     void theNextRestartIsAdvisedOnlyWhenTheLastBrokerServesAndIsInTheIsr() {
-        assertThat(show(TWO_ARE_LEFT)).contains("well: 1; untouched: 2, 3", GO_ON);
+        assertThat(show(TWO_ARE_LEFT)).contains("restarted: 1; not yet restarted: 2, 3", GO_ON);
 
         shell.brokers.registered.put(2, false);
         assertThat(show(TWO_ARE_LEFT)).contains("wait for broker 2").doesNotContain(GO_ON);
@@ -60,7 +60,7 @@ final class RollingRestartTest {
         shell.brokers.registered.put(2, true);
         Map<Integer, String> oneIsLeft = Map.of(3, "objection to 3");
         heartbeat(2, TopicManagerStatus.LOADING);
-        assertThat(show(oneIsLeft)).contains("broker 2 still reads").doesNotContain(GO_ON);
+        assertThat(show(oneIsLeft)).contains("broker 2 is still reading").doesNotContain(GO_ON);
 
         heartbeat(2, TopicManagerStatus.RUNNING);
         shell.brokers.outOfSync.add(2);
@@ -69,7 +69,7 @@ final class RollingRestartTest {
                 .doesNotContain(GO_ON);
 
         shell.brokers.outOfSync.clear();
-        assertThat(show(oneIsLeft)).contains("well: 1, 2; untouched: 3", GO_ON);
+        assertThat(show(oneIsLeft)).contains("restarted: 1, 2; not yet restarted: 3", GO_ON);
     }
 
     @Test
@@ -84,7 +84,7 @@ final class RollingRestartTest {
                     .doesNotContain("cannot start");
         }
 
-        assertThat(show(objections)).contains("cannot start", "first correct broker 2");
+        assertThat(show(objections)).contains("cannot start", "until you have fixed broker 2");
     }
 
     @Test
@@ -92,13 +92,13 @@ final class RollingRestartTest {
         runs(2, BrokerInstructions.PLUGIN_CLASS);
 
         assertThat(show(TWO_ARE_LEFT))
-                .contains("wait for broker 2", "If it is not just starting")
+                .contains("wait for broker 2", "Unless it is still starting")
                 .doesNotContain("trouble");
         assertThat(show(TWO_ARE_LEFT))
                 .contains(
-                        "untouched: 3; trouble: 2",
+                        "not yet restarted: 3; trouble: 2",
                         "has not reached the catalogue",
-                        "restart no other broker: first correct broker 2")
+                        "do not restart another broker until you have fixed broker 2")
                 .doesNotContain(GO_ON);
     }
 

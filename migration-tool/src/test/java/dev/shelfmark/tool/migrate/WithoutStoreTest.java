@@ -45,7 +45,7 @@ final class WithoutStoreTest extends MigratingCluster {
                             .exits(0)
                             .out());
             assertThat(shell.run(commands.get(i) + BROKERS).exits(1).err())
-                    .contains("is migrated already")
+                    .contains("has already been migrated")
                     .hasLineCount(1);
         }
     }

@@ -128,7 +128,7 @@ final class WrongSetUpsTest {
                 wrong(
                         "class path without *",
                         s -> s.broker.put(CLASS_PATH, directory + "/jdbc"),
-                        "does not hold the plugin"),
+                        "does not contain the plugin"),
                 wrong(
                         "another store's plugin",
                         s -> s.broker.put(CLASS_PATH, directory + "/dynamodb/*"),
@@ -137,10 +137,7 @@ final class WrongSetUpsTest {
                         "misspelt key",
                         s -> s.broker.put("rlmm.config.jdbc.usr", "x"),
                         "closest known setting is rlmm.config.jdbc.user"),
-                wrong(
-                        "unprefixed key",
-                        s -> s.broker.put("cache.max.segments", "5000"),
-                        "Give it the prefix rlmm.config."),
+                wrong("unprefixed key", s -> s.broker.put("cache.max.segments", "5000"), "Add the prefix rlmm.config."),
                 wrong(
                         "invalid value",
                         s -> s.broker.put("rlmm.config.write.threads", "0"),
@@ -158,7 +155,7 @@ final class WrongSetUpsTest {
                         "another listener",
                         s -> s.broker.put(LISTENER, "CLIENTS"),
                         "is CLIENTS, but broker 1 runs with INTERNAL"),
-                wrong("manager's login dropped", s -> s.broker.remove(PROTOCOL), "it lacks " + PROTOCOL),
+                wrong("manager's login dropped", s -> s.broker.remove(PROTOCOL), PROTOCOL + " is missing"),
                 wrong(
                         "partition count",
                         s -> s.broker.remove(PARTITIONS),
@@ -185,7 +182,7 @@ final class WrongSetUpsTest {
     @Test
     void aRightSetUpPassesBeforeAndAfterTheImport() throws IOException {
         assertThat(new SetUp().check(0)).doesNotContain("server.properties");
-        assertThat(new SetUp().in("roles_only").check(0)).contains("its privileges cannot be tried");
+        assertThat(new SetUp().in("roles_only").check(0)).contains("its privileges cannot be tested");
     }
 
     @Test
@@ -211,7 +208,7 @@ final class WrongSetUpsTest {
                 .contains(second + ": " + LISTENER + " is not set", second + ": on this machine", ": 1 obstacle,")
                 .doesNotContain(first.toString());
         assertThat(setUp.migrate("--yes --wait 0s" + files).exits(1).err())
-                .contains("restart no broker with " + second + ":");
+                .contains("do not restart any broker with " + second + ". Correct");
     }
 
     /** Only root can give a file to another user. {@code KafkaUserTest} has the rules, for any user. */
@@ -248,7 +245,7 @@ final class WrongSetUpsTest {
 
         Result refused = setUp.migrate("--yes --wait 0s --broker-config " + setUp.brokerFile())
                 .exits(1);
-        assertThat(refused.err()).contains("restart no broker with").doesNotContain("next ");
+        assertThat(refused.err()).contains("do not restart any broker with").doesNotContain("next ");
         assertThat(refused.out()).doesNotContain("Add to the file");
         new SetUp().check(0);
     }

@@ -139,7 +139,7 @@ final class CleanCommandTest extends TieredCluster {
         upload(SegmentRecord.builder(UUID.randomUUID(), 100, 199, LeaderEpochs.of(3, 100))
                 .build());
 
-        assertThat(check("").err()).contains("2 x MISSING_ROW", "1 x ORPHAN");
+        assertThat(check("").err()).contains("2 x OUTDATED_ROWS", "1 x ORPHAN");
     }
 
     @Test
@@ -148,7 +148,7 @@ final class CleanCommandTest extends TieredCluster {
         shell.cluster(new ClusterRecord("other", ClusterState.IMPORTING, 1, Shell.NOW, "bob", ""));
         assertThat(clean(" --yes").exits(1).err()).contains("cluster other is importing");
         brokerRefuses();
-        assertThat(clean(" --yes").exits(1).err()).contains("no broker uses the catalogue");
+        assertThat(clean(" --yes").exits(1).err()).contains("tiered storage is paused on all brokers");
         assertThat(exists(orphan)).isTrue();
     }
 
@@ -165,7 +165,7 @@ final class CleanCommandTest extends TieredCluster {
 
         assertThat(List.of(live, orphan)).allMatch(this::exists);
         Files.writeString(plan, "kind,key\n");
-        assertThat(clean(" --yes").exits(2).err()).contains("is not what");
+        assertThat(clean(" --yes").exits(2).err()).contains("was not written by");
     }
 
     @Test
@@ -230,7 +230,7 @@ final class CleanCommandTest extends TieredCluster {
         write(object(orders, live, "rsm-manifest"), new byte[0], MONTH_AGO);
         upload(segment(100, 199));
 
-        assertThat(clean("").exits(1).err()).contains("MISSING_ROW", "no object may be deleted");
+        assertThat(clean("").exits(1).err()).contains("OUTDATED_ROWS", "no object may be deleted");
     }
 
     @ParameterizedTest
@@ -242,14 +242,14 @@ final class CleanCommandTest extends TieredCluster {
         shell.brokers.onRegistered =
                 () -> write(object(orders, upload(damaged), "rsm-manifest"), new byte[0], MONTH_AGO);
 
-        assertThat(clean("").exits(1).err()).contains("MISSING_ROW", "no object may be deleted");
+        assertThat(clean("").exits(1).err()).contains("OUTDATED_ROWS", "no object may be deleted");
     }
 
     @Test
     void theOnlyGoodCopyIsNoDuplicateOfAnEmptyLog() {
         write(object(orders, live, "log"), new byte[0], MONTH_AGO);
         SegmentRecord good = upload(segment(100, 199));
-        assertThat(clean("").exits(1).err()).contains("MISSING_ROW", "no object may be deleted");
+        assertThat(clean("").exits(1).err()).contains("OUTDATED_ROWS", "no object may be deleted");
 
         repair(" --yes").exits(0);
 
@@ -281,7 +281,7 @@ final class CleanCommandTest extends TieredCluster {
         shell.store().initCatalogueId(Shell.CLUSTER, "catalogue");
         shell.store().putRegistration(Shell.CLUSTER, 1, Shell.refusing(Shell.NOW, "the database has moved"));
 
-        assertThat(clean(" --yes").exits(1).err()).contains("CLOSED_BROKER", "no object may be deleted");
+        assertThat(clean(" --yes").exits(1).err()).contains("BROKER_NOT_TIERING", "no object may be deleted");
         assertThat(exists(orphan)).isTrue();
     }
 
@@ -291,7 +291,7 @@ final class CleanCommandTest extends TieredCluster {
         clean("").exits(0);
         upload(AuditFixture.of(shell.store(), TOPIC, partition), segment(0, 99));
 
-        assertThat(clean(" --yes").exits(1).err()).contains("MISSING_ROW");
+        assertThat(clean(" --yes").exits(1).err()).contains("OUTDATED_ROWS");
         assertThat(exists(orphan)).isTrue();
     }
 
@@ -365,7 +365,7 @@ final class CleanCommandTest extends TieredCluster {
         };
 
         assertThat(clean(" --yes").exits(1).err())
-                .contains("HEAD_MISMATCH", "stopped after deleting at least 3 objects")
+                .contains("OUTDATED_ROWS", "stopped after deleting at least 3 objects")
                 .doesNotContain("nothing is deleted");
         assertThat(exists(orphan)).isFalse();
     }

@@ -36,14 +36,14 @@ class DeletionMarkTest extends TieredCluster {
                 .doesNotContain("COPY_SEGMENT_FINISHED");
         assertThat(shell.runConfigured("segments --topic orders --partition 7 --offset 150")
                         .err())
-                .contains("no segment answers");
+                .contains("no segment matches");
     }
 
     @Test
     void leftoversOfADeletedTopicAreFoundRetiredAndDeleted() {
         orders.markForDeletion(Shell.NOW.minus(Duration.ofDays(1)));
         deleteTopic();
-        assertThat(check("").exits(1).err()).containsPattern("2 x \\w+_TOPIC");
+        assertThat(check("").exits(1).err()).contains("2 x LEFTOVER_SEGMENT");
 
         repair(" --yes --retire orders --trust-bucket").exits(0);
         clean("").exits(0);

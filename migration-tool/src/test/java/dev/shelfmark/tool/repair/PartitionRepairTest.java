@@ -126,7 +126,7 @@ final class PartitionRepairTest extends TieredCluster {
             assertThat(shell.runConfigured(command).terminal())
                     .contains("its leader cannot replay", "shelfmark repair");
         }
-        assertThat(repair("").exits(0).err()).contains("would repair 3", "--yes locks 1 partition");
+        assertThat(repair("").exits(0).err()).contains("would repair 3", "the command locks 1 partition");
         assertThat(coordination().repairLock()).isEqualTo(RepairLock.NONE);
 
         assertThat(repair(" --yes --output json").exits(0).out()).containsOnlyOnce("\"kind\" : \"QUARANTINED\"");
@@ -151,7 +151,10 @@ final class PartitionRepairTest extends TieredCluster {
         Stream.of(scratch, gapped, orders).forEach(partition -> quarantine(partition, BEHIND));
 
         assertThat(repair(" --yes").exits(1).err())
-                .contains("scratch-0 stays quarantined: it has no leader", "gapped-0 stays quarantined: records", LOSE)
+                .contains(
+                        "scratch-0 stays quarantined: the partition has no leader",
+                        "gapped-0 stays quarantined: records",
+                        LOSE)
                 .doesNotContain("TLS");
         assertThat(Stream.of(scratch, gapped, orders).map(each -> BEHIND.endsAt(version(each.key()))))
                 .containsExactly(false, false, true);
@@ -210,7 +213,7 @@ final class PartitionRepairTest extends TieredCluster {
             }
         };
 
-        assertThat(repair(" --yes").exits(1).err()).contains("has changed during the proof");
+        assertThat(repair(" --yes").exits(1).err()).contains("changed while it was being verified");
         assertThat(BEHIND.endsAt(version(orders.key()))).isFalse();
     }
 

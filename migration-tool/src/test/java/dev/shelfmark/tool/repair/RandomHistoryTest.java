@@ -114,7 +114,7 @@ final class RandomHistoryTest {
                         bucket, RandomHistory.CLUSTER, requests, BucketIndex.Depth.EVERY_SEGMENT, directory)) {
             checker.listBucket(index);
             checker.checkPartitions(
-                    CheckScope.all(CatalogueMode.CLOSED),
+                    CheckScope.all(CatalogueMode.PAUSED),
                     findings -> findings.forEach(finding -> {
                         kinds.add(finding.cause());
                         if (finding.cause().remedy() == Remedy.RECOVER) {

@@ -92,7 +92,7 @@ final class RecoveryTest extends TieredCluster {
         brokerRefuses();
         for (String command : List.of("state", "state --brokers", "topics", "explain orders", "check")) {
             assertThat(shell.runConfigured(command).terminal())
-                    .contains("no broker uses the catalogue", "docs/guides/restore.md");
+                    .contains("tiered storage is paused on all brokers", "docs/guides/restore.md");
         }
         assertThat(causes()).containsExactly("REFUSED_BY_BROKER", "MISSING_ROW", "EXPIRED_ROW");
 
@@ -192,7 +192,7 @@ final class RecoveryTest extends TieredCluster {
         SegmentRecord known = upload(segment(0, 99));
         SegmentRecord later = upload(segment(100, 199));
         shell.logEnd(TOPIC, 7, 199);
-        assertThat(repair(" --yes").exits(1).err()).contains("1 x OUTSIDE_LOG", "stays closed");
+        assertThat(repair(" --yes").exits(1).err()).contains("1 x OUTSIDE_LOG", "remains paused");
         brokerRefuses();
 
         follow("## The region is lost, but the bucket is not");
@@ -209,7 +209,7 @@ final class RecoveryTest extends TieredCluster {
         localStart(200);
 
         assertThat(repair("").exits(0).err())
-                .contains("2 x MISSING_ROW", "would repair 2", "they are the original's", "prefix of its own");
+                .contains("2 x OUTDATED_ROWS", "would repair 2", "they belong to the original", "prefix of its own");
         assertThat(state()).isNull();
         assertThat(rows()).isEmpty();
 
@@ -229,7 +229,7 @@ final class RecoveryTest extends TieredCluster {
         upload(segment(0, 99));
 
         assertThat(repair(" --yes --prefix staging/").exits(1).err())
-                .contains("has no segment of cluster", "--prefix 'prod/'");
+                .contains("does not contain any segments of cluster", "--prefix 'prod/'");
         assertThat(state()).isNull();
     }
 
@@ -265,7 +265,7 @@ final class RecoveryTest extends TieredCluster {
         shell.registered(ClusterState.RESTORING);
         upload(segment(0, 99));
         try (Recovery running = begin(Duration.ofMillis(5))) {
-            assertThat(repair(" --yes").exits(1).err()).contains("is running, by ada");
+            assertThat(repair(" --yes").exits(1).err()).contains("is running, started by ada");
             running.check();
         }
         assertThat(rows()).isEmpty();
@@ -279,7 +279,7 @@ final class RecoveryTest extends TieredCluster {
         SegmentRecord withoutRow = upload(segment(100, 199), "log");
         localStart(100);
 
-        assertThat(repair(" --yes --retire orders").exits(1).err()).contains("1 x ONLY_LOCAL", "stays closed");
+        assertThat(repair(" --yes --retire orders").exits(1).err()).contains("1 x ONLY_LOCAL", "remains paused");
         repair(" --yes" + LOSE).exits(0);
         clean("").exits(0);
         clean(" --yes").exits(0);
@@ -308,7 +308,7 @@ final class RecoveryTest extends TieredCluster {
         upload(at(Shell.NOW.plusSeconds(3600), segment(400, 499)));
 
         assertThat(repair(" --yes").exits(1).err())
-                .contains("3 x UNREADABLE_SEGMENT", "1 x GAP", LOSE)
+                .contains("3 x DAMAGED_SEGMENT", "1 x GAP", LOSE)
                 .doesNotContain("--to-offset");
         assertThat(rows()).map(SegmentRecord::startOffset).containsExactly(0L, 400L);
         assertThat(state()).isEqualTo(ClusterState.RESTORING);
@@ -323,12 +323,12 @@ final class RecoveryTest extends TieredCluster {
         upload(segment(0, 99));
         localStart(150);
         assertThat(repair(" --yes").exits(1).err())
-                .contains("1 x NOT_COVERED", "--topic orders:7", "--to-offset 150", "no copy of it");
+                .contains("1 x GAP", "--topic orders:7", "--to-offset 150", "rather than a copy");
 
         localStart(100);
         upload(AuditFixture.of(shell.store(), "secret", 0), segment(0, 99));
         shell.brokers.hidden.add("secret");
-        assertThat(repair(" --yes").exits(1).err()).contains("stays closed", "hide topics from this login (secret)");
+        assertThat(repair(" --yes").exits(1).err()).contains("remains paused", "hide topics from this login (secret)");
         assertThat(state()).isEqualTo(ClusterState.RESTORING);
     }
 
@@ -338,7 +338,7 @@ final class RecoveryTest extends TieredCluster {
         SegmentRecord lost = row(segment(0, 99));
         whole(segment(100, 199));
 
-        assertThat(repair(" --yes" + LOSE).exits(1).err()).contains("--retire orders", "stays closed");
+        assertThat(repair(" --yes" + LOSE).exits(1).err()).contains("--retire orders", "remains paused");
         repair(" --yes --retire orders").exits(0);
         assertThat(state(lost)).isEqualTo(DELETE_SEGMENT_FINISHED);
     }
@@ -350,7 +350,7 @@ final class RecoveryTest extends TieredCluster {
         upload(segment(100, 199));
         shell.logStart(TOPIC, 7, 0, 3);
 
-        assertThat(repair(" --yes" + LOSE).exits(1).err()).contains("1 x ROW_OUTSIDE_LOG", "1 x OUTSIDE_LOG");
+        assertThat(repair(" --yes" + LOSE).exits(1).err()).contains("2 x OUTSIDE_LOG");
         repair(" --yes --retire orders" + LOSE).exits(0);
         assertThat(rows()).map(SegmentRecord::state).containsExactly(DELETE_SEGMENT_FINISHED);
         assertThat(clean("").exits(0).err()).contains("would delete 0");
@@ -398,11 +398,11 @@ final class RecoveryTest extends TieredCluster {
     @Test
     void aLaterRunFillsInCustomMetadata() {
         upload(segment(0, 99));
-        assertThat(repair(" --yes").exits(0).err()).contains("warning: added rows have no custom metadata");
+        assertThat(repair(" --yes").exits(0).err()).contains("warning: the added rows have no custom metadata");
 
         String fields = " --aiven-custom-metadata REMOTE_SIZE,OBJECT_KEY";
         assertThat(repair(" --yes" + fields).exits(0).err())
-                .contains("1 x MISSING_CUSTOM_METADATA")
+                .contains("1 x INCOMPLETE_ROW")
                 .doesNotContain("closed");
         check(fields + " --compare").exits(0);
 
@@ -423,7 +423,7 @@ final class RecoveryTest extends TieredCluster {
         assertThat(offline("repair --yes --unknown-topics --cluster " + Shell.CLUSTER)
                         .exits(0)
                         .err())
-                .contains("repaired 1", "stays closed");
+                .contains("repaired 1", "remains paused");
 
         assertThat(orders.head().topicName()).isEqualTo(TOPIC);
         assertThat(shell.store().cluster(Shell.CLUSTER).orElseThrow())
@@ -441,7 +441,7 @@ final class RecoveryTest extends TieredCluster {
         assertThat(shell.runConfigured("repair --yes --no-bucket-check" + BROKERS)
                         .exits(1)
                         .err())
-                .contains("NOT_COVERED");
+                .contains("x GAP");
         assertThat(shell.store().coordination(Shell.CLUSTER).orElseThrow().catalogueId())
                 .isEqualTo("found");
 
@@ -464,7 +464,7 @@ final class RecoveryTest extends TieredCluster {
         upload(segment(0, 99));
         shell.brokers.write(0, new byte[1]);
 
-        assertThat(repair(" --yes" + LOSE).exits(1).err()).contains("stays closed", "shelfmark migrate");
+        assertThat(repair(" --yes" + LOSE).exits(1).err()).contains("remains paused", "shelfmark migrate");
         assertThat(rows()).isEmpty();
     }
 
@@ -478,12 +478,13 @@ final class RecoveryTest extends TieredCluster {
                         TOPIC)
                 .put(whole(segment(0, 99)));
 
-        assertThat(repair(" --yes" + LOSE).exits(1).err()).contains("cluster successor has the topic orders");
-        assertThat(shell.runConfigured(SET_READY + BROKERS).exits(1).err()).contains("cluster successor has the topic");
+        assertThat(repair(" --yes" + LOSE).exits(1).err()).contains("cluster successor also has the topic orders");
+        assertThat(shell.runConfigured(SET_READY + BROKERS).exits(1).err())
+                .contains("cluster successor also has the topic");
 
         // A restore ends with deleting the replaced cluster's rows.
         shell.provider.administration().deleteCluster(Shell.CLUSTER, deleted -> {});
-        assertThat(repair(" --yes" + LOSE).exits(1).err()).contains("cluster successor has the topic orders");
+        assertThat(repair(" --yes" + LOSE).exits(1).err()).contains("cluster successor also has the topic orders");
     }
 
     /** Adds a tiered topic whose only replica is down, with one segment in the bucket. */
@@ -514,7 +515,7 @@ final class RecoveryTest extends TieredCluster {
                 assertThat(isQuarantined(scratch)).as("before brokers can open").isTrue();
             }
         };
-        assertThat(repair("").exits(1).err()).contains("scratch-0", "no leader").doesNotContain("stay closed");
+        assertThat(repair("").exits(1).err()).contains("scratch-0", "no leader").doesNotContain("remain paused");
 
         assertThat(repair(" --yes").exits(1).err()).contains("is ready", "scratch-0", "no leader");
         assertThat(state()).isEqualTo(ClusterState.READY);
@@ -524,7 +525,7 @@ final class RecoveryTest extends TieredCluster {
         assertThat(isQuarantined(scratch)).isTrue();
 
         shell.brokers.leaderless.clear();
-        assertThat(repair(" --yes").exits(0).err()).contains("proved 1 partition");
+        assertThat(repair(" --yes").exits(0).err()).contains("verified 1 partition");
         assertThat(isQuarantined(scratch)).isFalse();
         assertThat(scratch.head().liveSegments()).isEqualTo(1);
     }
@@ -572,7 +573,8 @@ final class RecoveryTest extends TieredCluster {
             shell.localStart(scratch.key().topicId(), "scratch", partition, 0);
         }
 
-        assertThat(repair(" --yes" + LOSE).exits(1).err()).contains("stays closed", "1,001 partitions have no leader");
+        assertThat(repair(" --yes" + LOSE).exits(1).err())
+                .contains("remains paused", "1,001 partitions have no leader");
         assertThat(state()).isEqualTo(ClusterState.RESTORING);
     }
 
@@ -581,7 +583,7 @@ final class RecoveryTest extends TieredCluster {
         upload(SegmentRecord.builder(UUID.randomUUID(), 100, 199, LeaderEpochs.of(2, 0))
                 .build());
 
-        assertThat(repair(" --yes").err()).contains("1 x UNREADABLE_SEGMENT");
+        assertThat(repair(" --yes").err()).contains("1 x DAMAGED_SEGMENT");
         assertThat(rows()).isEmpty();
     }
 
@@ -592,7 +594,7 @@ final class RecoveryTest extends TieredCluster {
         brokerRefuses();
         String delete = "state delete --yes " + Shell.CLUSTER;
 
-        assertThat(shell.runConfigured(delete).exits(1).err()).contains("may still run");
+        assertThat(shell.runConfigured(delete).exits(1).err()).contains("may still be running");
         assertThat(state()).isEqualTo(ClusterState.RESTORING);
         assertThat(rows()).hasSize(1);
 

@@ -58,7 +58,7 @@ final class RepairCommandTest extends TieredCluster {
         shell.brokers.onRegistered = () -> heartbeat(1, 2);
 
         assertThat(repair(" --yes --topic orders").exits(0).err())
-                .contains("is closed", "is ready")
+                .contains("is paused in cluster", "is ready")
                 .doesNotContain("not every broker");
 
         assertThat(orders.head().liveSegments()).isEqualTo(3);
@@ -72,7 +72,7 @@ final class RepairCommandTest extends TieredCluster {
         localStart(300);
 
         assertThat(repair(" --yes --retire others").exits(1).err())
-                .contains("1 x ROW_WITHOUT_OBJECT", "--retire orders")
+                .contains("1 x MISSING_OBJECT", "--retire orders")
                 .contains("kafka-consumer-groups.sh", "--topic orders:7 --reset-offsets --to-offset 200");
         repair(" --retire orders").exits(1);
         repair(" --retire orders --dry-run").exits(1);
@@ -124,8 +124,8 @@ final class RepairCommandTest extends TieredCluster {
         assertThat(offline("check --cluster " + Shell.CLUSTER).exits(0).err()).contains("1 partition, 1 segment\n");
         assertThat(offline("check").exits(2).err()).contains("several clusters");
         assertThat(offline("check --cluster other").exits(1).terminal())
-                .contains("has no segment of cluster other", "another bucket")
-                .doesNotContain("ROW_WITHOUT_OBJECT");
+                .contains("does not contain any segments of cluster other", "the wrong bucket")
+                .doesNotContain("MISSING_OBJECT");
     }
 
     @Test
@@ -151,7 +151,7 @@ final class RepairCommandTest extends TieredCluster {
         assertThat(retired.get()).containsExactly(takenOver, deletion, last);
 
         assertThat(object(orders, takenOver, "log")).exists();
-        assertThat(clean("").exits(0).err()).contains("would delete 1 object of");
+        assertThat(clean("").exits(0).err()).contains("would delete 1 object (");
     }
 
     @Test
@@ -233,7 +233,7 @@ final class RepairCommandTest extends TieredCluster {
 
         assertThat(repair(" --yes --retire *").exits(1).err()).contains("lacks the newest", "old copy");
         assertThat(repair(" --yes --retire * --trust-bucket").exits(1).terminal())
-                .contains("ROW_WITHOUT_OBJECT", "younger than --age");
+                .contains("MISSING_OBJECT", "more recent than --age");
 
         assertThat(state(isRecent)).isEqualTo(COPY_SEGMENT_FINISHED);
     }
@@ -245,7 +245,7 @@ final class RepairCommandTest extends TieredCluster {
         localStart(300);
 
         assertThat(check("").exits(1).terminal())
-                .contains("1 x ROW_WITHOUT_OBJECT")
+                .contains("1 x MISSING_OBJECT")
                 .doesNotContain("repair --retire", "--reset-offsets");
     }
 
@@ -257,7 +257,7 @@ final class RepairCommandTest extends TieredCluster {
         shell.logStart(TOPIC, 7, 100, 2);
         shell.brokers.leader = 3;
         shell.brokers.topics.replaceAll((id, was) -> MemoryBrokers.tiered(TOPIC, "remote.storage.enable=false"));
-        assertThat(check("").exits(1).err()).contains("3 x TIERING_OFF");
+        assertThat(check("").exits(1).err()).contains("3 x LEFTOVER_SEGMENT");
 
         assertThat(repair(" --yes").exits(1).err()).contains("add --retire orders");
         assertThat(repair(" --yes --retire orders").exits(0).err())
@@ -289,7 +289,7 @@ final class RepairCommandTest extends TieredCluster {
         check(" --compare").exits(0);
 
         write(object(orders, cut, "log"), new byte[700], MONTH_AGO);
-        assertThat(check(" --compare").exits(1).err()).contains("1 x DAMAGED_OBJECT");
+        assertThat(check(" --compare").exits(1).err()).contains("1 x DAMAGED_SEGMENT");
 
         upload(cut);
         repair(" --yes --aiven-custom-metadata REMOTE_SIZE").exits(0);
@@ -320,11 +320,12 @@ final class RepairCommandTest extends TieredCluster {
         List<SegmentRecord> before = rows();
 
         assertThat(repair(" --yes --compare --retire * --wide").out())
-                .contains("CONTRADICTION", "size 1 in the catalogue, 4711 in the bucket", "EPOCHS_OUTSIDE_SEGMENT");
-        assertThat(repair(" --rewrite").exits(0).err()).contains("would repair 2", "closed meanwhile");
+                .contains("DAMAGED_ROW", "size 1 in the catalogue, 4711 in the bucket", "epoch 2 begins at 150");
+        assertThat(repair(" --rewrite").exits(0).err())
+                .contains("would repair 2", "tiered storage is paused during the repair");
         assertThat(rows()).isEqualTo(before);
 
-        assertThat(repair(" --yes --rewrite").exits(0).err()).contains("is closed", "is ready");
+        assertThat(repair(" --yes --rewrite").exits(0).err()).contains("is paused in cluster", "is ready");
         check(" --compare").exits(0);
     }
 
@@ -361,7 +362,7 @@ final class RepairCommandTest extends TieredCluster {
         for (String options : List.of(" --yes", " --yes --topic orders")) {
             String error = repair(options).exits(1).err();
             assertThat(state()).isEqualTo(ClusterState.READY);
-            assertThat(error).contains("would stay closed", LOSE, "Nothing was changed");
+            assertThat(error).contains("could not resume it", LOSE, "Nothing was changed");
         }
         assertThat(repair(" --yes" + LOSE).exits(0).err()).contains("repaired 1");
     }
@@ -392,7 +393,7 @@ final class RepairCommandTest extends TieredCluster {
         assertThat(repair(" --yes --retire orders --trust-bucket").exits(1).err())
                 .contains(
                         "repaired 1",
-                        "1 x ROW_WITHOUT_OBJECT",
+                        "1 x MISSING_OBJECT",
                         FindingCause.NOT_COVERED.kind().advice())
                 .doesNotContain(FindingCause.ROW_WITHOUT_OBJECT.kind().advice());
         repair(" --yes" + LOSE).exits(0);
@@ -408,13 +409,13 @@ final class RepairCommandTest extends TieredCluster {
         emptied.put(at(Shell.NOW, in(DELETE_SEGMENT_FINISHED, segment(100, 199))));
         emptied.headOf(0, 99, Map.of(2, 199L));
 
-        assertThat(offline("check").exits(0).err()).contains("no brokers are named", "count as expired");
+        assertThat(offline("check").exits(0).err()).contains("no brokers are configured", "assumed to have expired");
 
         upload(other, segment(200, 299));
         upload(emptied, segment(200, 299));
-        assertThat(offline("check").exits(1).err()).contains("2 x MISSING_ROW");
+        assertThat(offline("check").exits(1).err()).contains("2 x OUTDATED_ROWS");
         shell.registered(ClusterState.RESTORING);
-        assertThat(offline("check").exits(1).err()).contains("4 x MISSING_ROW");
+        assertThat(offline("check").exits(1).err()).contains("4 x OUTDATED_ROWS");
     }
 
     @Test
@@ -450,6 +451,6 @@ final class RepairCommandTest extends TieredCluster {
         assertThat(shell.runConfigured("state forget-broker " + Shell.CLUSTER + " 9" + BROKERS)
                         .exits(1)
                         .err())
-                .contains("may still run");
+                .contains("may still be running");
     }
 }

@@ -44,7 +44,7 @@ final class UnreadableCoordinationTest extends TieredCluster {
 
     @Test
     void theCatalogueStaysClosedUnlessItIsProvedComplete() {
-        assertThat(repair(" --yes").exits(1).err()).contains("would stay closed", "Nothing was changed");
+        assertThat(repair(" --yes").exits(1).err()).contains("could not resume it", "Nothing was changed");
 
         assertThat(shell.provider.discardedIn).isEmpty();
         assertThat(check("").exits(1).out()).contains("REFUSED_BY_BROKER", "the row of broker 2");

@@ -128,7 +128,7 @@ class RestoreClusterCommandTest {
     void unsupportedOrBrokenKafkaIsRefused() throws IOException {
         assertThat(run("--yes").exits(2).err()).contains("check that installation");
         Files.move(jar, jar.resolveSibling("kafka-metadata-4.3.1.jar"));
-        assertThat(run("--yes").exits(2).err()).hasLineCount(1).contains("has Kafka 4.3.1", "must begin on Kafka 4.4");
+        assertThat(run("--yes").exits(2).err()).hasLineCount(1).contains("has Kafka 4.3.1", "must start on Kafka 4.4");
     }
 
     @Test
@@ -233,7 +233,7 @@ class RestoreClusterCommandTest {
             Files.writeString(file, content);
             assertThat(run("--yes", "--backup=" + file).exits(2).err())
                     .hasLineCount(1)
-                    .contains("name another file");
+                    .contains("was not written by");
         }
         assertThat(run("--yes", backup("another")).exits(2).err()).contains("is the backup of cluster another");
     }

@@ -52,10 +52,13 @@ final class ExplainBrokerTest {
             written(cluster, onDisk("slow").partitions(3), 5);
             says("explain off", "OFF: remote.storage.enable is false");
             says("explain paused", "PAUSED: remote.log.copy.disable is true");
-            says("explain slow --stalled-after 0s", "has not rolled", "by segment.ms with a record in 6 d 23 h");
+            says(
+                    "explain slow --stalled-after 0s",
+                    "has not rolled",
+                    "segment.ms with the first record that arrives in 6 d 23 h");
 
             orders.awaitTiered(0);
-            says("explain orders --retention-bytes 8192", "is deleted in 6 d 23 h", "KiB from the remote storage");
+            says("explain orders --retention-bytes 8192", "will be deleted in 6 d 23 h", "KiB from the remote storage");
             deletions(orders);
             stalls(cluster, single.broker().storage());
         }
@@ -73,12 +76,12 @@ final class ExplainBrokerTest {
     private void stalls(TestCluster cluster, StorageControl storage) {
         storage.failAt(StoragePoint.BEFORE_COPY);
         written(cluster, TopicSpec.named("stuck", 1), 100);
-        says("explain stuck --stalled-after 2s", "STALLED since", "times, last on broker 1");
+        says("explain stuck --stalled-after 2s", "STALLED since", "times, most recently on broker 1");
         says("history --topic stuck --state delete_segment_finished", "failed upload");
 
         storage.pauseAt(StoragePoint.AFTER_COPY);
         storage.release(StoragePoint.BEFORE_COPY);
-        says("explain stuck --stalled-after 1s", "hangs on broker 1", "restart it or move the leader");
+        says("explain stuck --stalled-after 1s", "is hanging on broker 1", "restart the broker or move the leader");
 
         // The broker's only copy thread hangs, so no upload of these begins.
         written(cluster, onDisk("large"), 200);
@@ -88,8 +91,8 @@ final class ExplainBrokerTest {
         says(
                 "check --stalled-after 1s",
                 "3 x STALLED_UPLOAD",
-                "hangs on broker 1",
-                "KiB wait from offset 0",
+                "is hanging on broker 1",
+                "KiB are waiting to be uploaded from offset 0",
                 "span more than segment.ms");
         storage.release(StoragePoint.AFTER_COPY);
     }

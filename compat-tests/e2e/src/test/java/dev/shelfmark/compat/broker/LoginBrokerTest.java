@@ -147,7 +147,7 @@ class LoginBrokerTest {
             grant(cluster, "__remote_log_metadata", AclOperation.CREATE);
             grant(cluster, "*", AclOperation.DESCRIBE);
             grant(cluster, "*", AclOperation.DESCRIBE_CONFIGS);
-            assertPrinted(withoutStore(cluster, login, "assess"), 0, "secured: ", "nothing in Kafka stands in the way");
+            assertPrinted(withoutStore(cluster, login, "assess"), 0, "secured: ", "no obstacles in Kafka");
             assertPrinted(
                     withoutStore(cluster, login, "explain", "secured"),
                     0,

@@ -61,7 +61,7 @@ abstract class LostRecordsScenarios {
 
             ledger.write(300);
             assertThat(brokers.shelfmark("repair --yes", quarantined).exits(0).output())
-                    .contains("proved 1 partition complete")
+                    .contains("verified 1 partition")
                     .doesNotContain("have not acknowledged");
 
             other.awaitTiered(0);

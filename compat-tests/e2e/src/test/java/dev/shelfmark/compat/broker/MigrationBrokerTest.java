@@ -168,7 +168,7 @@ class MigrationBrokerTest {
                     .map(argument -> argument.replace("/etc/kafka/server.properties", file.toString()))
                     .toList());
             try {
-                migration.awaitOutput("untouched: 1");
+                migration.awaitOutput("not yet restarted: 1");
                 replicas.forEach(broker -> restart(broker, edited));
                 finishUnderLoad(migration);
             } finally {

@@ -63,9 +63,10 @@ final class OnlyLocalBrokerTest {
         leader.resume();
 
         assertThat(run(topic, "repair --yes --no-bucket-check").exits(1).output())
-                .contains("ONLY_LOCAL", "offsets " + (known + 1) + " to " + latest, "stays closed");
+                .contains("ONLY_LOCAL", "offsets " + (known + 1) + " to " + latest, "remains paused");
 
-        assertThat(run(topic, "repair --yes" + bucket(topic)).exits(0).output()).contains("x MISSING_ROW", "is ready");
+        assertThat(run(topic, "repair --yes" + bucket(topic)).exits(0).output())
+                .contains("x OUTDATED_ROWS", "is ready");
         TwoBrokers.eventually(
                 "a healthy catalogue",
                 () -> assertThat(run(topic, "check" + bucket(topic)).output()).contains("no findings"));
@@ -120,7 +121,7 @@ final class OnlyLocalBrokerTest {
 
         String options = " --age 0s" + bucket(topic);
         String plan = " --plan " + directory.resolve("plan.jsonl");
-        assertThat(run(topic, "check" + options).exits(1).output()).contains("x TIERING_OFF");
+        assertThat(run(topic, "check" + options).exits(1).output()).contains("x LEFTOVER_SEGMENT");
         run(topic, "repair --yes --retire orders" + options).exits(0);
         run(topic, "clean" + plan + options).exits(0);
         run(topic, "clean --yes" + plan + options).exits(0);

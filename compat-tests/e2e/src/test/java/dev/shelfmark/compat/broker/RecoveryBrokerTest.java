@@ -73,7 +73,7 @@ class RecoveryBrokerTest {
                 site.startBroker();
             };
             String output = site.recoverFrom(restoreWhileDown, CLOSE, DATABASE);
-            assertThat(output).contains("x EXPIRED_ROW");
+            assertThat(output).contains("x OUTDATED_ROWS", "segment has expired");
 
             site.loseRegion(() -> lose(catalogue));
         }
@@ -256,7 +256,7 @@ class RecoveryBrokerTest {
             long start = expiring.offsets(0).start();
             disaster.run();
             String output = follow(sections);
-            assertThat(output).contains("x MISSING_ROW", "is ready");
+            assertThat(output).contains("x OUTDATED_ROWS", "is ready");
             assertThat(liveRows(kept))
                     .usingRecursiveFieldByFieldElementComparatorIgnoringFields(
                             "brokerId", "eventTimestampMs", "version", "finishedVersion")
@@ -283,7 +283,7 @@ class RecoveryBrokerTest {
             keptRecords.lost(kept.offsets(0).end());
             expiringRecords.lost(expiring.offsets(0).end());
 
-            assertThat(follow(REGION)).contains("x OUTSIDE_LOG", "x NOT_COVERED", "is ready");
+            assertThat(follow(REGION)).contains("x OUTSIDE_LOG", "x GAP", "is ready");
             assertThat(objectsOf(kept)).isEqualTo(uploadedBefore);
             work();
             verify();
@@ -393,7 +393,7 @@ class RecoveryBrokerTest {
         /** Runs the commands of docs/guides/repair.md for a deletion that Kafka has given up. */
         void finishDeletionOf(TieredTopic topic) {
             String options = " --age 1m";
-            assertThat(shelfmark("shelfmark check" + options).exits(1).output()).contains("DELETED_TOPIC");
+            assertThat(shelfmark("shelfmark check" + options).exits(1).output()).contains("x LEFTOVER_SEGMENT");
 
             run("shelfmark repair" + options + " --retire " + topic.name() + " --yes");
             run("shelfmark clean" + options + " --plan plan.jsonl");

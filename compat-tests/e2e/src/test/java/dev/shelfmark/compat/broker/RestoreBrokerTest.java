@@ -266,7 +266,7 @@ class RestoreBrokerTest {
                                     .toList());
             assertThat(lost.run(Step.PLAN, users).exits(1).output())
                     .contains("nothing was tiered: compacted", "orders (from 3 to at least 4)", "--accept-later-start")
-                    .containsPattern("in no backup; assuming replication factor 3.*: later")
+                    .containsPattern("not in the backup; assuming replication factor 3.*: later")
                     .containsPattern("before the first readable segment: .*brief-0");
             assertThat(lost.restored()).doesNotExist();
             lost.run(Step.WRITE, users, "--partitions=orders=5", "--accept-later-start", "--wait=1s")
@@ -298,7 +298,7 @@ class RestoreBrokerTest {
             early.forEach(Broker::start);
             early.forEach(cluster::awaitUp);
             assertThat(lost.run(Step.FINISH, admin, "--wait=2s").exits(1).output())
-                    .contains("orders-0", "these brokers do not run: 3.", "--election-type unclean");
+                    .contains("orders-0", "these brokers are not running: 3.", "--election-type unclean");
             assertThat(cluster.admin()
                             .electLeaders(ElectionType.UNCLEAN, Set.of(orders.partition(0)))
                             .partitions()
@@ -332,7 +332,7 @@ class RestoreBrokerTest {
                     .until(() -> cluster.admin().describeConsumerGroups(List.of("behind")).all().get().values().stream()
                             .allMatch(group -> group.members().isEmpty()));
             assertThat(lost.finishInArabic(admin).exits(0).output())
-                    .contains("were read: 8", "of payments-0, whose end", "_schemas: a client has written 1 record ")
+                    .contains("were read: 8", "of payments-0, whose end", "_schemas: a client wrote 1 record ")
                     .containsPattern("orders: retention.ms=1000 deletes at least (\\d+) of \\1 segments");
         }
 
@@ -408,7 +408,7 @@ class RestoreBrokerTest {
                         .containsEntry("retention.ms", SIX_HOURS_MS)
                         .containsEntry("local.retention.ms", "-2");
             });
-            assertThat(lost.run(Step.BACKUP, admin).exits(1).output()).contains("move the file away");
+            assertThat(lost.run(Step.BACKUP, admin).exits(1).output()).contains("Move the file away");
         }
 
         /** Waits until all closed segments of a partition are tiered, notes where they end, and returns that. */

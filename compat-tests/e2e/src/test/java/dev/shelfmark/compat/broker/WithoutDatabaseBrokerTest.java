@@ -115,7 +115,7 @@ final class WithoutDatabaseBrokerTest {
             }
             TwoBrokers.eventually(
                     "two uploads", () -> assertThat(topic.remoteSegments(0)).hasSizeGreaterThan(1));
-            String unexamined = "only Kafka 3.9 and newer can say which offsets are tiered";
+            String unexamined = "that needs Kafka 3.9 or newer";
             String obstacle = "a migration needs Kafka 3.9 or newer";
 
             assertThat(ask(cluster, 1, "assess")).contains("old: ", "Verdict", obstacle, unexamined);

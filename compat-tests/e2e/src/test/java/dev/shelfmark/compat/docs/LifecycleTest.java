@@ -109,7 +109,8 @@ final class LifecycleTest {
 
     private void upgradeAndDowngrade() throws Exception {
         assertThat(run("Upgrade the plugin", 0)).contains("the schema is at version");
-        assertThat(run("Downgrade the plugin", 0)).containsPattern("schema version (\\d+), this build's is \\1");
+        assertThat(run("Downgrade the plugin", 0))
+                .containsPattern("the schema is at version (\\d+), and this release uses version \\1");
     }
 
     private void rotateThePassword() throws Exception {
@@ -138,7 +139,7 @@ final class LifecycleTest {
     }
 
     private void move() throws Exception {
-        assertThatThrownBy(() -> run("Delete a cluster", 0)).hasMessageContaining("may still run");
+        assertThatThrownBy(() -> run("Delete a cluster", 0)).hasMessageContaining("may still be running");
         run("Move the catalogue", 0);
         SOON.until(() -> server.number(
                         "kafka", "select count(*) from shelfmark.broker_heartbeat where acknowledged = 'restoring'")

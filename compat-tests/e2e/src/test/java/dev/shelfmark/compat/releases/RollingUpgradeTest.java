@@ -162,7 +162,7 @@ class RollingUpgradeTest {
             SOON.until(() -> !administration.heartbeats(CLUSTER).isEmpty());
         }
         assertThat(shelfmark("upgrade-schema").exits(0).output())
-                .contains("stay closed", "broker 1 of cluster " + CLUSTER);
+                .contains("cannot use the new schema", "broker 1 of cluster " + CLUSTER);
 
         try (RemoteLogMetadataManager returned = start(old, catalogue, 1)) {
             awaitRefused(returned, orders, "use the newer Shelfmark");

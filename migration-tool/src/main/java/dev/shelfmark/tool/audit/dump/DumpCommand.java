@@ -30,11 +30,14 @@ import picocli.CommandLine.Option;
 @Command(
         name = "dump",
         description = {
-            "Prints the tiered records of one topic as JSON lines, partition by partition. It reads them through the"
-                    + " brokers' storage plugin, so no broker needs to run. Records that are not tiered yet are missing.",
-            "Without a store it finds the segments in __remote_log_metadata, and so needs the brokers but no database.",
-            "Changes nothing. Needs the plugin's credentials and keys, and with a store an auditor's privileges. Kafka's ACLs do not"
-                    + " apply to the records. docs/guides/reading.md has more."
+            "Prints the tiered records of one topic as JSON lines, partition by partition. The"
+                    + " records are read through the storage plugin, so the brokers do not have to be running."
+                    + " Records that have not been tiered yet are not included.",
+            "If no store is configured, the command finds the segments in __remote_log_metadata. It"
+                    + " then needs the brokers, but no database.",
+            "This command is read-only. It needs the storage plugin's credentials and keys and, with"
+                    + " a store, the auditor's privileges. Note that Kafka's ACLs do not apply to these reads."
+                    + " See docs/guides/reading.md."
         },
         footer = {
             "",
@@ -44,32 +47,32 @@ import picocli.CommandLine.Option;
         })
 public final class DumpCommand extends InspectCommand {
 
-    @Option(names = "--from-offset", paramLabel = "N", description = "Begin at this offset.")
+    @Option(names = "--from-offset", paramLabel = "N", description = "Start at this offset.")
     private long fromOffset;
 
-    @Option(names = "--to-offset", paramLabel = "N", description = "End with this offset.")
+    @Option(names = "--to-offset", paramLabel = "N", description = "Stop after this offset.")
     private long toOffset = Long.MAX_VALUE;
 
     @Option(
             names = "--since",
             paramLabel = "TIME",
-            description = "Begin at the first record of this time or later, such as 2026-05-03T10:00:00Z, or 2d for"
-                    + " two days ago.")
+            description = "Start at the first record at or after this time, such as 2026-05-03T10:00:00Z, or 2d"
+                    + " for two days ago.")
     private @Nullable Instant fromTime;
 
-    @Option(names = "--until", paramLabel = "TIME", description = "End before the first record of this time or later.")
+    @Option(names = "--until", paramLabel = "TIME", description = "Stop before the first record at or after this time.")
     private @Nullable Instant toTime;
 
     @Option(
             names = "--isolation-level",
             paramLabel = "LEVEL",
-            description = "read_committed (the default), or read_uncommitted for aborted and open transactions too.")
+            description = "read_committed (the default), or read_uncommitted to include aborted and open transactions.")
     private IsolationLevel isolation = IsolationLevel.READ_COMMITTED;
 
     @Option(
             names = "--encoding",
             paramLabel = "FORM",
-            description = "How keys, values and the values of headers are printed: text (the default), which must be"
+            description = "How to print keys, values and header values: text (the default), which requires"
                     + " UTF-8, or base64.")
     private RecordPrinter.Encoding encoding = RecordPrinter.Encoding.TEXT;
 
@@ -119,7 +122,7 @@ public final class DumpCommand extends InspectCommand {
             throw CommandException.usage("--topic is missing: give the name or the id of one topic");
         }
         if (fromOffset < 0 || toOffset < fromOffset) {
-            throw CommandException.usage("--from-offset must be 0 or more, and not above --to-offset");
+            throw CommandException.usage("--from-offset must be between 0 and --to-offset");
         }
         return new RecordSelection(
                 new OffsetRange(fromOffset, LongMath.saturatedAdd(toOffset, 1)),
@@ -135,9 +138,11 @@ public final class DumpCommand extends InspectCommand {
                 brokers.connect(context(), partitions.get(0).key().clusterId())) {
             Map<Integer, Long> starts = cluster == null ? Map.of() : TopicRows.logStarts(cluster, partitions);
             if (starts.size() < partitions.size()) {
-                err().println("note: the log start is unknown, so records that delete-records has removed may be"
-                        + " printed; "
-                        + (cluster == null ? "--bootstrap-server finds it" : "the brokers do not show this topic"));
+                err().println("note: the log start offset is unknown, so the output may include records that were"
+                        + " removed with delete-records; "
+                        + (cluster == null
+                                ? "add --bootstrap-server to exclude them"
+                                : "the brokers do not show this topic"));
             }
             return starts;
         }
@@ -147,8 +152,9 @@ public final class DumpCommand extends InspectCommand {
         out().flush();
         String name = partition.topicName() + "-" + partition.key().partition();
         for (OffsetRange offsets : reader.undecided()) {
-            err().println("note: offsets " + offsets + " of " + name + " are left out, because a transaction there"
-                    + " does not end in the remote storage; --isolation-level read_uncommitted prints them");
+            err().println("note: offsets " + offsets + " of " + name
+                    + " are left out, because a transaction in that range does not end in the remote storage."
+                    + " Use --isolation-level read_uncommitted to print them");
         }
         for (OffsetRange offsets : reader.gaps()) {
             err().println("warning: no segment holds offsets " + offsets + " of " + name + "; run 'shelfmark check'");

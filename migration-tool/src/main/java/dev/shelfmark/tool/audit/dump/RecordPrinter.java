@@ -64,7 +64,7 @@ final class RecordPrinter {
         } catch (CharacterCodingException e) {
             throw CommandException.usage(
                     "the record at offset " + record.offset() + " of " + partition.topicName() + "-"
-                            + partition.key().partition() + " is not text in UTF-8; use --encoding base64",
+                            + partition.key().partition() + " is not valid UTF-8; use --encoding base64",
                     e);
         } catch (JsonProcessingException e) {
             throw CommandException.internal("cannot write the record at offset " + record.offset() + " as JSON", e);

@@ -25,10 +25,11 @@ import picocli.CommandLine.Option;
 @Command(
         name = "report",
         description = {
-            "Writes one self-contained HTML file about the catalogue: totals, uploads by day, the biggest topics,"
-                    + " a map of each partition's offsets, and the findings of 'check'.",
-            "Needs an auditor's privileges. Uses the brokers if they are named, and never the bucket. The exit"
-                    + " code is 1 if something could not be examined; findings do not change it."
+            "Writes a self-contained HTML report with totals, uploads per day, the biggest topics, a"
+                    + " map of each partition's offsets, and the findings of 'check'.",
+            "Needs the auditor's privileges. The report uses the brokers if they are configured, but"
+                    + " does not look at the bucket. The exit code is 1 if something could not be examined,"
+                    + " and is not affected by findings."
         },
         footer = {"", "Example:", "  shelfmark report --file tiered.html"})
 public final class ReportCommand extends InspectCommand {
@@ -37,7 +38,7 @@ public final class ReportCommand extends InspectCommand {
             names = "--file",
             paramLabel = "FILE",
             defaultValue = "shelfmark-report.html",
-            description = "The file to write; an existing one is replaced. The default is ${DEFAULT-VALUE}.")
+            description = "The file to write, which is replaced if it exists. The default is ${DEFAULT-VALUE}.")
     private Path file = Path.of("shelfmark-report.html");
 
     @Mixin

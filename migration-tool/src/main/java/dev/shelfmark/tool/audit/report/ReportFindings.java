@@ -8,6 +8,7 @@ import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.tool.check.Advice;
 import dev.shelfmark.tool.check.Finding;
 import dev.shelfmark.tool.check.FindingCause;
+import dev.shelfmark.tool.check.FindingType;
 import dev.shelfmark.tool.support.console.Formats;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -15,19 +16,20 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
-/** The findings of a report: all are counted, and the first of each cause are kept. */
+/** The findings of a report: all are counted, and the first of each kind are kept. */
 final class ReportFindings {
 
-    private static final int SHOWN_PER_CAUSE = 200;
+    private static final int SHOWN_PER_KIND = 200;
 
-    /** The findings with one cause, as the template shows them. */
+    /** The findings of one kind, as the template shows them. */
     record Section(String type, String count, String explanation, List<Row> rows, boolean truncated) {}
 
     record Row(String cluster, String place, String detail) {}
 
     private final Advice advice;
-    private final Map<FindingCause, List<Row>> shown = new EnumMap<>(FindingCause.class);
+    private final Map<FindingType, List<Row>> shown = new EnumMap<>(FindingType.class);
     private final Multiset<FindingCause> causes = HashMultiset.create();
     private final Multiset<PartitionKey> keys = HashMultiset.create();
     private final Map<PartitionKey, PartitionSummary> partitions = new HashMap<>();
@@ -45,8 +47,8 @@ final class ReportFindings {
             partitions.put(place.key(), new PartitionSummary(place.key(), place.topic(), 0, 0, PartitionDeletion.NONE));
         }
         causes.add(finding.cause());
-        List<Row> rows = shown.computeIfAbsent(finding.cause(), unused -> new ArrayList<>());
-        if (rows.size() < SHOWN_PER_CAUSE) {
+        List<Row> rows = shown.computeIfAbsent(finding.kind(), unused -> new ArrayList<>());
+        if (rows.size() < SHOWN_PER_KIND) {
             rows.add(new Row(place.clusterId(), name, finding.detail()));
         }
     }
@@ -66,16 +68,17 @@ final class ReportFindings {
 
     List<Section> sections() {
         List<Section> sections = new ArrayList<>();
-        shown.forEach((cause, rows) -> {
-            String command = advice.command(cause).isEmpty() ? "" : advice.command(cause) + ": ";
-            int count = causes.count(cause);
-            sections.add(new Section(
-                    cause.kind().name(),
-                    Formats.count(count),
-                    (advice.meaning(cause.kind()) + " " + advice.meaning(cause)).strip() + " " + command
-                            + advice.nextStep(cause.kind()),
-                    rows,
-                    count > rows.size()));
+        shown.forEach((kind, rows) -> {
+            int count = kind.causes().stream().mapToInt(causes::count).sum();
+            String commands = kind.causes().stream()
+                    .filter(causes::contains)
+                    .map(advice::command)
+                    .filter(command -> !command.isEmpty())
+                    .distinct()
+                    .map(command -> " Command: " + command)
+                    .collect(Collectors.joining());
+            String explanation = advice.meaning(kind) + " " + advice.nextStep(kind) + commands;
+            sections.add(new Section(kind.name(), Formats.count(count), explanation, rows, count > rows.size()));
         });
         return sections;
     }

@@ -140,7 +140,8 @@ public final class DataCheck implements AutoCloseable {
         if (failuresInARow == MOST_FAILURES_IN_A_ROW) {
             CommandException last = fault.get().toFailure(RemoteStorage.metadata(partition, row));
             throw CommandException.as(
-                    last, "gave up after " + failuresInARow + " segments in a row: " + last.getMessage());
+                    last,
+                    "gave up after " + failuresInARow + " segments in a row could not be read: " + last.getMessage());
         }
         return Optional.of(new Problem(partition, row, fault.get()));
     }

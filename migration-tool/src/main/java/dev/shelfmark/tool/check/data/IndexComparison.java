@@ -110,18 +110,20 @@ final class IndexComparison {
             long latest = firstSeen == null ? marker.lastOffset() : firstSeen;
             boolean startFits = earliest <= entry.firstOffset() && entry.firstOffset() <= latest;
             if (entry.producerId() != marker.producerId() || !startFits) {
-                report("its TRANSACTION index has a wrong entry for the abort at offset " + marker.lastOffset());
+                report("its TRANSACTION index has an incorrect entry for the abort at offset " + marker.lastOffset());
             }
         } else if (firstSeen != null) {
-            report((row.txnIndexEmpty() ? "its row denies" : "its TRANSACTION index lacks") + " the abort at offset "
-                    + marker.lastOffset());
+            report((row.txnIndexEmpty()
+                            ? "its row says that it has no transaction index, despite"
+                            : "its TRANSACTION index lacks")
+                    + " the abort at offset " + marker.lastOffset());
         }
     }
 
     /** Returns the first mismatch, once all batches were added. */
     Optional<String> finish() {
         if (offsets.hasNext()) {
-            report("its OFFSET index has byte " + offsets.peek().position() + ", where no batch begins");
+            report("its OFFSET index points to byte " + offsets.peek().position() + ", where no batch begins");
         }
         if (times.hasNext()) {
             report("its TIMESTAMP index has offset " + times.peek().offset() + ", after the last record");

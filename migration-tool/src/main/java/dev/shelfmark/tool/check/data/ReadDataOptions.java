@@ -20,15 +20,15 @@ public final class ReadDataOptions {
             paramLabel = "N/M",
             arity = "0..1",
             fallbackValue = "1/1",
-            description =
-                    "Read every finished segment through the brokers' storage plugin, and verify its size, CRCs,"
-                            + " offsets, leader epochs and indexes. With N/M, read only part N of M. With day/M the part follows the date, so that M daily runs read everything.")
+            description = "Read every finished segment through the brokers' storage plugin, and verify its size,"
+                    + " CRCs, offsets, leader epochs and indexes. Give N/M to read only part N of M. With"
+                    + " day/M, the part depends on the date, so that M daily runs read everything.")
     private @Nullable String share;
 
     @Option(
             names = "--verify-keys",
-            description = "Read one small index of every segment that is not read in full. This proves that the"
-                    + " plugin finds it, and that its encryption keys open it.")
+            description = "Read one small index of every segment that is not read in full, to verify that the"
+                    + " plugin can find and decrypt the segment.")
     private boolean verifyKeys;
 
     @Option(

@@ -29,11 +29,13 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "assess",
         description = {
-            "Reads __remote_log_metadata of a cluster that uses Kafka's own manager, and prints its size, each broker's"
-                    + " estimated heap, what is wrong already, what a catalogue would need, and what stands in the way of a"
-                    + " migration.",
-            "Changes nothing, and needs neither a database nor the plugin. The login needs Describe and DescribeConfigs on"
-                    + " every topic, and Read on __remote_log_metadata. The exit code is 1 if something stands in the way."
+            "Assesses a cluster that uses Kafka's own manager. The command reads"
+                    + " __remote_log_metadata, and shows its size, the estimated heap use of each broker,"
+                    + " existing problems, the capacity that a catalogue would need, and any obstacles"
+                    + " to a migration.",
+            "This command is read-only, and works without a database or the plugin. The login needs"
+                    + " Describe and DescribeConfigs on every topic, and Read on __remote_log_metadata. The"
+                    + " exit code is 1 if an obstacle would prevent a migration."
         },
         footer = {"", "Example:", "  shelfmark assess --bootstrap-server broker:9092"})
 public final class AssessCommand implements Callable<Integer> {
@@ -66,7 +68,7 @@ public final class AssessCommand implements Callable<Integer> {
     @Option(
             names = "--report",
             paramLabel = "FILE",
-            description = "Also write the HTML report to FILE; an existing one is replaced.")
+            description = "Also write an HTML report to FILE, which is replaced if it exists.")
     private @Nullable Path report;
 
     @Spec

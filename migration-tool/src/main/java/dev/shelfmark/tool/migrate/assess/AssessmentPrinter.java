@@ -75,7 +75,7 @@ final class AssessmentPrinter {
                         + Formats.bytes(heap.defaultHeapBytes()) + " with Kafka's own manager, up to "
                         + Formats.bytes(heap.shelfmarkHeapBytes()) + " with Shelfmark"));
         if (assessment.brokers().size() > SHOWN_BROKERS) {
-            lines.add("the other brokers need no more; --output json lists all "
+            lines.add("the other brokers need the same or less; --output json lists all "
                     + assessment.brokers().size());
         }
         return lines;
@@ -103,16 +103,16 @@ final class AssessmentPrinter {
         RecentLeftovers recent = assessment.recent();
         if (recent.segments() > 0) {
             lines.add(Formats.count(recent.segments(), "unfinished segment") + inBucket(recent.bytes())
-                    + ", younger than --age: uploads or deletions that are in progress, or have failed");
+                    + ", more recent than --age: these uploads or deletions are still in progress, or have failed");
         }
         assessment.notExamined().forEach(reason -> lines.add("not examined: " + reason));
         if (lines.isEmpty()) {
             lines.add("none");
         } else if (!assessment.findings().isEmpty()) {
-            lines.add("--report FILE and docs/reference/findings.md explain them");
+            lines.add("for explanations, use --report FILE or see docs/reference/findings.md");
         }
         if (!assessment.bucketCompared()) {
-            lines.add("the bucket was not compared; --bucket finds orphaned and missing objects");
+            lines.add("the bucket was not compared; add --bucket to look for orphaned and missing objects");
         }
         return lines;
     }
@@ -127,17 +127,18 @@ final class AssessmentPrinter {
                 .obstacles()
                 .forEach(each -> lines.add((each.blocks() ? "error: " : "warning: ") + each.text() + "."));
         if (assessment.obstacles().stream().noneMatch(Obstacle::blocks)) {
-            lines.add(
-                    "nothing in Kafka stands in the way. 'shelfmark migrate --dry-run' also tests the database, and the ACLs"
-                            + " Write and Delete");
+            lines.add("no obstacles in Kafka. 'shelfmark migrate --dry-run' also tests the database and the"
+                    + " Write and Delete ACLs");
         }
         return lines;
     }
 
     private List<String> verdict() {
         String advice = assessment.defaultSuffices()
-                ? "Kafka's default will do at this size. Migrate only if you want queries, audits, or a restore from the bucket."
-                : "Shelfmark would save the brokers heap, or time at each start. docs/guides/migration.md has the steps.";
+                ? "Kafka's default is sufficient at this size. Migrate only if you want queries, audits,"
+                        + " or the ability to restore from the bucket."
+                : "Shelfmark would reduce the brokers' heap use or their startup time. See"
+                        + " docs/guides/migration.md for the steps.";
         if (assessment.topicsWithRetentionBytes() == 0) {
             return List.of(advice);
         }

@@ -67,9 +67,9 @@ final class Assessor {
         Duration readTime = Duration.ofNanos(System.nanoTime() - began);
 
         if (events.events() == 0 && layout.topics().stream().noneMatch(ClusterLayout.Topic::tiered)) {
-            throw CommandException.refused(
-                    "the cluster does not tier: " + MetadataTopic.NAME
-                            + " is empty, and no topic has remote.storage.enable=true. To begin with Shelfmark, run 'shelfmark init'");
+            throw CommandException.refused("the cluster does not use tiered storage: " + MetadataTopic.NAME
+                    + " is empty, and no topic has remote.storage.enable=true. To start with Shelfmark, run"
+                    + " 'shelfmark init'");
         }
 
         if (obstacles.stream().map(Obstacle::kind).noneMatch(HIDE_TIERED_OFFSETS::contains)) {

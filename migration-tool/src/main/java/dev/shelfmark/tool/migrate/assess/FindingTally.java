@@ -11,14 +11,14 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** The findings of one pass of the checker, counted by cause and kept for the HTML report. */
+/** The findings of one run of the checker, counted by cause and kept for the HTML report. */
 final class FindingTally {
 
     private final Map<FindingCause, Assessment.FindingCount> counts = new EnumMap<>(FindingCause.class);
     private final Report report = new Report(Advice.WITHOUT_CATALOGUE);
     private final List<String> notExamined = new ArrayList<>();
 
-    /** Runs one pass of the checker. */
+    /** Runs one run of the checker. */
     static FindingTally of(ConsistencyChecker checker) {
         FindingTally tally = new FindingTally();
         CheckSummary summary = checker.checkPartitions(found -> found.forEach(tally::add));

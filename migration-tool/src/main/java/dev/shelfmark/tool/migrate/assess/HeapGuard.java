@@ -28,7 +28,7 @@ final class HeapGuard {
             throw CommandException.usage("the cluster's segments do not fit into "
                     + Formats.bytes(Runtime.getRuntime().maxMemory()) + " of heap (full after "
                     + Formats.count(events, "event")
-                    + "); give Java 1 GB for each million live segments, for example with SHELFMARK_JAVA_OPTS=-Xmx4g");
+                    + "). Give Java 1 GB per million live segments, for example with SHELFMARK_JAVA_OPTS=-Xmx4g");
         }
     }
 

@@ -166,7 +166,7 @@ public final class MetadataTopicCopy implements TopicCopy {
     public List<String> problemsSoFar() {
         if (!topicExists) {
             return List.of("the cluster has no topic " + MetadataTopic.NAME
-                    + ". Brokers need remote.log.storage.system.enable=true to tier");
+                    + ". Tiered storage requires remote.log.storage.system.enable=true on the brokers");
         }
         return Stream.of(
                         trial.limitedRetention().map(Obstacle::text),

@@ -25,8 +25,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "delete",
         description = {
-            "Deletes everything that the catalogue holds of a cluster that no longer exists. Its objects stay in the remote storage.",
-            "Refuses if a broker has written a heartbeat within a day, or within five minutes if the cluster is restoring. If it is interrupted, run it again."
+            "Deletes all catalogue data of a cluster that no longer exists. The cluster's objects"
+                    + " remain in the remote storage.",
+            "The command refuses if a broker has written a heartbeat within the last day, or within"
+                    + " five minutes if the cluster is restoring. If the command is interrupted, run it again."
         },
         footer = {
             "",
@@ -46,7 +48,7 @@ public final class DeleteClusterCommand extends ToolCommand {
 
     @Option(
             names = "--brokers-are-gone",
-            description = "Confirm that brokers which have refused the catalogue no longer run.")
+            description = "Confirm that the brokers which refused the catalogue are no longer running.")
     private boolean brokersAreGone;
 
     @Override
@@ -61,7 +63,7 @@ public final class DeleteClusterCommand extends ToolCommand {
         if (confirmation.isGiven()) {
             delete(cluster);
         } else {
-            out().println("nothing was changed; --yes deletes all of it");
+            out().println("nothing was changed; add --yes to delete all of this");
         }
     }
 
@@ -70,8 +72,8 @@ public final class DeleteClusterCommand extends ToolCommand {
         if (!brokersAreGone
                 && Refusals.read(administration, clusterId, context().now()).isCatalogueRefused()) {
             throw CommandException.refused("brokers of cluster " + clusterId
-                    + " may still run: they have refused the catalogue, and such brokers"
-                    + " write no heartbeats. Follow docs/guides/restore.md, or add --brokers-are-gone");
+                    + " may still be running, because brokers that have refused the catalogue do not write"
+                    + " heartbeats. Follow docs/guides/restore.md, or add --brokers-are-gone");
         }
         // A day outlasts maintenance and outages.
         Duration silence = cluster.state() == ClusterState.RESTORING ? Heartbeats.SILENT : Duration.ofDays(1);
@@ -85,7 +87,7 @@ public final class DeleteClusterCommand extends ToolCommand {
     }
 
     private void delete(ClusterRecord cluster) {
-        // The cluster is closed first, so that a broker that comes back does not read half a catalogue.
+        // The cluster is paused first, so that a broker that comes back does not read half a catalogue.
         target().clusters()
                 .move(cluster, ClusterState.RESTORING, "deleted in part; 'shelfmark state delete' finishes it");
         target().administration().deleteCluster(clusterId, partitions -> {

@@ -17,8 +17,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "forget-broker",
         description = {
-            "Forgets a broker that has left the cluster permanently: it is no longer listed, and nobody waits for it. The segments that it copied stay.",
-            "Refuses a broker that is registered with Kafka, or has written a heartbeat within five minutes."
+            "Removes a broker that has permanently left the cluster, so that commands no longer list"
+                    + " it or wait for it. The segments that it uploaded are kept.",
+            "The command refuses if the broker is still registered with Kafka, or has written a"
+                    + " heartbeat within the last five minutes."
         },
         footer = {"", "Example:", "  shelfmark state forget-broker MkU3OEVBNTcwNTJENDM2Qg 3 --yes"})
 public final class ForgetBrokerCommand extends ToolCommand {
@@ -44,7 +46,8 @@ public final class ForgetBrokerCommand extends ToolCommand {
                 .filter(beat -> beat.brokerId() == brokerId)
                 .findFirst();
         if (last.isEmpty() && !hasProgress(administration)) {
-            throw CommandException.refused("the catalogue knows no " + broker + "; see 'shelfmark state --brokers'");
+            throw CommandException.refused(
+                    "the catalogue has no record of " + broker + "; see 'shelfmark state --brokers'");
         }
         last.ifPresent(beat -> Heartbeats.requireSilence(
                 administration, beat, Heartbeats.SILENT, context().now()));
@@ -52,7 +55,9 @@ public final class ForgetBrokerCommand extends ToolCommand {
             administration.forgetBroker(clusterId, brokerId);
         }
         out().println(broker
-                + (confirmation.isGiven() ? " is forgotten" : " is gone. Nothing was changed; --yes forgets it"));
+                + (confirmation.isGiven()
+                        ? " has been forgotten"
+                        : " is gone. Nothing was changed; add --yes to forget it"));
     }
 
     /** Silence in this database is no proof: the broker may be using a copy of it. */

@@ -25,12 +25,12 @@ import picocli.CommandLine.Option;
 @Command(
         name = "init",
         description = {
-            "Creates the store's schema, and registers a NEW Kafka cluster as ready. To its brokers, an empty"
-                    + " catalogue means that nothing is tiered.",
-            "A cluster that has tiered before would lose its tiered data: use 'shelfmark migrate' for such a"
-                    + " cluster. The command refuses if the brokers have tiered records, or if a bucket is named and holds"
-                    + " segments.",
-            "It prints the block for the brokers' file. Running it again is harmless."
+            "Creates the store's schema, and registers a NEW Kafka cluster as ready. Its brokers"
+                    + " will take the empty catalogue to mean that nothing has been tiered.",
+            "If the cluster already has tiered data, use 'shelfmark migrate' instead, because that"
+                    + " data would be lost. The command refuses if the brokers have tiered records, or if a"
+                    + " configured bucket contains segments.",
+            "At the end, it prints the settings to add to each broker. It is safe to run the" + " command again."
         },
         footer = {
             "",
@@ -58,20 +58,21 @@ public final class InitCommand extends ToolCommand {
     @Option(
             names = "--cluster",
             paramLabel = "ID",
-            description = "The Kafka cluster's id; needed only without brokers.")
+            description = "The id of the Kafka cluster. This is only needed if no broker is running.")
     private @Nullable String clusterId;
 
     @Option(
             names = "--no-broker-check",
-            description =
-                    "Do not ask the file's brokers. You confirm that the cluster is new and has never tiered anything.")
+            description = "Do not contact the brokers in the configuration file. You confirm that the cluster is"
+                    + " new and has never tiered anything.")
     private boolean noBrokerCheck;
 
     @Option(
             names = "--yes-lose-history-of",
             paramLabel = "CLUSTER",
-            description = "Register the cluster although it has tiered before, and confirm by its id that this data"
-                    + " is lost: brokers move their log start offsets and may delete it.")
+            description = "Register the cluster even though it has tiered data. Give the cluster's id to confirm"
+                    + " that you accept the loss: brokers will move their log start offsets, and may"
+                    + " delete the data.")
     private @Nullable String loseHistoryOf;
 
     @Override
@@ -101,7 +102,7 @@ public final class InitCommand extends ToolCommand {
         boolean isGivenUp = id.equals(loseHistoryOf);
         String note = "registered as new; " + cluster.howChecked()
                 + (isGivenUp
-                        ? "; given up: " + Objects.requireNonNullElse(cluster.objection(), "whatever it has tiered")
+                        ? "; given up: " + Objects.requireNonNullElse(cluster.objection(), "all of its tiered data")
                         : "");
         CatalogueCondition condition = isGivenUp ? CatalogueCondition.ORDINARY : CatalogueCondition.REGISTERED_AS_NEW;
         if (!known
@@ -122,7 +123,7 @@ public final class InitCommand extends ToolCommand {
         String state = "cluster " + id + " is already registered as " + StateMeaning.name(record.state()) + " ("
                 + record.changedAt() + " by " + record.changedBy() + ")";
         if (record.state() != ClusterState.READY) {
-            throw CommandException.refused(state + ", so it is not new; 'shelfmark state' shows the next step");
+            throw CommandException.refused(state + ", so it is not new. Run 'shelfmark state' to see the next step");
         }
         out().println(state + "; nothing was changed");
     }
@@ -133,21 +134,21 @@ public final class InitCommand extends ToolCommand {
         if (storage.given()) {
             try (Bucket bucket = storage.open()) {
                 bucket.anySegment().ifPresent(key -> {
-                    throw CommandException.refused(notNew + bucket + " holds segments, such as " + key
-                            + ", which it would lose. Import them with 'shelfmark migrate' or 'shelfmark repair', or "
-                            + "empty the storage first. Nothing was changed");
+                    throw CommandException.refused(notNew + bucket + " contains segments, such as " + key
+                            + ", which the cluster would lose. Import them with 'shelfmark migrate' or 'shelfmark"
+                            + " repair', or empty the storage first. Nothing was changed");
                 });
             }
         }
         if (cluster.objection() != null) {
             if (!cluster.id().equals(loseHistoryOf)) {
                 throw CommandException.refused(notNew + cluster.objection()
-                        + ". Within seconds brokers would raise log start offsets permanently and delete segments."
-                        + " Import the history with 'shelfmark migrate', bring a lost catalogue back with 'shelfmark"
-                        + " repair', or give it up with --yes-lose-history-of " + cluster.id()
-                        + ". Nothing was changed");
+                        + ". With an empty catalogue, brokers would permanently raise their log start offsets and"
+                        + " delete segments within seconds. Import the history with 'shelfmark migrate', restore a"
+                        + " lost catalogue with 'shelfmark repair', or accept the loss with --yes-lose-history-of "
+                        + cluster.id() + ". Nothing was changed");
             }
-            out().println("lost to cluster " + cluster.id() + ": whatever it has tiered; " + cluster.objection());
+            out().println("cluster " + cluster.id() + " loses all of its tiered data; " + cluster.objection());
         }
     }
 
@@ -163,13 +164,13 @@ public final class InitCommand extends ToolCommand {
     private NewCluster confirmedByOperator() {
         if (clusterId == null) {
             throw CommandException.usage(
-                    "which cluster? Give --bootstrap-server, which also checks that it is new, or --cluster");
+                    "no cluster is specified. Give --bootstrap-server, which also checks that the cluster is"
+                            + " new, or --cluster");
         }
         if (!noBrokerCheck) {
-            throw CommandException.usage(
-                    "without --bootstrap-server the command cannot tell whether cluster " + clusterId
-                            + " has tiered before; give the brokers' address, or --no-broker-check if the cluster "
-                            + "is certainly new");
+            throw CommandException.usage("without --bootstrap-server the command cannot tell whether cluster "
+                    + clusterId + " has tiered before. Give the brokers' address, or --no-broker-check if you are sure"
+                    + " that the cluster is new");
         }
         return new NewCluster(
                 clusterId,
@@ -190,8 +191,8 @@ public final class InitCommand extends ToolCommand {
             if (topic.records() > 0) {
                 objection = "its " + holds;
             } else if (topic.removed() > 0) {
-                objection = "its " + name + " held " + topic.removed()
-                        + " records, which retention or somebody has removed";
+                objection = "its " + name + " used to contain " + topic.removed()
+                        + " records, which have since been deleted";
             }
         }
         return new NewCluster(kafka.clusterId(), howChecked, objection);

@@ -14,9 +14,9 @@ public final class RoleOptions {
     @Option(
             names = NAME,
             paramLabel = "DIRECTORY",
-            description =
-                    "PostgreSQL: first create the roles and their schemas, with an administrator's login (--user). The password"
-                            + " of each new role is kept in DIRECTORY/ROLE.password. Existing roles keep theirs.")
+            description = "On PostgreSQL, first create the roles and their schemas, which needs an administrator's"
+                    + " login (--user). The password of each new role is saved in DIRECTORY/ROLE.password."
+                    + " Existing roles keep their passwords.")
     private @Nullable Path directory;
 
     /** Returns whether the roles are to be created. */

@@ -33,8 +33,11 @@ import picocli.CommandLine.Option;
         subcommands = {StateSetCommand.class, ForgetBrokerCommand.class, DeleteClusterCommand.class},
         description = {
             "Shows the registered clusters, their states, and the next step.",
-            "It warns of silent or closed brokers, of quarantines and of safeguards that are off, but the exit code stays 0: for monitoring, use 'shelfmark check'.",
-            "If brokers are named, it also looks for the cutover marker. 'shelfmark state set' changes a cluster's state."
+            "It also warns about brokers that are silent or have paused tiered storage, about"
+                    + " quarantines, and about safeguards that are off. These warnings do not change the exit"
+                    + " code, so use 'shelfmark check' for monitoring.",
+            "If brokers are configured, it also checks the cutover marker. To change a cluster's"
+                    + " state, use 'shelfmark state set'."
         },
         footer = {"", "Example: the clusters, then their brokers", "  shelfmark state", "  shelfmark state --brokers"})
 public final class StateCommand extends ToolCommand {
@@ -67,9 +70,9 @@ public final class StateCommand extends ToolCommand {
 
     @Option(
             names = "--brokers",
-            description =
-                    "Show each broker's last heartbeat instead: its mode, and the cluster's state that it has acknowledged. LEASE says for"
-                            + " how long it may rely on that state without reaching the store.")
+            description = "Show each broker's last heartbeat instead, including its mode and the cluster state"
+                    + " that it has acknowledged. LEASE is how long the broker may rely on that state without"
+                    + " reaching the store.")
     private boolean brokers;
 
     @Override
@@ -101,7 +104,7 @@ public final class StateCommand extends ToolCommand {
                             beat.clusterId().equals(id) && !beat.waitingFor().isEmpty())
                     .filter(beat -> !refusals.isCatalogueRefused())
                     .filter(beat -> problems.stream().noneMatch(problem -> problem.brokerId() == beat.brokerId()))
-                    .forEach(beat -> err().println("warning  " + id + ": broker " + beat.brokerId() + " waits for "
+                    .forEach(beat -> err().println("warning  " + id + ": broker " + beat.brokerId() + " is waiting for "
                             + beat.waitingFor()));
             printSafeguards(administration, id);
             if (cluster.state() == ClusterState.READY && !refusals.isCatalogueRefused()) {
@@ -124,8 +127,8 @@ public final class StateCommand extends ToolCommand {
             }
             throw CommandException.store(
                     "found no catalogue in " + target().store().address()
-                            + ". If 'shelfmark migrate' or 'shelfmark init' was interrupted or has not run yet, run it;"
-                            + " otherwise check the store's settings. If a catalogue was there before, see docs/guides/restore.md",
+                            + ". If 'shelfmark migrate' or 'shelfmark init' has not completed yet, run it. Otherwise,"
+                            + " check the store's settings. If the catalogue has been lost, see docs/guides/restore.md",
                     e);
         }
     }
@@ -164,7 +167,7 @@ public final class StateCommand extends ToolCommand {
             case MISSING -> {
                 err().println("warning  " + clusterId + ": " + marker.text());
                 err().println("next     " + clusterId
-                        + ": run 'shelfmark repair --yes', and start no broker with old settings");
+                        + ": run 'shelfmark repair --yes', and do not start any broker with its old settings");
             }
             case UNREADABLE -> err().println("warning  " + clusterId + ": " + marker.text());
             case NOT_CONFIGURED -> err().println("note     " + clusterId + ": " + marker.text());

@@ -26,15 +26,15 @@ import picocli.CommandLine.Parameters;
         name = "set",
         description = {
             "Changes a cluster's state. Brokers notice within seconds.",
-            "  restoring  brokers are closed, for a recovery or a move",
-            "  ready      from restoring: brokers use the catalogue",
-            "  importing  from restoring, for a cluster that was not cut over yet",
-            "Only 'shelfmark migrate' and 'shelfmark rollback' make other changes.",
-            "A change that can lose data or stop tiering is refused without --yes; the message names the risk."
+            "  restoring  pause tiered storage, for a recovery or a move",
+            "  ready      after restoring: resume tiered storage with the catalogue",
+            "  importing  after restoring: for a cluster that has not been cut over yet",
+            "All other changes are made by 'shelfmark migrate' and 'shelfmark rollback'.",
+            "If a change could lose data or stop tiering, the command explains the risk and" + " requires --yes."
         },
         footer = {
             "",
-            "Example: close the catalogue to brokers while a backup is restored into it",
+            "Example: pause tiered storage while you restore a backup of the database",
             "  shelfmark state set MkU3OEVBNTcwNTJENDM2Qg restoring --yes \\",
             "      --note 'restoring the backup of 3 May'"
         })
@@ -43,10 +43,14 @@ public final class StateSetCommand extends ToolCommand {
     @Parameters(index = "0", paramLabel = "CLUSTER", description = "The cluster's id.")
     private String clusterId = "";
 
-    @Parameters(index = "1", paramLabel = "STATE", description = "One of the states above, in any case.")
+    @Parameters(index = "1", paramLabel = "STATE", description = "One of the states above, in upper or lower case.")
     private ClusterState next = ClusterState.IMPORTING;
 
-    @Option(names = "--note", required = true, paramLabel = "TEXT", description = "Why; kept with the state.")
+    @Option(
+            names = "--note",
+            required = true,
+            paramLabel = "TEXT",
+            description = "The reason for the change, which is stored with the state.")
     private String note = "";
 
     @Option(names = "--yes", description = "Confirm a dangerous change.")
@@ -57,13 +61,14 @@ public final class StateSetCommand extends ToolCommand {
 
     @Option(
             names = "--no-broker-check",
-            description = "Do not ask the file's brokers. You confirm that the catalogue has every segment.")
+            description = "Do not contact the brokers in the configuration file. You confirm that the catalogue"
+                    + " has every segment.")
     private boolean noBrokerCheck;
 
     @Option(
             names = "--yes-lose-history-of",
             paramLabel = "CLUSTER",
-            description = "Confirm by the cluster's id that the records that the catalogue lacks are lost.")
+            description = "Accept the loss of the records that the catalogue lacks. Give the cluster's id to confirm.")
     private @Nullable String loseHistoryOf;
 
     @Override
@@ -79,7 +84,9 @@ public final class StateSetCommand extends ToolCommand {
                         target().administration(), clusterId, context().now())
                 .isCatalogueRefused();
         out().println("cluster " + clusterId + " is " + StateMeaning.name(next) + ": "
-                + (refused ? "brokers stay closed while one refuses the catalogue" : StateMeaning.forBrokers(next)));
+                + (refused
+                        ? "tiered storage remains paused as long as a broker refuses the catalogue"
+                        : StateMeaning.forBrokers(next)));
     }
 
     private void requireSafe(ClusterRecord current) {
@@ -88,18 +95,19 @@ public final class StateSetCommand extends ToolCommand {
                 && (next == ClusterState.READY || next == ClusterState.IMPORTING);
         // All other changes belong to a migration, and go with the cutover marker.
         if (!reopens && next != ClusterState.RESTORING) {
-            throw CommandException.refused("from " + change
-                    + " is not done by hand, because brokers would lose segments; run 'shelfmark migrate' or"
-                    + " 'shelfmark rollback', which also continue a run that was interrupted");
+            throw CommandException.refused("cannot change the state from " + change
+                    + " manually, because brokers would lose segments. Run 'shelfmark migrate' or 'shelfmark"
+                    + " rollback' instead, which also continue an interrupted run");
         }
         if (!yes && (reopens || current.state() == ClusterState.READY)) {
-            throw CommandException.refused("from " + change + " is dangerous: " + risk() + "; add --yes to do it");
+            throw CommandException.refused(
+                    "changing the state from " + change + " is dangerous: " + risk() + ". Add --yes to continue");
         }
         if (next == ClusterState.READY) {
             if (current.condition() == CatalogueCondition.REPAIR_UNFINISHED) {
                 throw CommandException.refused(
-                        "'shelfmark repair' has not finished"
-                                + ", so brokers would lose what the catalogue still lacks; run it again (docs/guides/restore.md)");
+                        "'shelfmark repair' has not finished, so the segments that the catalogue still lacks"
+                                + " would be lost. Run the repair again (docs/guides/restore.md)");
             }
             SharedTopics.requireNone(target().store().listing(), clusterId, Set.of());
             requireComplete();
@@ -115,23 +123,24 @@ public final class StateSetCommand extends ToolCommand {
                 .anyMatch(broker -> broker.registration().state() != BrokerRegistration.State.NONE);
         if (isUsed && !clusterId.equals(loseHistoryOf)) {
             throw CommandException.refused(
-                    "brokers have used this catalogue, and Kafka's topic may lack their changes. Make the"
-                            + " cluster ready and run 'shelfmark rollback'. If it was rolled back since, confirm with"
-                            + " --yes-lose-history-of " + clusterId + ". Nothing was changed");
+                    "brokers have used this catalogue, so Kafka's topic may lack their changes. Set the"
+                            + " cluster to ready and run 'shelfmark rollback'. If you have already rolled back since"
+                            + " then, confirm with --yes-lose-history-of " + clusterId + ". Nothing was changed");
         }
     }
 
     private String risk() {
         return switch (next) {
             case READY ->
-                "brokers use the catalogue at once. What it lacks is lost: they raise log start offsets "
-                        + "permanently and delete segments. Only do it when the catalogue has every segment";
+                "brokers will use the catalogue immediately. If it lacks any segments, they will"
+                        + " permanently raise their log start offsets and delete segments. Only continue if the"
+                        + " catalogue is complete";
             case IMPORTING ->
-                "brokers return to Kafka's topic as it is, which lacks what was written to the catalogue;"
-                        + " 'shelfmark rollback' loses nothing";
+                "brokers will return to Kafka's topic, which lacks everything that was written to the"
+                        + " catalogue. To go back without losing anything, use 'shelfmark rollback'";
             default ->
-                "within seconds brokers stop copying and deleting segments, and consumers that read tiered data"
-                        + " wait, until the cluster is ready again";
+                "within seconds, brokers will stop uploading and deleting segments, and consumers of"
+                        + " tiered data will have to wait until the cluster is ready again";
         };
     }
 
@@ -142,8 +151,9 @@ public final class StateSetCommand extends ToolCommand {
         }
         try (Brokers cluster = brokers.connect(context(), clusterId)) {
             if (cluster == null && !noBrokerCheck) {
-                throw CommandException.usage("brokers lose what the catalogue lacks; give --bootstrap-server, so that"
-                        + " the command can compare them, or --no-broker-check if no broker runs");
+                throw CommandException.usage(
+                        "any segments that the catalogue lacks would be lost. Give --bootstrap-server so that"
+                                + " the command can check for them, or --no-broker-check if no broker is running");
             }
             List<Coverage.Gap> gaps = cluster == null
                     ? List.of()
@@ -153,11 +163,12 @@ public final class StateSetCommand extends ToolCommand {
                             target().listing(),
                             context().now());
             if (!gaps.isEmpty() && !clusterId.equals(loseHistoryOf)) {
-                throw CommandException.refused("the catalogue has no segment for records that brokers count as tiered: "
-                        + Coverage.describe(gaps)
-                        + ". They would be lost. Bring them in with 'shelfmark"
-                        + " repair' (docs/guides/restore.md), or give them up with --yes-lose-history-of " + clusterId
-                        + ". Nothing was changed");
+                throw CommandException.refused(
+                        "the catalogue has no segment for records that brokers consider to be tiered: "
+                                + Coverage.describe(gaps)
+                                + ". These records would be lost. Restore their rows with 'shelfmark repair'"
+                                + " (docs/guides/restore.md), or accept the loss with --yes-lose-history-of "
+                                + clusterId + ". Nothing was changed");
             }
         }
     }

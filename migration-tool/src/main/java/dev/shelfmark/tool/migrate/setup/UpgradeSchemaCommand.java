@@ -13,9 +13,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "upgrade-schema",
         description = {
-            "Creates the store's schema or brings it up to this build's version. Registers no cluster.",
-            "Run it with the schema owner's login: once for a new catalogue, and after an upgrade of all brokers. Running "
-                    + "it again is harmless."
+            "Creates the store's schema, or upgrades it to the version of this release. Unlike"
+                    + " 'init', it does not register a cluster.",
+            "Run it with the schema owner's login when you set up a new catalogue, and after you"
+                    + " have upgraded all brokers. It is safe to run the command again."
         },
         footer = {
             "",
@@ -27,7 +28,7 @@ public final class UpgradeSchemaCommand extends ToolCommand {
 
     @Option(
             names = "--dry-run",
-            description = "Print what is pending, including every privilege that would be granted; change nothing.")
+            description = "Only print the pending changes, including every privilege that would be granted.")
     private boolean dryRun;
 
     @Override
@@ -41,8 +42,8 @@ public final class UpgradeSchemaCommand extends ToolCommand {
             List<String> pending = new ArrayList<>(status.pending());
             pending.addAll(administration.pendingGrants());
             pending.forEach(line -> out().println("pending: " + line));
-            out().println("schema version " + status.current() + ", this build's is " + status.supported()
-                    + (pending.isEmpty() ? ": nothing is pending" : "; nothing was changed"));
+            out().println("the schema is at version " + status.current() + ", and this release uses version "
+                    + status.supported() + (pending.isEmpty() ? ": nothing is pending" : "; nothing was changed"));
             if (status.current() == status.supported()) {
                 target().warnOfRefusals();
             }

@@ -62,14 +62,15 @@ final class OrderedWriter {
         if (error instanceof RecordTooLargeException) {
             fail(CommandException.kafka(
                     "a record is too large for " + partition + ": " + error.getMessage()
-                            + " Raise the topic's max.message.bytes, or a limit of the producer in --command-config,"
-                            + " and run this again: it continues there",
+                            + " Raise the topic's max.message.bytes or the producer's limit in --command-config, and"
+                            + " run this again to continue from that record",
                     error));
         } else if (error != null) {
             fail(error instanceof KafkaException known ? known : new KafkaException(error));
         } else if (written.hasOffset() && written.offset() != expected) {
-            fail(CommandException.refused("another producer writes to " + partition + ": a record got offset "
-                    + written.offset() + " instead of " + expected + "; stop it, and restore into a new topic"));
+            fail(CommandException.refused(
+                    "another producer is writing to " + partition + ", because a record got offset " + written.offset()
+                            + " instead of " + expected + ". Stop that producer, and restore into a new topic"));
         }
     }
 

@@ -43,10 +43,13 @@ import picocli.CommandLine.Option;
 @Command(
         name = "topic",
         description = {
-            "Copies the tiered records of a deleted topic into a new one, with their partitions, keys, headers and"
-                    + " timestamps. Offsets differ. Of a topic that still exists, it copies what retention has deleted.",
-            "The bucket must have kept the deleted objects: the command undeletes them on S3, and names them"
-                    + " elsewhere. Without --yes it shows the plan, and copies nothing. After a stop, run it again. docs/guides/restore-topic.md has the steps."
+            "Copies the tiered records of a deleted topic into a new topic. The records keep their"
+                    + " partitions, keys, headers and timestamps, but get new offsets. If the topic still"
+                    + " exists, the command copies the records that retention has deleted.",
+            "This only works if the bucket has kept the deleted objects. On S3 the command can"
+                    + " undelete them, and on other storage it lists them for you. Without --yes, it only"
+                    + " shows the plan. If the command is interrupted, run it again. See"
+                    + " docs/guides/restore-topic.md for the steps."
         },
         footer = {
             "",
@@ -74,7 +77,8 @@ public final class RestoreTopicCommand extends InspectCommand {
             names = "--to",
             paramLabel = "TOPIC",
             required = true,
-            description = "The topic that gets the records. Create it first, and let nothing else write to it.")
+            description = "The topic to copy the records into. Create it first, and make sure that nothing"
+                    + " else writes to it.")
     private String to = "";
 
     @Option(
@@ -87,26 +91,25 @@ public final class RestoreTopicCommand extends InspectCommand {
     @Option(
             names = "--objects",
             paramLabel = "FILE",
-            description = "Write the keys of the objects that must be undeleted to FILE, one on each line.")
+            description = "Write the keys of the objects that must be undeleted to FILE, one per line.")
     private @Nullable Path objectsFile;
 
     @Option(
             names = "--undelete",
-            description =
-                    "First remove the delete markers of the missing objects, also without --yes. For Aiven's plugin"
-                            + " on S3; the credentials come from the AWS environment.")
+            description = "First remove the delete markers of the missing objects, even without --yes. This works"
+                    + " for Aiven's plugin on S3, with credentials from the AWS environment.")
     private boolean undelete;
 
     @Option(
             names = "--layout",
             paramLabel = "NAME",
-            description =
-                    "How the RemoteStorageManager names its objects: aiven (the default), or a layout from a jar in lib/.")
+            description = "How the storage plugin names its objects: aiven (the default), or a layout provided by"
+                    + " a jar in lib/.")
     private @Nullable String layout;
 
     @Option(
             names = "--skip-missing",
-            description = "Copy what there is, although objects are missing or no row holds some offsets.")
+            description = "Copy the available records even if some objects or rows are missing.")
     private boolean skipMissing;
 
     @Mixin
@@ -128,8 +131,9 @@ public final class RestoreTopicCommand extends InspectCommand {
             throw CommandException.usage("--topic is missing: give the name or the id of the deleted topic");
         }
         if (mayLackRows() && !skipMissing) {
-            throw CommandException.refused("the copy could lack records whose objects exist; run 'shelfmark repair'"
-                    + " first. Otherwise --skip-missing copies what has a row");
+            throw CommandException.refused(
+                    "the copy could miss records whose objects still exist. Run 'shelfmark repair' first, or"
+                            + " add --skip-missing to copy only the segments that have a row");
         }
         output.require(COLUMNS);
         SegmentLayout names = SegmentLayout.named(
@@ -187,7 +191,7 @@ public final class RestoreTopicCommand extends InspectCommand {
         logs.removeIf(log -> log.deleted().isEmpty());
         if (logs.isEmpty()) {
             throw CommandException.refused("the catalogue has no deleted segments of " + filter()
-                    + "; it keeps their rows for deleted.segments.retention.ms");
+                    + ". Their rows are only kept for deleted.segments.retention.ms");
         }
         TopicRows.requireOneTopic(logs.stream().map(DeletedLog::partition).toList());
         return logs;
@@ -237,12 +241,14 @@ public final class RestoreTopicCommand extends InspectCommand {
                 plans.stream().allMatch(plan -> plan.available().deleted().isEmpty());
         if (!missingKeys.isEmpty() && (!skipMissing || nothingLeft)) {
             throw CommandException.refused(
-                    "undelete " + Formats.count(missingKeys.size(), "object")
-                            + " first, such as " + missingKeys.get(0) + "; --undelete does so on S3, and"
-                            + " --objects FILE lists them (docs/guides/restore-topic.md). If some are gone, --skip-missing copies the others");
+                    "undelete " + Formats.count(missingKeys.size(), "object") + " first, such as " + missingKeys.get(0)
+                            + ". Use --undelete to do so on S3, or --objects FILE to list them"
+                            + " (docs/guides/restore-topic.md). If some are gone for good, add --skip-missing"
+                            + " to copy the rest");
         }
         if (!skipMissing && plans.stream().anyMatch(plan -> plan.log().offsetsInGaps() > 0)) {
-            throw CommandException.refused("no row holds some of the offsets; --skip-missing copies the others");
+            throw CommandException.refused(
+                    "some of the offsets are not in any known segment; add --skip-missing to copy the rest");
         }
     }
 
@@ -256,11 +262,11 @@ public final class RestoreTopicCommand extends InspectCommand {
         if (before > 0) {
             progress()
                     .line(to + " already has the first " + Formats.count(before, "record")
-                            + "; the copy continues there");
+                            + ", so the copy continues from there");
         }
         progress()
-                .line("note: the records get new offsets, so the committed offsets of consumer groups do not apply."
-                        + " Records that delete-records had removed from these segments come back too");
+                .line("note: the records get new offsets, so the committed offsets of consumer groups do not"
+                        + " apply. Records that were removed from these segments with delete-records are restored too");
         if (!confirmation.isGiven()) {
             progress().line("nothing was copied; add --yes to copy the records into " + to);
             return;

@@ -140,8 +140,8 @@ final class TargetTopic {
     }
 
     private static CommandException notEmpty(TopicPartition partition, long offset) {
-        return CommandException.refused(partition + " is not empty, and from offset " + offset
-                + " it does not hold what this restore would write; restore into a new topic");
+        return CommandException.refused(partition + " is not empty, and its records from offset " + offset
+                + " differ from what this restore would write. Restore into a new topic");
     }
 
     /**

@@ -81,7 +81,7 @@ record AivenManifest(JsonNode root, OptionalLong compressedBytes) {
         } catch (StreamConstraintsException e) {
             throw new UnreadableSegmentException("its manifest has too many or too long values", e);
         } catch (JsonProcessingException | CharConversionException e) {
-            throw new UnreadableSegmentException("its manifest is cut short or not JSON", e);
+            throw new UnreadableSegmentException("its manifest is truncated or not valid JSON", e);
         } catch (IllegalArgumentException | ArithmeticException e) {
             throw new UnreadableSegmentException(
                     "its manifest contradicts itself or lacks a field: " + e.getMessage(), e);
@@ -92,7 +92,7 @@ record AivenManifest(JsonNode root, OptionalLong compressedBytes) {
         String version = root.path("version").asText();
         if (!version.equals("1")) {
             throw new UnreadableSegmentException(
-                    "its manifest is of version '" + version + "', and this build knows version '1' only");
+                    "its manifest has version '" + version + "', but this release only supports version '1'");
         }
         TopicIdPartition partition = new TopicIdPartition(
                 Uuid.fromString(text(PARTITION + "/topicId")),

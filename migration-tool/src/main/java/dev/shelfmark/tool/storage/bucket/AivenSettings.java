@@ -50,9 +50,8 @@ public final class AivenSettings {
                 new Location.Google(required("storage.gcs.bucket.name"), endpoint("storage.gcs.endpoint.url"));
             case "filesystem.FileSystemStorage" -> new Location.Directory(Path.of(required("storage.root")));
             default ->
-                throw CommandException.usage(
-                        file
-                                + " names no storage of Aiven's plugin in storage.backend.class; give the bucket's address instead");
+                throw CommandException.usage("storage.backend.class in " + file
+                        + " is not a storage backend of Aiven's plugin; give the bucket's address instead");
         };
     }
 
@@ -107,7 +106,8 @@ public final class AivenSettings {
         String value = Objects.toString(settings.get(key), "").trim();
         if (value.contains("${")) {
             throw CommandException.usage(file + ": the placeholder in the storage plugin's " + key
-                    + " was not resolved; check config.providers, and run the command where the provider finds it");
+                    + " was not resolved. Check config.providers, and run the command on a machine where the"
+                    + " provider can find the value");
         }
         return value.isEmpty() ? null : value;
     }

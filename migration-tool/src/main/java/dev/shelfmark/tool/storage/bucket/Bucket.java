@@ -151,13 +151,13 @@ public final class Bucket implements AutoCloseable {
         TopicIdPartition where = read.topicIdPartition();
         SegmentName name = new SegmentName(KafkaMapping.uuid(where.topicId()), where.partition(), row.segmentId());
         if (!name.equals(segment.name())) {
-            throw new UnreadableSegmentException("it describes segment " + name + ", not the one that its key names");
+            throw new UnreadableSegmentException("it describes segment " + name + ", which does not match its key");
         }
         String path = layout.segmentPrefix(where.topic(), name, row.startOffset());
         for (StoredObject object : segment.files().values()) {
             if (!object.key().startsWith(prefix + path)) {
                 throw new UnreadableSegmentException("brokers would look for it at " + prefix + path + "*, not at "
-                        + object.key() + "; is --prefix right?");
+                        + object.key() + "; check --prefix");
             }
         }
         Set<AivenCustomMetadata> fields = aivenFields;
@@ -253,9 +253,9 @@ public final class Bucket implements AutoCloseable {
     /** A warning for the operator if descriptions may lack custom metadata that the segments once had. */
     public Optional<String> customMetadataWarning() {
         return aivenFields == null
-                ? Optional.of(
-                        "added rows have no custom metadata. If the brokers set custom.metadata.fields.include,"
-                                + " run the command again with its value as --aiven-custom-metadata; if not, 'none' silences this warning")
+                ? Optional.of("the added rows have no custom metadata. If the brokers set"
+                        + " custom.metadata.fields.include, run the command again and pass its value as"
+                        + " --aiven-custom-metadata. Otherwise, pass 'none' to silence this warning")
                 : Optional.empty();
     }
 
@@ -291,7 +291,7 @@ public final class Bucket implements AutoCloseable {
         if (keyByPlace.isEmpty()) {
             return keys.isEmpty()
                     ? "it is empty"
-                    : "its first objects are not in this --layout, such as " + keys.get(0);
+                    : "its first objects, such as " + keys.get(0) + ", do not match this --layout";
         }
         List<String> places =
                 keyByPlace.keySet().stream().limit(SAMPLED_FOLDERS).toList();

@@ -51,9 +51,10 @@ public final class BucketOptions {
     @Option(
             names = "--bucket",
             paramLabel = "BUCKET",
-            description = "Where the segments are: s3://NAME, gs://NAME or azure://ACCOUNT/CONTAINER, each with or"
-                    + " without /PREFIX; a directory, such as ./tiered; a broker's server.properties with the settings of"
-                    + " Aiven's plugin; or none. Credentials come from the environment.%nIn the file: bucket.")
+            description = "Where the segments are stored: s3://NAME, gs://NAME or azure://ACCOUNT/CONTAINER,"
+                    + " optionally followed by /PREFIX. You can also give a directory such as ./tiered, a"
+                    + " broker's server.properties with the settings of Aiven's plugin, or none. Credentials"
+                    + " come from the environment.%nIn the file: bucket.")
     private @Nullable String bucket;
 
     @Option(
@@ -80,8 +81,9 @@ public final class BucketOptions {
     @Option(
             names = "--s3-addressing",
             paramLabel = "STYLE",
-            description = "Where requests name the bucket: path, or virtual for the host name. The default is path"
-                    + " with an endpoint, and virtual without.%nIn the file: bucket.s3.addressing.")
+            description = "How requests address the bucket: path, or virtual to put it in the host name. The"
+                    + " default is path if an endpoint is set, and otherwise virtual.%nIn the file:"
+                    + " bucket.s3.addressing.")
     private @Nullable String addressing;
 
     @Option(
@@ -101,16 +103,15 @@ public final class BucketOptions {
     @Option(
             names = "--inventory",
             paramLabel = "FILE",
-            description =
-                    "For a bucket that is too large to list: its S3 inventory as .csv or .csv.gz, with the current"
-                            + " versions, their size and their last modified date.")
+            description = "Use this S3 inventory (.csv or .csv.gz) instead of listing a very large bucket. It must"
+                    + " contain the current versions with their size and last modified date.")
     private @Nullable Path inventory;
 
     @Option(
             names = "--work-directory",
             paramLabel = "DIR",
-            description =
-                    "Where temporary files go, about 1 KB for each segment; the default is Java's temporary directory.")
+            description = "The directory for temporary files, which take about 1 KB per segment. The default is"
+                    + " Java's temporary directory.")
     private Path workDirectory = SpillFile.DEFAULT_DIRECTORY;
 
     private boolean usesFile = true;
@@ -132,7 +133,7 @@ public final class BucketOptions {
     public boolean given() {
         Description described = description();
         if (described.bucket() == null && (inventory != null || described.hasAddressDetails())) {
-            throw CommandException.usage("--prefix, --inventory and the options of endpoints need --bucket");
+            throw CommandException.usage("--prefix, --inventory and the endpoint options need --bucket");
         }
         return described.bucket() != null && !described.bucket().equals(CommandKeys.NONE);
     }
@@ -206,8 +207,9 @@ public final class BucketOptions {
                 || described.region() != null
                 || described.customMetadata() != null
                 || !(chosen instanceof AivenLayout)) {
-            throw CommandException.usage(file + " has the bucket's prefix, layout, region, endpoint and custom"
-                    + " metadata; leave out their options and keys");
+            throw CommandException.usage(
+                    file + " already provides the bucket's prefix, layout, region, endpoint and custom metadata, so"
+                            + " leave out the corresponding options and keys");
         }
         return new AivenSettings(file);
     }
@@ -244,8 +246,9 @@ public final class BucketOptions {
         }
         // Not quoted, because it may have a login or a signature in it.
         throw CommandException.usage(
-                "--bucket is neither s3://NAME, gs://NAME, azure://ACCOUNT/CONTAINER, a file, nor a path"
-                        + " that begins with / or ./; credentials belong in the environment (docs/reference/bucket.md#credentials)");
+                "--bucket must be s3://NAME, gs://NAME, azure://ACCOUNT/CONTAINER, a file, or a path"
+                        + " that begins with / or ./; credentials belong in the environment"
+                        + " (docs/reference/bucket.md#credentials)");
     }
 
     private static S3Bucket.Addressing addressing(Description described) {

@@ -93,7 +93,7 @@ public final class DirectoryStorage implements ObjectStorage {
     /** A share that is no longer mounted must not pass for an empty one. */
     private void requireRoot(IOException cause) {
         if (!Files.isDirectory(root)) {
-            throw CommandException.storage("the directory " + root + " is gone; is it mounted?", cause);
+            throw CommandException.storage("the directory " + root + " is gone; check that it is mounted", cause);
         }
     }
 
@@ -109,7 +109,7 @@ public final class DirectoryStorage implements ObjectStorage {
     private Path path(String key) {
         Path file = root.resolve(key).normalize();
         if (!file.startsWith(root)) {
-            throw CommandException.usage("the key " + key + " leads out of " + root);
+            throw CommandException.usage("the key " + key + " points outside " + root);
         }
         return file;
     }

@@ -122,7 +122,7 @@ public final class S3Bucket implements ObjectStorage {
         if (next == null && Boolean.TRUE.equals(page.isTruncated())) {
             throw CommandException.storage(
                     "the listing of bucket " + bucket
-                            + " is cut short: the storage says that there is more, but not where",
+                            + " is incomplete: the storage reported more objects, but did not return a continuation token",
                     new IllegalStateException("truncated, without a continuation token"));
         }
         return next == null ? null : page(below, null, next);

@@ -65,7 +65,8 @@ public interface SegmentLayout {
     static SegmentLayout named(String name) {
         SegmentLayout layout = all().get(name);
         if (layout == null) {
-            throw CommandException.usage("--layout: there is no layout '" + name + "'; there are " + all().keySet());
+            throw CommandException.usage(
+                    "--layout: there is no layout '" + name + "'; the available layouts are " + all().keySet());
         }
         return layout;
     }

@@ -70,7 +70,7 @@ public final class BatchReader implements AutoCloseable {
                 return Optional.of(readBatch());
             }
             if (download().peek(1).hasRemaining()) {
-                throw damaged("it is longer than the " + position + " bytes of its row");
+                throw damaged("it is longer than the " + position + " bytes recorded in its row");
             }
             return Optional.empty();
         } catch (SegmentFault e) {
@@ -155,8 +155,8 @@ public final class BatchReader implements AutoCloseable {
 
     private void checkOffsets(RecordBatch batch, long limit) throws SegmentFault {
         if (batch.baseOffset() < nextOffset || batch.baseOffset() > limit || batch.lastOffset() > limit) {
-            throw damagedBatch("has offsets " + batch.baseOffset() + " to " + batch.lastOffset() + ", where only "
-                    + nextOffset + " to " + limit + " fit");
+            throw damagedBatch("has offsets " + batch.baseOffset() + " to " + batch.lastOffset()
+                    + ", which is outside the expected range " + nextOffset + " to " + limit);
         }
     }
 

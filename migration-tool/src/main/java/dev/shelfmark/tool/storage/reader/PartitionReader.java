@@ -220,7 +220,7 @@ public final class PartitionReader implements AutoCloseable {
             throw new SegmentFault(
                     SegmentFault.Kind.DAMAGED_INDEX,
                     "its TRANSACTION index lacks the abort at offset " + marker.lastOffset()
-                            + ", so aborted records were taken for committed ones");
+                            + ", so aborted records were treated as committed");
         }
     }
 

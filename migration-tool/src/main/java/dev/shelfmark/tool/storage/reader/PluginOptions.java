@@ -26,23 +26,23 @@ public final class PluginOptions {
     @Option(
             names = "--broker-config",
             paramLabel = "FILE",
-            description =
-                    "A broker's server.properties, from which the storage plugin is loaded to read records. In the"
-                            + " file: broker.config. The default is the broker's file that 'bucket' or --config names.")
+            description = "A broker's server.properties, which is used to load the storage plugin for reading"
+                    + " records. In the file: broker.config. The default is the broker's file given as"
+                    + " 'bucket' or --config.")
     private @Nullable Path brokerConfig;
 
     @Option(
             names = "--mib-per-second",
             paramLabel = "N",
-            description = "Read at most N MiB a second through the storage plugin. The default is no limit.")
+            description = "Read at most N MiB per second through the storage plugin. By default there is no limit.")
     private double mibPerSecond = Double.POSITIVE_INFINITY;
 
     @Option(
             names = "--read-timeout",
             paramLabel = "DURATION",
             defaultValue = "1m",
-            description = "How long the storage plugin may take for an index or for 4 MiB, before the read is"
-                    + " tried again. The default is ${DEFAULT-VALUE}.")
+            description = "Retry a read if the storage plugin takes longer than this for an index or for 4 MiB of"
+                    + " records. The default is ${DEFAULT-VALUE}.")
     private Duration timeout = Duration.ofMinutes(1);
 
     /** Returns the broker's file. */
@@ -50,7 +50,7 @@ public final class PluginOptions {
         return namedFile()
                 .or(ConfigOption.of(command)::path)
                 .orElseThrow(() -> CommandException.usage(
-                        "--broker-config FILE is missing: it names a broker's server.properties"));
+                        "--broker-config FILE is missing: give the path of a broker's server.properties"));
     }
 
     private Optional<Path> namedFile() {

@@ -158,7 +158,7 @@ public final class SegmentIndexes {
      */
     private static <T> List<T> entries(byte[] index, int entryBytes, Function<ByteBuffer, T> entry) throws IOException {
         if (index.length % entryBytes != 0) {
-            throw new IOException("its " + index.length + " bytes are no multiple of " + entryBytes);
+            throw new IOException("its size of " + index.length + " bytes is not a multiple of " + entryBytes);
         }
         int used = index.length;
         while (used > 0 && index[used - 1] == 0) {

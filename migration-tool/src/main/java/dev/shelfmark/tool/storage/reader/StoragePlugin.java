@@ -68,7 +68,7 @@ public final class StoragePlugin {
             Throwable safe = withoutSecrets(e, settings);
             throw CommandException.usage(
                     "cannot start the RemoteStorageManager of " + file + ": " + safe.getMessage()
-                            + "; run this command on a machine that is set up as that broker, with the plugin's jars"
+                            + "; run this command on a machine that is set up like that broker, with the plugin's jars"
                             + " in remote.log.storage.manager.class.path",
                     safe);
         } finally {
@@ -88,8 +88,8 @@ public final class StoragePlugin {
     private static RemoteLogManagerConfig resolve(String file, Map<String, String> broker) {
         if (broker.getOrDefault(RemoteLogManagerConfig.REMOTE_STORAGE_MANAGER_CLASS_NAME_PROP, "")
                 .isBlank()) {
-            throw CommandException.usage(file + " does not set remote.log.storage.manager.class.name;"
-                    + " name a broker's server.properties");
+            throw CommandException.usage(
+                    file + " does not set remote.log.storage.manager.class.name; give a broker's server.properties");
         }
         Map<String, String> settings = resolveOwnSettings(new ConfigFile(file, broker), broker);
         try {

@@ -38,11 +38,11 @@ public final class TopicRows {
                 .toList();
         if (topics.isEmpty()) {
             throw CommandException.refused(
-                    "this topic has no tiered segments; 'shelfmark topics' lists the topics that have some");
+                    "this topic has no tiered segments. Run 'shelfmark topics' to list the tiered topics");
         }
         if (topics.size() > 1) {
             throw CommandException.usage("several topics match, such as " + topics.get(0) + " and " + topics.get(1)
-                    + "; give --topic ID, and --cluster if need be");
+                    + "; give --topic ID, and --cluster if necessary");
         }
     }
 

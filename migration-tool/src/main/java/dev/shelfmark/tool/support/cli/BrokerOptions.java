@@ -20,14 +20,14 @@ public final class BrokerOptions {
     @Option(
             names = "--bootstrap-server",
             paramLabel = "HOST:PORT",
-            description = "Brokers of the Kafka cluster, separated by commas, or none.%nIn the file: "
+            description = "The brokers to connect to, separated by commas, or none.%nIn the file: "
                     + CommandKeys.BOOTSTRAP_SERVERS + ".")
     private @Nullable String bootstrapServer;
 
     @Option(
             names = "--command-config",
             paramLabel = "FILE",
-            description = "Properties of the Kafka client, such as those for SASL and TLS.%nIn the file: kafka.*.")
+            description = "A file with Kafka client properties, such as those for SASL and TLS.%nIn the file: kafka.*.")
     private @Nullable Path commandConfig;
 
     private boolean usesFile = true;
@@ -81,7 +81,7 @@ public final class BrokerOptions {
         if (brokers != null && clusterId != null) {
             try {
                 if (!brokers.clusterId().equals(clusterId)) {
-                    throw CommandException.refused("the brokers at " + address().orElseThrow() + " form the cluster "
+                    throw CommandException.refused("the brokers at " + address().orElseThrow() + " belong to cluster "
                             + brokers.clusterId() + ", not " + clusterId + "; check the address and the cluster's id");
                 }
             } catch (RuntimeException e) {

@@ -99,8 +99,9 @@ public final class CommandKeys {
     private static CommandException unknown(
             String file, String key, String value, String prefix, List<StoreProvider> providers) {
         if (value.isEmpty() || !LOOKS_LIKE_A_KEY.matcher(key).matches()) {
-            return CommandException.usage(file + " has a line that is no setting. It is not shown, because it may be"
-                    + " part of a secret; a value continues on the next line only after a backslash");
+            return CommandException.usage(
+                    file + " contains a line that is not a valid setting. The line is not shown, because it may be"
+                            + " part of a secret. To continue a value on the next line, end the line with a backslash");
         }
         Set<String> known = new TreeSet<>(OWN);
         RlmmConfig.configDef().names().forEach(name -> known.add(prefix + name));

@@ -79,7 +79,8 @@ public final class ConfigFile {
         CommandKeys.refuseUnknown(name, checked, prefixedPluginSettings().isEmpty() ? "" : pluginPrefix(), providers);
         if (!settings.containsKey(CommandKeys.BUCKET)
                 && settings.keySet().stream().anyMatch(key -> key.startsWith(CommandKeys.BUCKET + "."))) {
-            throw CommandException.usage(name + " describes a bucket, but does not name it: set 'bucket'");
+            throw CommandException.usage(
+                    name + " has settings for a bucket, but does not say which bucket: set 'bucket'");
         }
     }
 
@@ -164,8 +165,8 @@ public final class ConfigFile {
             throw CommandException.usage(
                     name + ": the config provider '" + provider + "' is needed for "
                             + String.join(", ", keysUsing(provider, wanted)) + ", but this command lacks its class "
-                            + className.trim() + ": put its jars into the command's directory lib, or use a file"
-                            + " without this placeholder",
+                            + className.trim()
+                            + ". Put its jars into the command's lib directory, or use a file without this placeholder",
                     e);
         }
     }

@@ -23,8 +23,9 @@ public final class ConfigOption {
     @Option(
             names = NAME,
             paramLabel = "FILE",
-            description = "The file that names the store, the brokers and the bucket. A broker's server.properties"
-                    + " serves for the store. The default is the environment variable " + VARIABLE + ".")
+            description = "The configuration file, which specifies the store, the brokers and the bucket. A"
+                    + " broker's server.properties is enough to specify the store. The default is the"
+                    + " environment variable " + VARIABLE + ".")
     private @Nullable Path path;
 
     /** Kept, because the file may be a pipe, which can be read only once. */

@@ -20,7 +20,7 @@ public final class Confirmation {
         refuseBoth();
     }
 
-    @Option(names = "--yes", description = "Do what the dry run shows.")
+    @Option(names = "--yes", description = "Apply the changes that the dry run shows.")
     void yes(boolean given) {
         yes = given;
         refuseBoth();

@@ -63,9 +63,9 @@ public record PartitionFilter(
     /** Returns the failure for a filter that selects nothing. It suggests the closest of these topic names. */
     public CommandException noMatch(Set<String> topicNames) {
         String hint = topic == null || topicNames.contains(topic)
-                ? "; 'shelfmark topics --by-partition' lists them"
+                ? "; run 'shelfmark topics --by-partition' to list the partitions"
                 : CommandException.didYouMean(
-                        topic, topicNames, "; 'shelfmark explain' tells why a topic is not tiered");
+                        topic, topicNames, "; run 'shelfmark explain' to find out why a topic is not tiered");
         return CommandException.refused("no partition with tiered data matches " + this + hint);
     }
 

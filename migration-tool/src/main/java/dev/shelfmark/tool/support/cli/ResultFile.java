@@ -34,11 +34,12 @@ public record ResultFile(String option, Path file) {
 
     public ResultFile {
         if (Files.isDirectory(file)) {
-            throw CommandException.usage(option + ": " + file + " is a directory; name a file in it");
+            throw CommandException.usage(option + ": " + file + " is a directory; give the path of a file");
         }
         // Results are moved into place, which would replace the link or the device itself.
         if (Files.isSymbolicLink(file) || (Files.exists(file) && !Files.isRegularFile(file))) {
-            throw CommandException.usage(option + ": " + file + " is a link, a device or a pipe; name a regular file");
+            throw CommandException.usage(
+                    option + ": " + file + " is a link, a device or a pipe; give the path of a regular file");
         }
         Path directory = file.toAbsolutePath().getParent();
         if (directory == null || !Files.isDirectory(directory)) {

@@ -18,28 +18,29 @@ public final class SelectionOptions {
     @Option(
             names = "--cluster",
             paramLabel = "ID",
-            description = "Only this Kafka cluster; the default is all clusters in the catalogue.")
+            description = "Include only this Kafka cluster. The default is all clusters in the catalogue.")
     private @Nullable String cluster;
 
     @Option(
             names = "--topic",
             paramLabel = "PATTERN",
-            description = "Only topics with this name or id. In a name, * stands for any characters and ? for one.")
+            description = "Include only topics with this name or id. A name may contain the wildcards * and ?.")
     private @Nullable String topic;
 
     @Option(
             names = "--partition",
             paramLabel = "N",
             split = ",",
-            description = "Only partitions of these numbers, separated by commas.")
+            description = "Include only these partitions, separated by commas.")
     private Set<Integer> partitions = new HashSet<>();
 
     @Option(
             names = "--rows-per-second",
             paramLabel = "N",
             defaultValue = "" + ROWS_PER_SECOND,
-            description = "Read at most N rows a second, to leave capacity for brokers; a request counts as at "
-                    + "least 100 rows. The default is ${DEFAULT-VALUE}, and no limit while every cluster is restoring.")
+            description = "Read at most N rows per second, to leave capacity for the brokers. Each request counts"
+                    + " as at least 100 rows. The default is ${DEFAULT-VALUE}, or unlimited if every"
+                    + " cluster is restoring.")
     private double rowsPerSecond = ROWS_PER_SECOND;
 
     /** Returns the filter that the options describe. */
@@ -62,7 +63,7 @@ public final class SelectionOptions {
         CatalogueListing listing = store.listing();
         listing.verify();
         store.warnOfRefusals();
-        // No broker needs the capacity of a closed catalogue, and all brokers wait for its recovery.
+        // No broker needs the capacity of a paused catalogue, and all brokers wait for its recovery.
         boolean closed = listing.clusters().stream().allMatch(cluster -> cluster.state() == ClusterState.RESTORING);
         return closed && rowsPerSecond == ROWS_PER_SECOND ? listing : paced(listing, rowsPerSecond);
     }

@@ -63,8 +63,8 @@ final class StoreOptions {
     StoreHandle target(ConfigOption config, ToolContext context, PrintWriter err) {
         ConfigFile file = config.file()
                 .orElseThrow(() -> CommandException.usage(NEEDS_CATALOGUE
-                        + "no configuration file is named. Give --config FILE, or set " + ConfigOption.VARIABLE
-                        + ". The file names the store; a broker's server.properties serves"));
+                        + "no configuration file is named. Give --config FILE or set " + ConfigOption.VARIABLE
+                        + ", using a file that specifies the store, such as a broker's server.properties"));
         StoreProvider provider = provider(file, context.providers());
         Map<String, String> fromFile = storeSettings(file, file.pluginSettings(), provider);
         Map<String, String> login = login(provider, context);
@@ -114,15 +114,15 @@ final class StoreOptions {
             String meant = NearestName.of(STORE, settings.keySet())
                     .map(key -> " (it has '" + key + "')")
                     .orElse("");
-            throw CommandException.usage(NEEDS_CATALOGUE + file + " does not say which store: set '" + STORE
-                    + "' (with the prefix " + "'rlmm.config.' in a broker's file) to one of " + names + meant);
+            throw CommandException.usage(NEEDS_CATALOGUE + file + " does not say which store to use: set '" + STORE
+                    + "' (with the prefix 'rlmm.config.' in a broker's file) to one of " + names + meant);
         }
         String chosen = file.resolve(STORE, written);
         return providers.stream()
                 .filter(provider -> provider.name().equals(chosen))
                 .findFirst()
                 .orElseThrow(() -> CommandException.usage(
-                        file + " chooses the store '" + chosen + "'; this command knows " + names));
+                        file + " chooses the store '" + chosen + "', but this command only supports " + names));
     }
 
     /** Returns the settings with the store's prefix, and refuses those that it does not know. */
@@ -143,7 +143,7 @@ final class StoreOptions {
         String key = provider.name() + "." + what;
         if (!provider.configDef().names().contains(key)) {
             throw CommandException.usage("the " + provider.name() + " store takes no " + what
-                    + ": leave out the option or the environment variable that gives one");
+                    + ", so remove the option or environment variable that sets it");
         }
         return key;
     }

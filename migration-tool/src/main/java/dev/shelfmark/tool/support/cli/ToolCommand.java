@@ -79,10 +79,10 @@ public abstract class ToolCommand implements Callable<Integer> {
         }
         brokersOfCopy = brokers.connect(context(), null);
         if (brokersOfCopy == null) {
-            throw CommandException.usage("neither brokers nor a store are named. Give --bootstrap-server HOST:PORT to"
-                    + " read Kafka's metadata topic, or --config FILE (or " + ConfigOption.VARIABLE
-                    + ") with a file that sets"
-                    + " 'store' to read Shelfmark's catalogue");
+            throw CommandException.usage(
+                    "neither brokers nor a store are configured. Give --bootstrap-server HOST:PORT to read"
+                            + " Kafka's metadata topic. To read Shelfmark's catalogue, give --config FILE (or "
+                            + ConfigOption.VARIABLE + ") with a file that sets 'store'");
         }
         TopicCopy.Opener opener = (TopicCopy.Opener) spec.root().userObject();
         copy = opener.copyMetadataTopic(brokersOfCopy, progress());

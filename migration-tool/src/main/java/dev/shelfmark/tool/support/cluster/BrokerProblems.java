@@ -26,7 +26,7 @@ public final class BrokerProblems {
     /** How a problem shows. */
     public enum Kind {
         /** The broker, or another process with its id, says why it does not work. */
-        CLOSED,
+        PAUSED,
         /** The broker says nothing: it is closed, cut off, or runs another manager. */
         SILENT
     }
@@ -70,7 +70,7 @@ public final class BrokerProblems {
             @Nullable Set<Integer> running,
             Instant now) {
         List<Problem> problems = new ArrayList<>();
-        refusals.ofProcesses().forEach((id, why) -> problems.add(new Problem(id, Kind.CLOSED, why)));
+        refusals.ofProcesses().forEach((id, why) -> problems.add(new Problem(id, Kind.PAUSED, why)));
         if (!refusals.isCatalogueRefused()) {
             BrokerProblems brokers = new BrokerProblems(administration, cluster, now);
             for (int id : running == null ? brokers.notStopped() : new TreeSet<>(running)) {
@@ -115,7 +115,7 @@ public final class BrokerProblems {
         }
         if (registrations.get(id) == BrokerRegistration.State.STOPPED
                 && waiting(beat).isEmpty()) {
-            return problem(id, Kind.SILENT, "runs, but has not used the catalogue since it last shut down");
+            return problem(id, Kind.SILENT, "is running, but has not used the catalogue since it last shut down");
         }
         return Optional.empty();
     }
@@ -128,7 +128,7 @@ public final class BrokerProblems {
                 || beat.waitingFor().isEmpty()) {
             return Optional.empty();
         }
-        return problem(beat.brokerId(), Kind.CLOSED, "waits for " + beat.waitingFor());
+        return problem(beat.brokerId(), Kind.PAUSED, "is waiting for " + beat.waitingFor());
     }
 
     private boolean isRecent(BrokerHeartbeat beat) {

@@ -83,8 +83,8 @@ public final class ClusterRecords {
     public ClusterRecord move(ClusterRecord from, ClusterState to, CatalogueCondition condition, String note) {
         return put(from.clusterId(), to, condition, from.revision() + 1, note)
                 .orElseThrow(() -> CommandException.refused(
-                        "someone else changed cluster " + from.clusterId() + " meanwhile, so it was not set to "
-                                + StateMeaning.name(to) + "; check 'shelfmark state' and decide again"));
+                        "someone else changed cluster " + from.clusterId() + " in the meantime, so it was not set to "
+                                + StateMeaning.name(to) + ". Check 'shelfmark state' before you try again"));
     }
 
     /**
@@ -99,7 +99,7 @@ public final class ClusterRecords {
         }
         if (put(clusterId, state, condition, 1, note).isEmpty()) {
             throw CommandException.refused("someone else registered cluster " + clusterId
-                    + " meanwhile; check 'shelfmark state' and run this again");
+                    + " in the meantime. Check 'shelfmark state' and run this again");
         }
         return true;
     }
@@ -124,8 +124,8 @@ public final class ClusterRecords {
                 return written ? Optional.of(next) : Optional.empty();
             } catch (StoreException.OutcomeUnknown | StoreException.Unavailable e) {
                 if (attempt == ATTEMPTS) {
-                    String what =
-                            "whether cluster " + clusterId + " is " + StateMeaning.name(state) + " now is not known: ";
+                    String what = "it is not known whether cluster " + clusterId + " is now " + StateMeaning.name(state)
+                            + ": ";
                     throw CommandException.store(what + e.getMessage() + "; check 'shelfmark state'", e);
                 }
             }
@@ -146,14 +146,15 @@ public final class ClusterRecords {
         Deadline deadline = Deadline.in(CLAIM_TERM.multipliedBy(2));
         LoadClaim first = administration.claimLoad(clusterId, during, user, CLAIM_TERM);
         if (first instanceof LoadClaim.Held held) {
-            notices.accept("waiting: the command of " + held.holder() + " runs or was killed; its lock expires at "
-                    + held.until());
+            notices.accept("waiting: a command started by " + held.holder()
+                    + " is still running or was killed; its lock expires at " + held.until());
         }
         LoadClaim claim = first;
         while (claim instanceof LoadClaim.Held held) {
             if (!held.equals(first) || deadline.passed() || !Backoff.sleep(PAUSE)) {
-                throw CommandException.refused("another import or repair of cluster " + clusterId + " is running, by "
-                        + held.holder() + ": let it finish, or stop it and run this again");
+                throw CommandException.refused(
+                        "another import or repair of cluster " + clusterId + " is running, started by " + held.holder()
+                                + ". Let it finish, or stop it and run this again");
             }
             checkCancelled.run();
             claim = administration.claimLoad(clusterId, during, user, CLAIM_TERM);

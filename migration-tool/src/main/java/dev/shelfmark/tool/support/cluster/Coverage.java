@@ -89,11 +89,11 @@ public final class Coverage {
 
     /**
      * Returns a leader's offsets as they will be once it has asked the catalogue: a leader that knows no tiered offset
-     * takes the head's highest offset.
+     * takes the summary's highest offset.
      */
     public static TieredOffsets expectedBy(TieredOffsets ofLeader, PartitionHead head, LogRange log) {
         Map.Entry<Integer, Long> highest = head.highestOffsets().lastEntry();
-        // After an unclean election the head's last epoch may not be in the log.
+        // After an unclean election the summary's last epoch may not be in the log.
         if (ofLeader.latestTiered() >= 0 || highest == null || highest.getKey() < log.leaderEpoch()) {
             return ofLeader;
         }

@@ -93,7 +93,7 @@ public final class Heartbeats {
         Instant end = last.at().plus(silence);
         if (end.isAfter(storeTime(administration, now))) {
             throw CommandException.refused("broker " + last.brokerId() + " of cluster " + last.clusterId()
-                    + " may still run: it wrote a heartbeat at " + Formats.time(last.at())
+                    + " may still be running, because it wrote a heartbeat at " + Formats.time(last.at())
                     + ". If it has stopped permanently, try again after " + Formats.time(end)
                     + ", or see docs/guides/lifecycle.md");
         }

@@ -108,7 +108,7 @@ public final class QuarantineStatus {
                 .toList();
     }
 
-    /** Returns the quarantines that hold for a partition now. Reads its head if it is named. */
+    /** Returns the quarantines that hold for a partition now. Reads its summary if it is named. */
     public List<Quarantine> readQuarantines(CatalogueListing listing, PartitionKey key) {
         if (!named.containsKey(key)) {
             return List.of();
@@ -152,7 +152,7 @@ public final class QuarantineStatus {
         return omitted == 0
                 ? Optional.empty()
                 : Optional.of("brokers have quarantined at least " + Formats.count(omitted, "partition")
-                        + " that they have no room to list, so any partition may be affected");
+                        + " more than they can list, so any partition may be affected");
     }
 
     /** Describes the causes of a partition's quarantines, without a full stop. */

@@ -32,7 +32,8 @@ public final class Refusals {
 
     /** The only step that ends a refusal of the catalogue. */
     public static final String NEXT_STEP =
-            "run 'shelfmark repair' with the brokers and the bucket, if this is the right database";
+            "make sure that this is the right database, and then run 'shelfmark repair' with the"
+                    + " brokers and the bucket";
 
     /** How long a working broker may take to mark a refusal under its id as coming from an unregistered process. */
     private static final Duration TIME_TO_IDENTIFY = Duration.ofSeconds(15);
@@ -73,7 +74,7 @@ public final class Refusals {
                             refusals.addAll(coordination, Heartbeats.storeTime(administration, now), brokers));
         } catch (StoreException.Corrupt e) {
             // Brokers close if they cannot parse the coordination state, which may have held a closure or a quarantine.
-            refusals.ofCatalogue.add("no broker uses the catalogue, because " + e.getMessage());
+            refusals.ofCatalogue.add("tiered storage is paused on all brokers, because " + e.getMessage());
         }
         return refusals;
     }
@@ -95,7 +96,7 @@ public final class Refusals {
                     .filter(notice -> notice.isCurrent(now))
                     .ifPresent(notice -> addNotice(coordination, broker, notice, now, brokers));
         }
-        closures.forEach((reason, ids) -> ofCatalogue.add("no broker uses the catalogue, because "
+        closures.forEach((reason, ids) -> ofCatalogue.add("tiered storage is paused on all brokers, because "
                 + (ids.size() == 1
                         ? "broker " + ids.get(0) + " reports: "
                         : "brokers " + Joiner.on(", ").join(ids) + " report: ")
@@ -132,7 +133,7 @@ public final class Refusals {
             ofProcesses.put(
                     id,
                     "the process " + notice.process() + " is not this cluster's broker " + id
-                            + ", so only that process stays closed. Give it its own database. It reports: "
+                            + ", so tiered storage is paused only in that process. Give it its own database. It reports: "
                             + refusal.reason());
         } else if (blamesCatalogue) {
             refusingProcesses
@@ -141,11 +142,11 @@ public final class Refusals {
             seenIds.addAll(refusal.seenIds());
             mayBeFromUnregisteredProcess |= awaitsOtherProcess(broker.registration(), notice, now);
         } else {
-            ofProcesses.put(id, "a process of broker " + id + " stays closed: " + refusal.reason());
+            ofProcesses.put(id, "tiered storage is paused in a process of broker " + id + ": " + refusal.reason());
         }
     }
 
-    /** A broker whose plugin stays closed still serves its local logs, so Kafka does not fence it. */
+    /** A broker whose plugin stays paused still serves its local logs, so Kafka does not fence it. */
     private static boolean isActive(int brokerId, @Nullable Brokers brokers) {
         return brokers == null || brokers.registeredBrokers().getOrDefault(brokerId, false);
     }
@@ -166,7 +167,7 @@ public final class Refusals {
         return !ofCatalogue.isEmpty();
     }
 
-    /** Returns a sentence for each process that stays closed through no fault of the catalogue, by broker id. */
+    /** Returns a sentence for each process that stays paused through no fault of the catalogue, by broker id. */
     Map<Integer, String> ofProcesses() {
         return Collections.unmodifiableMap(ofProcesses);
     }
@@ -193,7 +194,7 @@ public final class Refusals {
             }
         } catch (StoreException.Corrupt e) {
             // A damaged row of one cluster must not keep an operator from closing another.
-            err.println("warning  whether brokers refuse the catalogue is not known: " + e.getMessage());
+            err.println("warning  could not find out whether brokers refuse the catalogue: " + e.getMessage());
         }
     }
 }

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  *
  * @param running the brokers that still use the catalogue. The upgrade waits for them
  * @param stopped the brokers that have shut down, or are silent. Nothing waits for them, because they may never return.
- *     A broker that does return stays closed until it has the new plugin
+ *     A broker that does return stays paused until it has the new plugin
  */
 public record SchemaUpgrade(List<BrokerHeartbeat> running, List<BrokerHeartbeat> stopped) {
 
@@ -109,10 +109,9 @@ public record SchemaUpgrade(List<BrokerHeartbeat> running, List<BrokerHeartbeat>
         if (running.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of("the new schema would close brokers that still run release " + PREVIOUS_RELEASE + ": "
-                + describe(running)
-                + ". Upgrade their plugin first (" + STEPS + "). A broker that was killed counts for "
-                + Heartbeats.SILENT.toMinutes() + " minutes");
+        return Optional.of("the new schema would pause tiered storage on brokers that still run release "
+                + PREVIOUS_RELEASE + ": " + describe(running) + ". Upgrade their plugin first (" + STEPS
+                + "). A broker that was killed counts as running for " + Heartbeats.SILENT.toMinutes() + " minutes");
     }
 
     /** Fails while a broker of the previous release uses the catalogue. */
@@ -127,8 +126,8 @@ public record SchemaUpgrade(List<BrokerHeartbeat> running, List<BrokerHeartbeat>
         if (stopped.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of("stopped brokers of release " + PREVIOUS_RELEASE
-                + " stay closed on the new schema until their plugin is upgraded: " + describe(stopped));
+        return Optional.of("these stopped brokers last ran release " + PREVIOUS_RELEASE
+                + ", and cannot use the new schema until you upgrade their plugin: " + describe(stopped));
     }
 
     private static String describe(List<BrokerHeartbeat> brokers) {

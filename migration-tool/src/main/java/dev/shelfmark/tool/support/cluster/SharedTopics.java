@@ -32,9 +32,9 @@ public final class SharedTopics {
             topics(listing, other.clusterId()).forEach((id, name) -> {
                 if (own.containsKey(id) || ofBrokers.contains(KafkaMapping.uuid(id))) {
                     throw CommandException.refused(
-                            "cluster " + other.clusterId() + " has the topic " + name + " of cluster " + clusterId
-                                    + " too, and each would delete the other's objects. Stop the one that was replaced, and remove"
-                                    + " it with 'shelfmark state delete'. Nothing was changed");
+                            "cluster " + other.clusterId() + " also has the topic " + name + " of cluster " + clusterId
+                                    + ", so the clusters would delete each other's objects. Stop the cluster that was"
+                                    + " replaced, and remove it with 'shelfmark state delete'. Nothing was changed");
                 }
             });
         }

@@ -33,13 +33,13 @@ public final class SourceOfTruthNotice {
             case READY, DRAINING_TO_BRIDGED -> Optional.empty();
             case IMPORTING ->
                 Optional.of(topicIsSource + "The catalogue has a copy from the last 'shelfmark migrate' since " + since
-                        + ": up to " + age + " old, and incomplete unless that import finished.");
+                        + ", which is up to " + age + " old and only complete if that import finished.");
             case DRAINING_TO_READY ->
                 Optional.of(topicIsSource + "The catalogue has a copy from the cutover that began at " + since
-                        + ": about " + age + " old.");
+                        + ", which is about " + age + " old.");
             case BRIDGED ->
-                Optional.of(topicIsSource + "The catalogue has a copy from the rollback at " + since + ": " + age
-                        + " old.");
+                Optional.of(topicIsSource + "The catalogue has a copy from the rollback at " + since + ", which is "
+                        + age + " old.");
             case RESTORING ->
                 Optional.of("Cluster " + clusterId + " has been in the state restoring since " + since
                         + ". No broker uses the catalogue, and its rows may be incomplete.");

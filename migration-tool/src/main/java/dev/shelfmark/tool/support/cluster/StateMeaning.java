@@ -26,17 +26,17 @@ public final class StateMeaning {
                 "a rollback is under way: uploads and remote deletions pause; brokers read the catalogue";
             case BRIDGED -> "rolled back: brokers use Kafka's topic";
             case RESTORING ->
-                "brokers are closed (for a recovery or a move): nothing is copied or deleted, reads of"
-                        + " tiered data fail and are retried, local data is served";
+                "tiered storage is paused for a recovery or a move. Producers and local reads are"
+                        + " unaffected, but reads of tiered data fail and are retried";
         };
     }
 
     /** The operator's next step; empty if there is none. */
     public static Optional<String> nextStep(ClusterRecord cluster) {
         if (cluster.preparingRollback()) {
-            return Optional.of(
-                    "a rollback is being prepared, so brokers outlast only seconds without the database; if"
-                            + " 'shelfmark rollback' is not running, run it again, or 'shelfmark migrate' to stay with the catalogue");
+            return Optional.of("a rollback is being prepared, so brokers can only tolerate a database outage of a few"
+                    + " seconds. If 'shelfmark rollback' is not running, run it again, or run 'shelfmark"
+                    + " migrate' to stay with the catalogue");
         }
         if (cluster.state() == ClusterState.RESTORING && cluster.registeredAsNew()) {
             return Optional.of("run 'shelfmark migrate' again, unless it is running");
@@ -46,11 +46,13 @@ public final class StateMeaning {
 
     private static Optional<String> nextStep(ClusterState state) {
         return switch (state) {
-            case IMPORTING -> Optional.of("run 'shelfmark migrate', unless it is running; it says what it waits for");
+            case IMPORTING ->
+                Optional.of("run 'shelfmark migrate' unless it is already running, and it will show what it"
+                        + " is waiting for");
             case DRAINING_TO_READY ->
-                Optional.of("uploads pause until 'shelfmark migrate' ends; if it is not running, run it again");
+                Optional.of("uploads pause until 'shelfmark migrate' finishes. If it is not running, run it again");
             case DRAINING_TO_BRIDGED ->
-                Optional.of("uploads pause until 'shelfmark rollback' ends; if it is not running, run it again");
+                Optional.of("uploads pause until 'shelfmark rollback' finishes. If it is not running, run it again");
             case BRIDGED ->
                 Optional.of("brokers need the database until they are restarted without the plugin; to migrate again, "
                         + "run 'shelfmark migrate'");

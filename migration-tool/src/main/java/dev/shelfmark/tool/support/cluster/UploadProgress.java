@@ -160,7 +160,10 @@ public final class UploadProgress {
             if (firstMs > dueMs && !isInTheFuture(firstMs, now)) {
                 return Optional.empty();
             }
-            return notStarted(log, null, Formats.bytes(waitingBytes()) + " wait from offset " + nextOffset());
+            return notStarted(
+                    log,
+                    null,
+                    Formats.bytes(waitingBytes()) + " are waiting to be uploaded from offset " + nextOffset());
         }
         long closedMs = closedByTimeMs(log, brokers);
         if (closedMs < 0 || closedMs > dueMs - log.topic().copyLagMs()) {
@@ -191,8 +194,8 @@ public final class UploadProgress {
         boolean running = last.state() == SegmentState.COPY_SEGMENT_STARTED;
         if (last.eventTimestampMs() > dueMs) {
             long failures = running ? attempts.size() - 1 : attempts.size();
-            String detail =
-                    upload + " has failed at least " + Formats.count(failures) + " times, last on broker " + broker;
+            String detail = upload + " has failed at least " + Formats.count(failures)
+                    + " times, most recently on broker " + broker;
             String advice =
                     "Search the log of broker " + broker + " for 'Error occurred while copying' and 'Copy failed'.";
             // A restart or a leader change leaves one unfinished attempt.
@@ -200,12 +203,13 @@ public final class UploadProgress {
         } else if (running && (log == null || log.leader() == broker)) {
             String leads = log == null
                     ? "If broker " + broker + " still leads the partition,"
-                    : "Broker " + broker + " runs and leads the partition:";
+                    : "Broker " + broker + " is running and leads the partition, so";
             String advice =
-                    leads + " take a thread dump, then restart it or move the leader. If a kafka-rlm thread was in"
-                            + " the storage plugin, that needs a timeout. If none was, an error such as OutOfMemoryError has ended"
-                            + " the task, and Kafka does not start it again.";
-            String detail = upload + " hangs on broker " + broker + ", or its copy task has died";
+                    leads + " take a thread dump, and then restart the broker or move the leader. If the dump shows"
+                            + " a kafka-rlm thread inside the storage plugin, configure a timeout for that plugin."
+                            + " Otherwise, an error such as OutOfMemoryError has ended the copy task, which Kafka"
+                            + " does not restart.";
+            String detail = upload + " is hanging on broker " + broker + ", or its copy task has died";
             return Optional.of(new Stall(Cause.HANGS, broker, since, detail, advice));
         }
         return log == null ? Optional.empty() : notStarted(log, since, upload + " did not finish");
@@ -218,16 +222,17 @@ public final class UploadProgress {
         }
         if (waitsForTransaction()) {
             String detail = "a transaction is open at offset " + log.stable()
-                    + ", and Kafka uploads nothing beyond it: " + what;
-            String advice =
-                    "Let its producer commit or abort it. 'kafka-transactions.sh find-hanging' finds it if it hangs.";
+                    + ", and Kafka does not upload past an open transaction: " + what;
+            String advice = "The producer has to commit or abort the transaction. If the transaction is hanging, you"
+                    + " can find it with 'kafka-transactions.sh find-hanging'.";
             return Optional.of(new Stall(Cause.OPEN_TRANSACTION, log.leader(), since, detail, advice));
         }
-        String advice = "Search the log of broker " + log.leader() + " for 'is not ready' and 'Custom metadata size',"
-                + " and check its copy quota and threads; else restart it or move the leader. A lowered segment.ms or segment.bytes"
-                + " applies only with the next record.";
+        String advice = "Search the log of broker " + log.leader()
+                + " for 'is not ready' and 'Custom metadata size', and check its copy quota and threads."
+                + " If that shows nothing, restart the broker or move the leader. Note that a lower"
+                + " segment.ms or segment.bytes only takes effect with the next record.";
 
-        String detail = what + ", and broker " + log.leader() + " begins no upload";
+        String detail = what + ", but broker " + log.leader() + " has not started an upload";
         return Optional.of(new Stall(Cause.NOT_STARTED, log.leader(), since, detail, advice));
     }
 

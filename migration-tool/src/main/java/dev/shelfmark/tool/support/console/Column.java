@@ -35,7 +35,9 @@ public record Column<R>(String name, String title, Function<R, @Nullable Object>
         /** Printed once above the rows that share it. A new value starts a new section. */
         GROUP,
         /** Shown only with {@code --wide}. */
-        WIDE
+        WIDE,
+        /** Meant for scripts, so text output shows it only if {@code --columns} names it. */
+        FOR_SCRIPTS
     }
 
     /** A column whose heading follows from its name: {@code CHANGED BY} from {@code changedBy}. */

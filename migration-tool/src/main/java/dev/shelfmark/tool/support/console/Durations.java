@@ -42,10 +42,9 @@ public final class Durations {
                 duration(text.replaceFirst(" ago$", ""))
                         .map(now::minus)
                         .or(() -> date(text))
-                        .orElseThrow(
-                                () -> new TypeConversionException(
-                                        "'" + text + "' is not a moment from 1970 to 9999:"
-                                                + " write 2026-05-03, '2026-05-03 10:15' (UTC), 2026-05-03T10:15:00+02:00 or '6h ago'"));
+                        .orElseThrow(() -> new TypeConversionException("'" + text
+                                + "' is not a time between 1970 and 9999: write 2026-05-03, '2026-05-03 10:15' (UTC),"
+                                + " 2026-05-03T10:15:00+02:00 or '6h ago'"));
         };
     }
 

@@ -25,7 +25,7 @@ public final class OutputOption {
                             + " exact values.")
     Format format = Format.TABLE;
 
-    @Option(names = "--wide", description = "Show every column, with one line for each row.")
+    @Option(names = "--wide", description = "Show more columns, and keep each row on one line.")
     private boolean wide;
 
     @Option(
@@ -50,6 +50,7 @@ public final class OutputOption {
         if (columns.isEmpty()) {
             return all.stream()
                     .filter(column -> !fitsToWidth() || !column.is(Form.WIDE))
+                    .filter(column -> !isTable() || !column.is(Form.FOR_SCRIPTS))
                     .toList();
         } else if (wide) {
             throw CommandException.usage("give either --wide or --columns");

@@ -4,13 +4,16 @@ import dev.shelfmark.store.StoreException;
 
 /** The exit codes of the command. */
 public enum ExitCode {
-    OK(0, "Done, or nothing was to be done."),
-    REFUSED(1, "Refused or stopped, or a check found something. The messages say what was changed before that."),
+    OK(0, "The command succeeded, or there was nothing to do."),
+    REFUSED(
+            1,
+            "The command refused to continue, was stopped, or found a problem. Its messages say what"
+                    + " it had changed by then."),
     USAGE(2, "The command line or the configuration is wrong."),
-    STORE(3, "The store cannot be reached, denies access, or its schema does not fit this build."),
-    KAFKA(4, "The Kafka cluster cannot be reached, denies access, or holds what cannot be read."),
-    INTERNAL(5, "An internal error; --debug shows where."),
-    STORAGE(6, "The remote storage cannot be reached or denies access.");
+    STORE(3, "The store is unreachable, denies access, or has a schema that this release cannot use."),
+    KAFKA(4, "The Kafka cluster is unreachable, denies access, or returned unreadable data."),
+    INTERNAL(5, "An internal error occurred. Add --debug to see the stack trace."),
+    STORAGE(6, "The remote storage is unreachable or denies access.");
 
     private final int code;
     private final String meaning;

@@ -21,7 +21,7 @@ public final class FileErrors {
         } else if (e instanceof DirectoryNotEmptyException directory) {
             return directory.getFile() + " is a directory";
         } else if (e instanceof CharacterCodingException) {
-            return "it is not text in UTF-8";
+            return "it is not valid UTF-8";
         }
         boolean nameOnly = e instanceof FileSystemException problem && problem.getReason() == null;
         return nameOnly || e.getMessage() == null ? e.toString() : e.getMessage();

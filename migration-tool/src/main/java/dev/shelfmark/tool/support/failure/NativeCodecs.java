@@ -9,8 +9,8 @@ import java.util.Optional;
 public final class NativeCodecs {
 
     /** What to do if such a library does not load. */
-    public static final String ADVICE =
-            "name a directory that allows writing and execution with SHELFMARK_JAVA_OPTS=-Djava.io.tmpdir=DIRECTORY";
+    public static final String ADVICE = "choose a directory that is writable and allows execution, with"
+            + " SHELFMARK_JAVA_OPTS=-Djava.io.tmpdir=DIRECTORY";
 
     private static final List<String> PACKAGES =
             List.of("com.github.luben.zstd.", "org.xerial.snappy.", "org.apache.kafka.common.compress.");

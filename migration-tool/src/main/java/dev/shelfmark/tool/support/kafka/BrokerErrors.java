@@ -63,7 +63,8 @@ final class BrokerErrors {
             return "no TLS connection to " + brokers + ": " + Causes.root(cause).getMessage()
                     + "; the connection was made with the client's ssl. settings" + WHERE;
         } else if (cause instanceof AuthenticationException) {
-            return brokers + " refused the login of the client's security settings" + WHERE + ": " + cause.getMessage();
+            return brokers + " refused the login from the client's security settings" + WHERE + ": "
+                    + cause.getMessage();
         } else if (cause instanceof AuthorizationException) {
             return brokers + " do not let this login " + action + " ("
                     + String.valueOf(cause.getMessage()).replaceFirst("\\.$", "")
@@ -135,13 +136,14 @@ final class BrokerErrors {
         if (cause instanceof ConfigException && message.startsWith("No resolvable bootstrap urls")) {
             // Kafka's client calls this a configuration error, but the cause may be the name service.
             return CommandException.kafka(
-                    "no host of " + connection.bootstrapServers()
-                            + " has an address; check the names, and whether this machine can resolve names",
+                    "cannot resolve any host in " + connection.bootstrapServers()
+                            + "; check the host names and this machine's DNS",
                     cause);
         } else if (cause instanceof LoginException) {
             return CommandException.kafka(
-                    "no login for the brokers at " + connection.bootstrapServers() + ": " + cause.getMessage()
-                            + "; check the client's sasl. settings" + WHERE + " and what they name",
+                    "cannot log in to the brokers at " + connection.bootstrapServers() + ": " + cause.getMessage()
+                            + "; check the client's sasl. settings" + WHERE
+                            + " and the files or services that they refer to",
                     cause);
         }
         String settings = "the Kafka client's settings for the brokers at " + connection.bootstrapServers() + WHERE

@@ -74,7 +74,7 @@ public interface Brokers extends AutoCloseable {
         return offsets;
     }
 
-    /** The logs of all partitions of these topics, without topics that do not exist. Works while the catalogue is closed. */
+    /** The logs of all partitions of these topics, without topics that do not exist. Works while tiered storage is paused. */
     Map<TopicIdPartition, PartitionLog> logs(Collection<String> topics);
 
     /**

@@ -217,8 +217,8 @@ public final class KafkaBrokers implements Brokers {
         } catch (CommandException e) {
             if (e.getCause() instanceof UnsupportedVersionException tooOld) {
                 throw CommandException.kafka(
-                        "only Kafka 3.9 and newer can say which offsets are tiered, and the brokers at " + connection
-                                + " are older",
+                        "the brokers at " + connection
+                                + " cannot report which offsets are tiered, because that needs Kafka 3.9 or newer",
                         tooOld);
             }
             throw e;

@@ -77,7 +77,8 @@ final class PartitionLogs {
 
     /** See {@link Brokers#firstTimestampSince}. */
     long firstTimestampSince(TopicPartition partition, long timestampMs) {
-        // A broker whose catalogue is closed lets each such request time out, so none is sent after the first failure.
+        // A broker on which tiered storage is paused lets each such request time out, so none is sent after the first
+        // failure.
         String action = "look up timestamps";
         if (failed.contains(action)) {
             return -1;

@@ -90,7 +90,7 @@ class InitCommandTest {
         assertThat(shell.runConfigured("init", "--bootstrap-server", "broker:9092")
                         .exits(1)
                         .err())
-                .contains("held 7 records");
+                .contains("used to contain 7 records");
         assertThat(shell.provider.database.clusters()).isEmpty();
     }
 
@@ -130,7 +130,7 @@ class InitCommandTest {
 
         confirmed[unconfirmed.length + 1] = Shell.CLUSTER;
         assertThat(shell.runConfigured(confirmed).exits(0).out())
-                .contains("lost to cluster " + Shell.CLUSTER, "holds 1 records");
+                .contains(Shell.CLUSTER + " loses all of its tiered data", "holds 1 records");
         assertThat(shell.provider.database.clusters().get(0).note()).contains("given up", "holds 1 records");
         assertThat(shell.provider.database.clusters().get(0).registeredAsNew())
                 .as("brokers with tiered logs would stay closed")
@@ -142,7 +142,7 @@ class InitCommandTest {
         Path partition = Files.createDirectories(directory.resolve("deeper/orders-MWJ6FHTfRYy67jzwZdeqSQ/7"));
         Files.writeString(partition.resolve("00000000000000000000-tqimKeZwStOEOwRzT3L5oQ.log"), "12345");
         String[] command = {"init", "--cluster", "c1", "--no-broker-check", "--bucket", directory.toString()};
-        refused(command, "holds segments");
+        refused(command, "contains segments");
         assertThat(shell.runConfigured(List.of(command), "--layout", "unheard-of")
                         .err())
                 .contains("there is no layout 'unheard-of'");
@@ -167,7 +167,7 @@ class InitCommandTest {
                 "--bucket-endpoint",
                 s3.endpoint().toString()
             };
-            refused(command, "holds segments");
+            refused(command, "contains segments");
             s3.denying = true;
             refused(command, "s3:ListBucket");
             s3.denying = false;

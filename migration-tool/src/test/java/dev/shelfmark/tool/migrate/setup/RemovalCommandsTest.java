@@ -50,8 +50,8 @@ class RemovalCommandsTest {
         heartbeat(2, 1);
         heartbeat(3, 6);
         assertThat(forget(Shell.CLUSTER, "1 --yes").exits(1).err()).contains("registered with Kafka");
-        assertThat(forget(Shell.CLUSTER, "2 --yes").exits(1).err()).contains("may still run");
-        assertThat(forget(Shell.CLUSTER, "4 --yes").exits(1).err()).contains("knows no broker 4");
+        assertThat(forget(Shell.CLUSTER, "2 --yes").exits(1).err()).contains("may still be running");
+        assertThat(forget(Shell.CLUSTER, "4 --yes").exits(1).err()).contains("no record of broker 4");
         assertThat(forget("other", "3 --yes").exits(1).err()).contains("not other");
         forget(Shell.CLUSTER, "3").exits(0);
         assertThat(shell.provider.database.heartbeats(Shell.CLUSTER)).hasSize(3);

@@ -191,7 +191,7 @@ class StateCommandTest {
         Result refused =
                 shell.runConfigured("state set " + Shell.CLUSTER + " " + to + " --note x --yes --no-broker-check");
 
-        assertThat(refused.exits(1).err()).contains("not done by hand", "shelfmark migrate");
+        assertThat(refused.exits(1).err()).contains("manually, because", "shelfmark migrate");
         assertThat(now().state()).isEqualTo(from);
     }
 

@@ -67,7 +67,7 @@ class UpgradeSchemaCommandTest {
 
         heartbeat(1, "0.4.0", Duration.ZERO);
         assertThat(shell.runConfigured("upgrade-schema").exits(0).err())
-                .contains("stay closed", "broker 3", "broker 4");
+                .contains("cannot use the new schema", "broker 3", "broker 4");
         assertThat(shell.provider.schemaVersion).isEqualTo(4);
     }
 

@@ -83,7 +83,7 @@ final class BucketOptionsTest {
                 assertThat(bucket.customMetadataWarning()).isEmpty();
             }
             assertThatThrownBy(() -> open("--bucket " + file + " --prefix other/"))
-                    .hasMessageContaining("leave out their options");
+                    .hasMessageContaining("leave out the corresponding options");
         }
     }
 

@@ -174,7 +174,7 @@ final class BucketTest {
     void aPrefixNeedNotEndWithASlash() throws Exception {
         upload("prod-" + PATH, MANIFEST);
         assertThat(only(open("--prefix prod-")).startOffset()).isEqualTo(10);
-        unreadable("", "is --prefix right?");
+        unreadable("", "check --prefix");
     }
 
     @Test
@@ -184,7 +184,7 @@ final class BucketTest {
         for (int i = 0; i < 1_001; i++) {
             put("access-logs/" + i, "");
         }
-        assertThat(open("").hint()).contains("not in this --layout", "access-logs/0");
+        assertThat(open("").hint()).contains("do not match this --layout", "access-logs/0");
         upload("kafka/prod/" + PATH, MANIFEST);
         assertThat(list(open(""))).isEmpty();
         assertThat(open("--prefix kafak/").hint()).contains("--prefix 'kafka/prod/'");
@@ -193,7 +193,7 @@ final class BucketTest {
     @Test
     void wrongOptionsAreNeverIgnored() {
         assertThatThrownBy(() -> options("--inventory file").given()).hasMessageContaining("need --bucket");
-        assertThatThrownBy(() -> options("--bucket ftp://b").open()).hasMessageContaining("neither s3://NAME");
+        assertThatThrownBy(() -> options("--bucket ftp://b").open()).hasMessageContaining("must be s3://NAME");
         assertThatThrownBy(() -> options("--bucket s3://b/p --prefix q").open()).hasMessageContaining("either");
         assertThatThrownBy(() -> open("--layout mine")).hasMessageContaining("[aiven]");
         assertThatThrownBy(() -> open("--aiven-custom-metadata SIZE")).hasMessageContaining("REMOTE_SIZE");
@@ -283,15 +283,15 @@ final class BucketTest {
         reasons.put("[".repeat(100_000), "too many");
         reasons.put("", "empty");
         reasons.put(MANIFEST.replace(":\"\",", ":\"AAAA\","), "transformedChunks");
-        reasons.put("\0\0\0{zzzz", "not JSON");
-        reasons.put(MANIFEST.substring(0, MANIFEST.length() - 1), "cut short");
+        reasons.put("\0\0\0{zzzz", "not valid JSON");
+        reasons.put(MANIFEST.substring(0, MANIFEST.length() - 1), "truncated");
         reasons.put(MANIFEST.replace("\"brokerId\":3", "\"brokerId\":99999999999"), "overflow");
         reasons.put(MANIFEST.replace(":19", ":9"), "end offset = 9");
         reasons.put(MANIFEST.replace(":10", ":11"), "brokers would look for it at");
         reasons.put(MANIFEST.replace("\"3\":11,\"5\":12", ""), "empty");
         reasons.put(MANIFEST.replace(SEGMENT_ID, "A".repeat(20) + "=="), "contradicts itself");
         reasons.put(MANIFEST.replace("4321", "-1"), "out of range");
-        reasons.put(MANIFEST.replace(":7}", ":8}"), "not the one that its key names");
+        reasons.put(MANIFEST.replace(":7}", ":8}"), "does not match its key");
         for (String field :
                 List.of("originalFileSize", "segmentIndexes", "id", "maxTimestampMs", "segmentLeaderEpochs")) {
             reasons.put(MANIFEST.replace('"' + field + '"', "\"other\""), "/" + field);

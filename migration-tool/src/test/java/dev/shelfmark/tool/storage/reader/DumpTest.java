@@ -58,7 +58,7 @@ final class DumpTest {
                 .isEqualTo(
                         "{\"topic\":\"orders\",\"partition\":0,\"offset\":0,\"timestamp\":77,\"key\":\"k\\u00E4\\n\","
                                 + "\"value\":null,\"headers\":[{\"key\":\"a\",\"value\":\"1\"},{\"key\":\"a\",\"value\":null}]}\n");
-        assertThat(text.err()).contains("offset 1 of orders-0 is not text in UTF-8; use --encoding base64");
+        assertThat(text.err()).contains("offset 1 of orders-0 is not valid UTF-8; use --encoding base64");
         assertThat(dump("--encoding base64").exits(0).out()).contains("\"key\":null,\"value\":\"/w==\"");
     }
 
@@ -186,7 +186,7 @@ final class DumpTest {
     @Test
     void beginsAtTheLogStartThatBrokersReport() throws IOException {
         orders.write(3).upload();
-        assertThat(dump("").err()).contains("records that delete-records has removed may be printed");
+        assertThat(dump("").err()).contains("may include records that were removed with delete-records");
 
         orders.shell.topic(orders.rows.key().topicId(), "orders", -1);
         orders.shell.logStart("orders", 0, 3, 0);

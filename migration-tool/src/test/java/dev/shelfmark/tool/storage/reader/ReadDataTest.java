@@ -137,8 +137,8 @@ final class ReadDataTest {
         assertDamageFound("OFFSET", index -> index.putInt(0, 0), "OFFSET index wrongly puts offset 12");
         assertDamageFound("OFFSET", index -> index.limit(7), "OFFSET index is malformed");
         assertDamageFound("TIMESTAMP", flip(7), "TIMESTAMP index has");
-        assertDamageFound("TRANSACTION", flip(9), "wrong entry for the abort at offset 17");
-        assertDamageFound("TRANSACTION", index -> index.putLong(10, 17), "wrong entry for the abort at offset 17");
+        assertDamageFound("TRANSACTION", flip(9), "incorrect entry for the abort at offset 17");
+        assertDamageFound("TRANSACTION", index -> index.putLong(10, 17), "incorrect entry for the abort at offset 17");
         assertDamageFound("TRANSACTION", index -> index.limit(34), "lacks the abort at offset 19");
         assertDamageFound("PRODUCER_SNAPSHOT", flip(20), "PRODUCER_SNAPSHOT index is malformed");
         assertDamageFound("LEADER_EPOCH", index -> index.put(8, (byte) '2'), "epoch 2 at offset 31");
@@ -156,7 +156,8 @@ final class ReadDataTest {
         orders.transactional(7).abort(7).upload(row -> row.txnIndexEmpty(true));
 
         assertThat(findings("--read-data"))
-                .containsExactly("DAMAGED_INDEX at 32: its row denies the abort at offset 33");
+                .containsExactly(
+                        "DAMAGED_INDEX at 32: its row says that it has no transaction index, despite the abort at offset 33");
     }
 
     @Test

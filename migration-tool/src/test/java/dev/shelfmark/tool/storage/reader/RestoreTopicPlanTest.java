@@ -112,7 +112,7 @@ final class RestoreTopicPlanTest {
         Shell.Result result = plan("").exits(1);
 
         assertThat(result.out().lines()).contains("0,5,0,2");
-        assertThat(result.err()).contains("no row holds some of the offsets");
+        assertThat(result.err()).contains("some of the offsets are not in any known segment");
     }
 
     @Test
@@ -121,6 +121,6 @@ final class RestoreTopicPlanTest {
         orders.quarantine(0);
 
         assertThat(plan("").exits(1).err())
-                .contains("rows may be missing", "orders-0", "shelfmark repair", "--skip-missing copies");
+                .contains("rows may be missing", "orders-0", "shelfmark repair", "--skip-missing to copy");
     }
 }

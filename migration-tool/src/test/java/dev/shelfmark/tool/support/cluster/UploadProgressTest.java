@@ -51,10 +51,10 @@ final class UploadProgressTest {
         row(21, COPY_SEGMENT_STARTED, 11);
 
         Stall hangs = stall(log(2, 100)).orElseThrow();
-        assertThat(hangs.detail()).endsWith("hangs on broker 2, or its copy task has died");
-        assertThat(hangs.advice()).contains("restart it or move the leader", "OutOfMemoryError");
+        assertThat(hangs.detail()).endsWith("is hanging on broker 2, or its copy task has died");
+        assertThat(hangs.advice()).contains("restart the broker or move the leader", "OutOfMemoryError");
         assertThat(stall(null).map(Stall::cause)).contains(Cause.HANGS);
-        assertThat(stall(log(3, 100)).orElseThrow().detail()).endsWith("broker 3 begins no upload");
+        assertThat(stall(log(3, 100)).orElseThrow().detail()).endsWith("broker 3 has not started an upload");
         assertThat(stall(log(-1, -1)).orElseThrow().detail()).endsWith("has no leader");
 
         row(21, COPY_SEGMENT_STARTED, 0);

@@ -34,8 +34,7 @@ final class DurationsTest {
     @Test
     void ambiguousOrImpossibleValuesAreRefused() {
         for (String text : List.of("2026-02-30", "01/02/2026", "2 months ago", "2026-12-23 04:30 pm", "7")) {
-            assertThatThrownBy(() -> Durations.moment(text, NOW))
-                    .hasMessageContaining("'" + text + "' is not a moment");
+            assertThatThrownBy(() -> Durations.moment(text, NOW)).hasMessageContaining("'" + text + "' is not a time");
         }
     }
 }

@@ -52,7 +52,7 @@ class UnreachableBrokersTest {
         CommandException failure = failure("broker.invalid:9092,other.invalid:9092");
 
         assertThat(failure.exitCode()).isEqualTo(ExitCode.KAFKA);
-        assertThat(failure).hasMessageContaining("no host of broker.invalid:9092,other.invalid:9092");
+        assertThat(failure).hasMessageContaining("cannot resolve any host in broker.invalid:9092,other.invalid:9092");
     }
 
     @Test

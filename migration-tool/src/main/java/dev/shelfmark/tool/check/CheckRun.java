@@ -24,18 +24,18 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One pass over the selected partitions of a cluster.
+ * One run over the selected partitions of a cluster.
  *
  * <p>Brokers write while a partition is read. So findings count only if the partition's version was the same before and
  * after the read; otherwise the partition is read again. If it changes during every read, only the findings of all
- * reads count. A head mismatch never counts then, because head and rows can be compared only at one version.
+ * reads count. A summary mismatch never counts then, because summary and rows can be compared only at one version.
  */
-public final class CheckPass {
+public final class CheckRun {
 
     /** Why a partition without a leader cannot be proved complete, and the next step. */
     public static final String NO_LEADER =
-            "it has no leader, so its tiered offsets are unknown. Start one of its replicas, or"
-                    + " delete the topic, and run this again";
+            "the partition has no leader, so its tiered offsets are unknown. Start one of its"
+                    + " replicas or delete the topic, and then run this again";
 
     private static final Set<FindingCause> OF_MISSING_OBJECTS =
             Set.of(FindingCause.ROW_WITHOUT_OBJECT, FindingCause.DAMAGED_OBJECT);
@@ -72,11 +72,11 @@ public final class CheckPass {
     private long segments;
 
     /**
-     * Prepares a pass.
+     * Prepares a run.
      *
-     * @param stalledUploads null if the pass does not look for stalled uploads
+     * @param stalledUploads null if the run does not look for stalled uploads
      */
-    CheckPass(ConsistencyChecker checker, CheckScope scope, @Nullable StalledUploadCheck stalledUploads) {
+    CheckRun(ConsistencyChecker checker, CheckScope scope, @Nullable StalledUploadCheck stalledUploads) {
         this.sources = checker.sources();
         this.topics = checker.topics();
         this.scope = scope;
@@ -87,7 +87,7 @@ public final class CheckPass {
     /** Passes on the findings of one partition after another, each in the order of their kinds. */
     CheckSummary run(Consumer<List<Finding>> found) {
         forEachPartition(partition -> found.accept(partition.findings()));
-        unreadableHeads(reportedAsDamaged).forEach(head -> found.accept(List.of(head)));
+        unreadableSummaries(reportedAsDamaged).forEach(head -> found.accept(List.of(head)));
         recordHiddenTopics();
         reader.whySizesWereNotCompared().ifPresent(reason -> omit(Unexamined.SIZES, reason));
         return new CheckSummary(partitions, segments, omissions);
@@ -145,7 +145,7 @@ public final class CheckPass {
         boolean isCopy = sources.listing() instanceof TopicCopy;
         segments += (isCopy ? snapshot.rows().live() : snapshot.rows().all()).size();
         List<Finding> findings = evaluation.findings();
-        // A head that is only missing is no loss: the repair of its partition restores the head.
+        // A summary that is only missing is no loss: the repair of its partition restores the summary.
         if (!snapshot.rows().unreadable().isEmpty() || findings.stream().anyMatch(Finding::needsRecovery)) {
             reportedAsDamaged.add(snapshot.key());
         }
@@ -166,13 +166,14 @@ public final class CheckPass {
             return latest;
         }
         // The bucket was asked after the rows were read, and a broker may have deleted a segment in between.
-        long versionBefore = latest.missesObjects() && !first.isClosed() ? -1 : topics.version(first.key());
+        long versionBefore = latest.missesObjects() && !first.isPaused() ? -1 : topics.version(first.key());
         Set<Object> inEveryRead = new HashSet<>(latest.identities());
         for (int reads = 1; !latest.findings().isEmpty() && latest.version() != versionBefore; reads++) {
             if (reads == MAX_READS) {
                 omit(
                         Unexamined.WORK_IN_PROGRESS,
-                        "some partitions changed during every read, so their heads were not compared");
+                        "some partitions kept changing while they were read, so their partition summaries"
+                                + " were not checked");
                 List<Finding> confirmed = latest.findings().stream()
                         .filter(finding -> finding.cause() != FindingCause.HEAD_MISMATCH)
                         .filter(finding -> inEveryRead.contains(finding.identity()))
@@ -211,11 +212,11 @@ public final class CheckPass {
         return new Evaluation(snapshot, findings);
     }
 
-    /** Whether a finding is serious, and may only show that retention or producers have moved the log during the pass. */
+    /** Whether a finding is serious, and may only show that retention or producers have moved the log during the run. */
     private static boolean needsCurrentLog(Finding finding, PartitionSnapshot snapshot) {
         return switch (finding.cause().severity()) {
             case LOSS -> true;
-            case ERROR -> !snapshot.isClosed();
+            case ERROR -> !snapshot.isPaused();
             case WARNING -> false;
         };
     }
@@ -224,7 +225,7 @@ public final class CheckPass {
      * The unreadable entries in the cluster's list of partitions. Only the entries of selected partitions may be
      * discarded.
      */
-    private List<Finding> unreadableHeads(Set<PartitionKey> alreadyReported) {
+    private List<Finding> unreadableSummaries(Set<PartitionKey> alreadyReported) {
         List<Finding> findings = new ArrayList<>();
         for (Finding head : topics.unreadable()) {
             Finding.Place place = head.place();
@@ -263,7 +264,8 @@ public final class CheckPass {
             return Set.of(new CheckSummary.Omission(Unexamined.COVERAGE, whyOffsetsAreUnknown));
         }
         if (TieredOffsets.UNKNOWN.equals(snapshot.tiered())) {
-            return Set.of(new CheckSummary.Omission(Unexamined.PARTITIONS, "its leader is changing; run this again"));
+            return Set.of(new CheckSummary.Omission(
+                    Unexamined.PARTITIONS, "the partition's leader is changing; run this again"));
         }
         return Set.of();
     }
@@ -279,7 +281,7 @@ public final class CheckPass {
 
     private void recordHiddenTopics() {
         if (sources.brokers() != null && topics.all().isEmpty()) {
-            omit(Unexamined.COVERAGE, "the brokers show this login no topic");
+            omit(Unexamined.COVERAGE, "this login cannot see any topics");
         }
         if (!hiddenTopics.isEmpty()) {
             String names = hiddenTopics.stream().limit(5).collect(Collectors.joining(", "));

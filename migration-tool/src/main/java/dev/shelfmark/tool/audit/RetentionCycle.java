@@ -10,14 +10,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one pass of Kafka's retention deletes of a partition from the remote storage.
+ * What one cycle of Kafka's retention deletes of a partition from the remote storage.
  *
- * @param oldestKept null if the pass keeps no segment
+ * @param oldestKept null if the cycle keeps no segment
  * @param bytesToGrow by how much the log must grow until {@code retention.bytes} deletes {@code oldestKept}; -1 without
  *     a limit
  * @param exact false if something that Kafka counts is not known, so that Kafka may delete more
  */
-record RetentionPass(
+record RetentionCycle(
         int partition,
         int segments,
         long bytes,
@@ -46,8 +46,8 @@ record RetentionPass(
         }
     }
 
-    /** Computes a pass as Kafka makes it: from the lowest offset up to the first segment that must stay. */
-    static RetentionPass of(PartitionFacts partition, Overrides overrides, Instant now) {
+    /** Computes a cycle as Kafka makes it: from the lowest offset up to the first segment that must stay. */
+    static RetentionCycle of(PartitionFacts partition, Overrides overrides, Instant now) {
         PartitionLog log = partition.log();
         long limitMs = overrides.limitMs(log);
         long limitBytes = overrides.limitBytes(log);
@@ -65,11 +65,11 @@ record RetentionPass(
             long sizeWithout = kept - segment.sizeInBytes() + Math.max(0, localOnlyBytes);
             if (!limits.deletes(segment, sizeWithout, now) && segment.endOffset() >= logStart) {
                 long toGrow = limitBytes < 0 ? -1 : limitBytes - sizeWithout;
-                return new RetentionPass(partition.number(), deleted, total - kept, kept, segment, toGrow, exact);
+                return new RetentionCycle(partition.number(), deleted, total - kept, kept, segment, toGrow, exact);
             }
             kept -= segment.sizeInBytes();
         }
-        return new RetentionPass(partition.number(), finished.size(), total, 0, null, -1, exact);
+        return new RetentionCycle(partition.number(), finished.size(), total, 0, null, -1, exact);
     }
 
     @Nullable

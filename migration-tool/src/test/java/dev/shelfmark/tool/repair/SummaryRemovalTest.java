@@ -22,11 +22,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code shelfmark repair} removes the heads of topics that are long gone, and no others. */
-class HeadRemovalTest extends TieredCluster {
+class SummaryRemovalTest extends TieredCluster {
     private final AuditFixture gone = AuditFixture.of(shell.store(), "gone", 0);
     private final AuditFixture neighbour = AuditFixture.of(shell.store(), "gone", 1);
 
-    HeadRemovalTest(@TempDir Path directory) throws IOException {
+    SummaryRemovalTest(@TempDir Path directory) throws IOException {
         super(directory);
         shell.registered();
         whole(segment(0, 99));
@@ -34,12 +34,14 @@ class HeadRemovalTest extends TieredCluster {
     }
 
     @Test
-    void theHeadsOfADeletedTopicAreShownAndThenRemoved() {
+    void theSummariesOfADeletedTopicAreShownAndThenRemoved() {
         beginGeneration(neighbour, MONTH_AGO);
 
-        assertThat(repair("").exits(0).err()).contains("would remove 2 heads of the deleted topic gone");
+        assertThat(repair("").exits(0).err())
+                .contains("would remove the summaries of 2 partitions of the deleted topic gone");
         assertThat(gone.head().version()).isOne();
-        assertThat(repair(" --yes").exits(0).err()).contains("removed 2 heads of the deleted topic gone");
+        assertThat(repair(" --yes").exits(0).err())
+                .contains("removed the summaries of 2 partitions of the deleted topic gone");
 
         assertThat(List.of(gone.head(), neighbour.head())).containsOnly(PartitionHead.NEW);
         assertThat(orders.head().liveSegments()).isOne();
@@ -47,27 +49,27 @@ class HeadRemovalTest extends TieredCluster {
     }
 
     @Test
-    void anIdleTopicKeepsItsHead() {
+    void anIdleTopicKeepsItsSummary() {
         shell.topic(gone.key().topicId(), "gone", -1);
 
-        assertHeadStays(repair(" --yes"));
+        assertSummaryStays(repair(" --yes"));
     }
 
     @Test
     void nothingIsRemovedWithoutTheBrokers() {
-        assertHeadStays(offline("repair --yes"));
+        assertSummaryStays(offline("repair --yes"));
     }
 
     @Test
     void anotherTopicsRepairRemovesNothing() {
-        assertHeadStays(repair(" --yes --topic orders").exits(0));
+        assertSummaryStays(repair(" --yes --topic orders").exits(0));
     }
 
     @Test
     void aRowThatIsNotPurgedKeepsAllHeadsOfItsTopic() {
         neighbour.put(in(DELETE_SEGMENT_FINISHED, segment(0, 99)));
 
-        assertHeadStays(repair(" --yes").exits(0));
+        assertSummaryStays(repair(" --yes").exits(0));
     }
 
     @Test
@@ -78,21 +80,21 @@ class HeadRemovalTest extends TieredCluster {
                 new PartitionHead(1, "gone", 0, 0, PartitionDeletion.DELETE_PARTITION_MARKED, new TreeMap<>());
         shell.store().commit(neighbour.key(), new PartitionCommit(0, head, List.of(), List.of(change)));
 
-        assertHeadStays(repair(" --yes").exits(0));
+        assertSummaryStays(repair(" --yes").exits(0));
     }
 
     @Test
     void aDeletionThatAJournalMayStillHaveKeepsTheHeads() {
         beginGeneration(neighbour, Shell.NOW.minus(Duration.ofHours(5)));
 
-        assertHeadStays(repair(" --yes").exits(0));
+        assertSummaryStays(repair(" --yes").exits(0));
     }
 
     @Test
     void anObjectKeepsTheHeads() {
         upload(gone, segment(0, 99));
 
-        assertHeadStays(repair(" --yes"));
+        assertSummaryStays(repair(" --yes"));
     }
 
     private static void beginGeneration(AuditFixture partition, Instant when) {
@@ -100,7 +102,7 @@ class HeadRemovalTest extends TieredCluster {
                 Generations.begin(0, when), partition.topic(), 0, 0, PartitionDeletion.NONE, new TreeMap<>()));
     }
 
-    private void assertHeadStays(Shell.Result ofRepair) {
+    private void assertSummaryStays(Shell.Result ofRepair) {
         assertThat(ofRepair.err())
                 .as("the repair has run to its end")
                 .contains("repaired ")

@@ -24,7 +24,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Applies or previews the repairs of one run of {@code repair}, scope after scope, and prints them in one table. */
-final class RepairPass implements AutoCloseable {
+final class RepairRun implements AutoCloseable {
 
     /** How many partitions are written while the next one is read. */
     private static final int WRITERS = 4;
@@ -46,7 +46,7 @@ final class RepairPass implements AutoCloseable {
     private long notApplied;
     private boolean isComplete;
 
-    private RepairPass(
+    private RepairRun(
             CheckSession session, ConsistencyChecker checker, RepairPolicy policy, @Nullable RepairExecutor executor) {
         this.session = session;
         this.checker = checker;
@@ -55,18 +55,18 @@ final class RepairPass implements AutoCloseable {
         this.table = session.newTable();
     }
 
-    /** Returns a pass that prints what it would do. */
-    static RepairPass previewing(CheckSession session, ConsistencyChecker checker, RepairPolicy policy) {
-        return new RepairPass(session, checker, policy, null);
+    /** Returns a run that prints what it would do. */
+    static RepairRun previewing(CheckSession session, ConsistencyChecker checker, RepairPolicy policy) {
+        return new RepairRun(session, checker, policy, null);
     }
 
-    /** Returns a pass that repairs what the policy selects. */
-    static RepairPass applying(
+    /** Returns a run that repairs what the policy selects. */
+    static RepairRun applying(
             CheckSession session, ConsistencyChecker checker, RepairPolicy policy, RepairExecutor executor) {
-        return new RepairPass(session, checker, policy, executor);
+        return new RepairRun(session, checker, policy, executor);
     }
 
-    /** Runs over one scope, and closes this pass. */
+    /** Runs over one scope, and closes this run. */
     RepairPlan runOnce(CheckScope scope) {
         try {
             RepairPlan plan = run(scope);
@@ -82,7 +82,7 @@ final class RepairPass implements AutoCloseable {
         if (executor == null) {
             return run(scope, policy, selected -> Set.of(), Outcome.WOULD_REPAIR);
         }
-        if (scope.mode() == CatalogueMode.CLOSED && policy.permits(Permission.REWRITE_ROWS)) {
+        if (scope.mode() == CatalogueMode.PAUSED && policy.permits(Permission.REWRITE_ROWS)) {
             long unreadablePartitions = removeDamagedRows(scope, executor);
             if (unreadablePartitions > 0) {
                 // Only now does the store accept changes to the other rows of these partitions.
@@ -111,7 +111,7 @@ final class RepairPass implements AutoCloseable {
                 unreadablePartitions.incrementAndGet();
             } else if (findings.stream().anyMatch(policy::rewrites)) {
                 writer.apply(findings.stream()
-                        .filter(finding -> policy.rewrites(finding) || finding.action() instanceof Finding.PutHead)
+                        .filter(finding -> policy.rewrites(finding) || finding.action() instanceof Finding.PutSummary)
                         .toList());
             }
         });
@@ -201,7 +201,7 @@ final class RepairPass implements AutoCloseable {
             session.print(totals());
         } else if (executor != null) {
             session.print("stopped after " + Formats.count(executor.changes(), "change")
-                    + "; what was changed stays, and the same command continues from there");
+                    + ". These changes are kept, and you can run the same command again to continue");
         }
     }
 
@@ -211,16 +211,16 @@ final class RepairPass implements AutoCloseable {
             index.bucket().customMetadataWarning().ifPresent(warning -> session.print("warning: " + warning));
         }
         if (!topicsToRetire.isEmpty()) {
-            session.print("to give up the rows that are marked 'needs --retire', add --retire "
+            session.print("to retire the rows that are marked 'needs --retire', add --retire "
                     + String.join(",", topicsToRetire));
         }
     }
 
     private String totals() {
         if (executor == null) {
-            return "would repair " + Formats.count(repaired) + "; nothing was changed without --yes";
+            return "would repair " + Formats.count(repaired) + "; nothing is changed without --yes";
         }
-        String failed = "; " + Formats.count(notApplied) + " had changed meanwhile, or exceed the store's limits";
+        String failed = "; " + Formats.count(notApplied) + " had changed in the meantime, or exceed the store's limits";
         return "repaired " + Formats.count(repaired) + (notApplied > 0 ? failed : "");
     }
 }

@@ -22,9 +22,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes the heads (each partition's record with its version and totals) of topics that were deleted long ago. An idle
- * partition of an existing topic may have no rows either, and its brokers would mistake a missing head for lost
- * commits. So a topic's heads are removed only if all of this holds:
+ * Removes the partition summaries of topics that were deleted long ago. An idle
+ * partition of an existing topic may have no rows either, and its brokers would mistake a missing summary for lost
+ * commits. So a topic's summaries are removed only if all of this holds:
  *
  * <ul>
  *   <li>The brokers say that no topic has this topic's id.
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>None of its partitions has begun a new generation lately, which the topic's deletion does.
  * </ul>
  */
-record HeadRemoval(CheckSession session, ConsistencyChecker checker) {
+record SummaryRemoval(CheckSession session, ConsistencyChecker checker) {
     /** Longer than a broker's journal keeps a deletion, with a margin for clock skew. */
     private static final Duration JOURNAL_HORIZON = Duration.ofDays(1);
 
@@ -41,7 +41,7 @@ record HeadRemoval(CheckSession session, ConsistencyChecker checker) {
 
     void preview() {
         for (List<PartitionSummary> topic : removableTopics()) {
-            session.print("would remove " + describe(topic.size(), topic.get(0)) + "; --yes does it");
+            session.print("would remove " + describe(topic.size(), topic.get(0)) + "; add --yes to do so");
         }
     }
 
@@ -59,11 +59,11 @@ record HeadRemoval(CheckSession session, ConsistencyChecker checker) {
     }
 
     private static String describe(int heads, PartitionSummary partition) {
-        return Formats.count(heads, "head") + " of the deleted topic " + partition.topicName() + " ("
-                + TextualId.of(partition.key().topicId()) + ")";
+        return "the summaries of " + Formats.count(heads, "partition") + " of the deleted topic "
+                + partition.topicName() + " (" + TextualId.of(partition.key().topicId()) + ")";
     }
 
-    /** Returns the partitions of each topic whose heads may go. A topic is selected as a whole or not at all. */
+    /** Returns the partitions of each topic whose summaries may go. A topic is selected as a whole or not at all. */
     private Collection<List<PartitionSummary>> removableTopics() {
         Topics topics = checker.topics();
         Map<UUID, List<PartitionSummary>> byTopic = topics.listed().values().stream()

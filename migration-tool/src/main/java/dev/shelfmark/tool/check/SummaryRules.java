@@ -13,15 +13,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Checks a partition's head, the record with its version and totals, against its rows. A highest offset above all
+ * Checks a partition summary against its rows. A highest offset above all
  * segments is normal, because it is kept after the segments are deleted.
  */
-final class HeadRules {
+final class SummaryRules {
 
-    /** A recounted head skips this many versions, so that its version is above that of any lost commit. */
+    /** A recounted summary skips this many versions, so that its version is above that of any lost commit. */
     private static final long VERSION_JUMP = 1_000_000;
 
-    /** The totals that the head should have, computed from the rows. */
+    /** The totals that the summary should have, computed from the rows. */
     private record Totals(long liveSegments, long widestSpan, long newestVersion) {
 
         static Totals of(PartitionRows rows) {
@@ -39,9 +39,9 @@ final class HeadRules {
         }
     }
 
-    private HeadRules() {}
+    private SummaryRules() {}
 
-    /** Compares a head with the rows of its partition, all of which must be readable. */
+    /** Compares a summary with the rows of its partition, all of which must be readable. */
     static List<Finding> evaluate(PartitionRows rows, Finding.Place place) {
         PartitionHead head = rows.head();
         Totals totals = Totals.of(rows);
@@ -58,7 +58,7 @@ final class HeadRules {
                     head.deletion(),
                     offsetsToRaise);
             findings.add(Finding.of(FindingCause.HEAD_MISMATCH, place, mismatch.get())
-                    .withAction(new Finding.PutHead(head.version(), recounted)));
+                    .withAction(new Finding.PutSummary(head.version(), recounted)));
         }
         boolean headExists = rows.headError() == null && head.version() > 0;
         if (headExists) {
@@ -69,21 +69,21 @@ final class HeadRules {
 
     private static Optional<String> mismatch(PartitionHead head, Totals totals) {
         if (totals.liveSegments() != head.liveSegments()) {
-            return Optional.of(
-                    "the head counts " + head.liveSegments() + " live segments, there are " + totals.liveSegments());
+            return Optional.of("the partition summary counts " + head.liveSegments() + " live segments, but there are "
+                    + totals.liveSegments());
         }
         if (totals.widestSpan() > head.maxOffsetSpan()) {
-            return Optional.of("the head knows a span of " + head.maxOffsetSpan() + " offsets, one segment has "
-                    + totals.widestSpan());
+            return Optional.of("the partition summary says that the largest segment spans " + head.maxOffsetSpan()
+                    + " offsets, but one segment spans " + totals.widestSpan());
         }
         if (totals.newestVersion() > head.version()) {
-            return Optional.of(
-                    "the head is at version " + head.version() + ", one segment at " + totals.newestVersion());
+            return Optional.of("the partition summary is at version " + head.version()
+                    + ", but one segment is at version " + totals.newestVersion());
         }
         return Optional.empty();
     }
 
-    /** The last finished offset of each leader epoch for which the head keeps a lower offset, or no offset. */
+    /** The last finished offset of each leader epoch for which the summary keeps a lower offset, or no offset. */
     private static NavigableMap<Integer, Long> offsetsToRaise(PartitionRows rows) {
         NavigableMap<Integer, Long> highestOffsets = rows.head().highestOffsets();
         NavigableMap<Integer, Long> ends = new TreeMap<>();
