@@ -137,6 +137,8 @@
     <jimfs.version>1.3.2</jimfs.version>
     <s3proxy.version>4.1.0</s3proxy.version>
     <snakeyaml.version>2.5</snakeyaml.version>
+    <!-- The first Strimzi with the API version v1, and the last that runs on Java 17. -->
+    <strimzi.version>0.49.1</strimzi.version>
     <testcontainers.version>2.0.5</testcontainers.version>
 
     <!-- Build -->
@@ -936,6 +938,13 @@
       </properties>
       <modules>
         <module>compat-tests/kafka-integration-suite</module>
+      </modules>
+    </profile>
+    <profile>
+      <!-- The tests of the images and manifests that bin/release has built. They need Podman and Kubernetes' API server. -->
+      <id>containers</id>
+      <modules>
+        <module>compat-tests/containers</module>
       </modules>
     </profile>
     <profile>

@@ -3,12 +3,15 @@ name: release
 on:
   push:
     tags: ['v*']
+  release:
+    types: [published]
 
 permissions:
   contents: read
 
 jobs:
   build:
+    if: github.event_name == 'push'
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     steps:
@@ -24,7 +27,8 @@ jobs:
         with:
           init-shell: none
       - run: .ci/run -Pfull
-      - run: bin/release --verify "$GITHUB_REF_NAME"
+      - run: IMAGE_REGISTRY=ghcr.io/${GITHUB_REPOSITORY_OWNER,,} bin/release --verify "$GITHUB_REF_NAME"
+      - run: .ci/containers
       - uses: actions/upload-artifact@v4
         with:
           name: release
@@ -46,3 +50,31 @@ jobs:
         env:
           GH_REPO: ${{ github.repository }}
           GH_TOKEN: ${{ github.token }}
+
+  # The images become public with the release: only once somebody has published the draft, and from its own files.
+  images:
+    if: github.event_name == 'release'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    permissions:
+      contents: read
+      packages: write
+    env:
+      GH_REPO: ${{ github.repository }}
+      GH_TOKEN: ${{ github.token }}
+    steps:
+      - run: gh release download "$GITHUB_REF_NAME" && sha512sum -c SHA512SUMS
+      - run: podman login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
+      - name: Build on the official base image, and push
+        run: |
+          push() { # CONTAINERFILE NAME
+            image=ghcr.io/${GITHUB_REPOSITORY_OWNER,,}/$2:${GITHUB_REF_NAME#v}
+            # With its cache, Podman would take the first platform's image of the plugins for the second too.
+            for platform in linux/amd64 linux/arm64; do
+              podman build --pull=always --no-cache --platform "$platform" --file "$1" --manifest "$image" \
+                --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" .
+            done
+            podman manifest push --all "$image" "docker://$image"
+          }
+          push command.Containerfile shelfmark
+          push plugins.Containerfile shelfmark-plugins

@@ -59,6 +59,28 @@ jobs:
           name: test-logs-testcontainers
           path: '**/target/surefire-reports/'
 
+  containers:
+    if: github.event_name == 'push' || github.event_name == 'pull_request'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: bin/release
+      - run: .ci/containers
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-logs-containers
+          path: '**/target/surefire-reports/'
+
   everything:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04

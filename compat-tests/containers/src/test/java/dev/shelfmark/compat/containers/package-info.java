@@ -1,0 +1,5 @@
+/** Tests of the images and the manifests, as {@code bin/release} has built them. */
+@NullMarked
+package dev.shelfmark.compat.containers;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,31 @@
+# A pod for all other commands, for example: kubectl exec shelfmark -- shelfmark state --brokers
+apiVersion: v1
+kind: Pod
+metadata:
+  name: shelfmark
+spec:
+  terminationGracePeriodSeconds: 1
+  restartPolicy: Always
+  automountServiceAccountToken: false
+  securityContext:
+    runAsNonRoot: true
+    seccompProfile: {type: RuntimeDefault}
+  containers:
+    - name: shelfmark
+      image: registry.example.com/shelfmark:VERSION
+      command: [sleep, infinity]
+      env:
+        - {name: SHELFMARK_CONFIG, value: /etc/shelfmark/shelfmark.properties}
+      resources:
+        requests: {cpu: 250m, memory: 1Gi}
+        limits: {memory: 1Gi}
+      securityContext:
+        allowPrivilegeEscalation: false
+        readOnlyRootFilesystem: true
+        capabilities: {drop: [ALL]}
+      volumeMounts:
+        - {name: config, mountPath: /etc/shelfmark, readOnly: true}
+        - {name: tmp, mountPath: /tmp}
+  volumes:
+    - {name: config, secret: {secretName: shelfmark-command}}
+    - {name: tmp, emptyDir: {}}
