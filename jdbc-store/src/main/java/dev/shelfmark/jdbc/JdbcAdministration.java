@@ -68,6 +68,11 @@ record JdbcAdministration(
     }
 
     @Override
+    public List<String> pendingRoles() {
+        return Roles.pending(database);
+    }
+
+    @Override
     public void verifyAdministrator() {
         Roles.verifyAdministrator(database);
     }

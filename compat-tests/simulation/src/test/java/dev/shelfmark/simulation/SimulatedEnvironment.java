@@ -96,7 +96,7 @@ final class SimulatedEnvironment implements PluginEnvironment {
         return new ThreadPoolExecutor(1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>()) {
             @Override
             public void execute(Runnable task) {
-                if (purpose.equals("reader")) {
+                if (purpose.equals("reader") || purpose.equals("checkpoint")) {
                     // Its caller waits for it.
                     task.run();
                 } else if (purpose.equals("writer")) {

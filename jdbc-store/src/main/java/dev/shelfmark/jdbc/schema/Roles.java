@@ -1,5 +1,6 @@
 package dev.shelfmark.jdbc.schema;
 
+import java.util.stream.Stream;
 import dev.shelfmark.jdbc.connection.Database;
 import dev.shelfmark.jdbc.connection.JdbcStoreConfig;
 import dev.shelfmark.jdbc.connection.Request;
@@ -30,6 +31,15 @@ public final class Roles {
 
     static final String OWNER = "shelfmark_owner";
     static final String AUDITOR = "shelfmark_auditor";
+
+    private static final List<String> ALL = List.of(OWNER, BROKER, AUDITOR);
+
+    /** What follows the creation of the roles, in the script and then in {@link Grants}. */
+    private static final List<String> STEPS_OF_SCRIPT = List.of(
+            "let the three roles connect to this database, and set their search path and missing timeouts",
+            "make this login a member of " + OWNER + ", and create the schemas shelfmark and shelfmark_audit for that role",
+            "revoke CREATE on the schema public from PUBLIC, if PUBLIC has it",
+            "in a new catalogue, give " + BROKER + " and " + AUDITOR + " their privileges, unless jdbc.grant.* names other roles");
 
     /** SQLSTATE of the errors that the script raises itself. */
     private static final String RAISED = "P0001";
@@ -73,7 +83,7 @@ public final class Roles {
             session.update(LOCK).execute();
             List<String> done = new ArrayList<>();
             StringBuilder statements = new StringBuilder(script());
-            for (String role : List.of(OWNER, BROKER, AUDITOR)) {
+            for (String role : ALL) {
                 if (exists(session, role)) {
                     done.add("the role " + role + " exists, and keeps its password");
                 } else {
@@ -87,6 +97,14 @@ public final class Roles {
             done.addAll(execute(session, statements.toString()));
             return done;
         });
+    }
+
+    /** Returns the steps of {@link #create}, and changes nothing. */
+    public static List<String> pending(Database database) {
+        return database.run(Request.read("roles", ""), session -> Stream.concat(
+                        ALL.stream().filter(role -> !exists(session, role)).map(role -> "create the role " + role),
+                        STEPS_OF_SCRIPT.stream())
+                .toList());
     }
 
     /** Throws unless this login may create roles and schemas. */

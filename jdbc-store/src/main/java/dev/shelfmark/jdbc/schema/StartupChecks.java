@@ -40,6 +40,7 @@ public final class StartupChecks {
     /** The columns from which {@link #risks} are found. */
     private static final String RISKS = """
             current_setting('synchronous_commit') as synchronous_commit,
+            current_setting('synchronous_standby_names') <> '' as has_synchronous_standby,
             (1000 * extract(epoch from current_setting('statement_timeout')::interval))::bigint as statement_timeout_ms,
             has_table_privilege(format('%I.cluster', cast(:schemaName as text)), 'update') as owner,
             current_user as role""";
@@ -179,11 +180,18 @@ public final class StartupChecks {
             risks.put(
                     Safeguard.LEAST_PRIVILEGE,
                     "the role " + role
-                            + " has the owner's privileges, so anyone who reads a broker's settings can open,"
-                            + " close or drop the catalogue. If the database can have a separate role for brokers, name"
+                            + " has the owner's privileges, so anyone who reads a broker's settings can change"
+                            + " the cluster's state or drop the catalogue. If the database can have a separate role for brokers, name"
                             + " that role in " + JdbcStoreConfig.USER);
         }
-        if (server.getString("synchronous_commit").equals("off")) {
+        String synchronousCommit = server.getString("synchronous_commit");
+        if (synchronousCommit.equals("local") && server.getBoolean("has_synchronous_standby")) {
+            risks.put(
+                    Safeguard.DURABLE_COMMITS,
+                    "synchronous_commit is local for the role " + role
+                            + ", so its commits do not wait for the synchronous standby, and a failover can lose them."
+                            + " Set it to on");
+        } else if (synchronousCommit.equals("off")) {
             risks.put(
                     Safeguard.DURABLE_COMMITS,
                     "synchronous_commit is off for the role " + role

@@ -1,5 +1,6 @@
 package dev.shelfmark.jdbc.connection;
 
+import dev.shelfmark.store.cluster.Safeguard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -166,6 +167,7 @@ final class PoolerTest {
                         Connection connection = connect(through(pooler, database, BROKER))) {
                     store.verify();
                     assertThat(log.lines("roles.sql")).hasSize(1);
+                    assertThat(store.safeguardsOff()).containsOnlyKeys(Safeguard.STATEMENT_TIMEOUT);
                     assertThat(ask(connection, "show lock_timeout")).isEqualTo("3s");
                 }
                 runRolesSql(database);

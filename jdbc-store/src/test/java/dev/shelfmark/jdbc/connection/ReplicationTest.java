@@ -1,5 +1,6 @@
 package dev.shelfmark.jdbc.connection;
 
+import dev.shelfmark.store.cluster.Safeguard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -88,6 +89,21 @@ final class ReplicationTest {
 
                 assertThat(ends).allMatch(StoreException.OutcomeUnknown.class::isInstance);
                 assertThat(readBack).hasMessageContaining("synchronous_standby_names");
+            }
+        }
+    }
+
+    @Test
+    void commitsThatSkipTheSynchronousStandbyAreReported() {
+        try (TestServer server = new TestServer()) {
+            TestDatabase database = server.database();
+            database.execute("alter database " + database.name() + " set synchronous_commit = local");
+            try (CatalogueStore store = database.store()) {
+                assertThat(store.safeguardsOff()).doesNotContainKey(Safeguard.DURABLE_COMMITS);
+
+                standby(database, "ghost");
+
+                await().until(() -> store.safeguardsOff().containsKey(Safeguard.DURABLE_COMMITS));
             }
         }
     }

@@ -47,11 +47,13 @@ final class RolesTest {
             assertThatThrownBy(() -> administrator.createRoles(UnaryOperator.identity()))
                     .isInstanceOf(StoreException.AccessDenied.class)
                     .hasMessageContaining("alter schema shelfmark_audit owner to shelfmark_owner");
+            assertThat(administrator.pendingRoles()).contains("create the role shelfmark_broker");
             assertThat(database.query(USUAL_ROLES)).isEmpty();
 
             database.execute("drop schema shelfmark_audit");
             assertThat(administrator.createRoles(UnaryOperator.identity()))
                     .contains("created the role shelfmark_broker");
+            assertThat(administrator.pendingRoles()).noneMatch(step -> step.startsWith("create the role"));
             assertThat(administrator.createRoles(role -> "another"))
                     .contains("the role shelfmark_broker exists, and keeps its password");
             administrator.migrate();

@@ -113,6 +113,9 @@ public final class MigrateCommand extends ToolCommand {
         boolean storeAnswers = found.stream().noneMatch(obstacle -> obstacle.kind() == Obstacle.Kind.STORE_UNUSABLE);
         if (storeAnswers) {
             Preflight.checkLogin(run, roles.given()).ifPresent(found::add);
+            if (roles.given()) {
+                run.administration.pendingRoles().forEach(step -> progress().line("pending: " + step));
+            }
             run.administration.pendingGrants().forEach(grant -> progress().line("pending: " + grant));
         }
         // With --create-roles the broker's role may not exist yet. The run itself tries it.

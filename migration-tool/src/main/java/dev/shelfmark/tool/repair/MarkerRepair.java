@@ -23,51 +23,57 @@ import org.apache.kafka.common.acl.AclOperation;
  */
 record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait brokerWait) {
 
-    void preview() {
+    /** Says what {@link #apply} would do. Returns false if the marker could not be examined. */
+    boolean preview() {
         // A recovery makes the cluster ready first, whatever its state is now.
-        boolean isRollingBack =
-                record().filter(ClusterRecord::preparingRollback).isPresent();
-        if (!isRollingBack
-                && isMissing(MarkerStatus.readInAnyState(
-                        administration(), clusterId(), checker.sources().brokers()))) {
-            session.print("would put the cutover marker back; --yes does it");
+        if (record().filter(ClusterRecord::preparingRollback).isPresent()) {
+            return true;
+        }
+        MarkerStatus status = MarkerStatus.readInAnyState(administration(), clusterId(), checker.sources().brokers());
+        print(status);
+        if (status.kind() == MarkerStatus.Kind.MISSING) {
+            session.print("would put the cutover marker back; add --yes to do it");
+        }
+        return status.kind() != MarkerStatus.Kind.UNREADABLE;
+    }
+
+    /** Puts the marker back if it is missing. Returns false if it could not be examined. */
+    boolean apply() {
+        ClusterRecord cluster = record().orElse(null);
+        if (cluster == null) {
+            return true;
+        }
+        MarkerStatus status = MarkerStatus.read(administration(), cluster, checker.sources().brokers());
+        print(status);
+        if (status.kind() == MarkerStatus.Kind.MISSING) {
+            putBack(cluster, Objects.requireNonNull(checker.sources().brokers()));
+        }
+        return status.kind() != MarkerStatus.Kind.UNREADABLE;
+    }
+
+    private void print(MarkerStatus status) {
+        if (status.kind() != MarkerStatus.Kind.FINE) {
+            session.print((status.kind() == MarkerStatus.Kind.NOT_CONFIGURED ? "note: " : "warning: ") + status.text());
         }
     }
 
-    void apply() {
-        ClusterRecord cluster = record().orElse(null);
-        if (cluster == null
-                || !isMissing(MarkerStatus.read(
-                        administration(), cluster, checker.sources().brokers()))) {
-            return;
-        }
-        Brokers brokers = Objects.requireNonNull(checker.sources().brokers());
+    private void putBack(ClusterRecord cluster, Brokers brokers) {
         requireImported(cluster, brokers);
-        requireAllBrokersOnCatalogue(cluster, brokers);
+        ClusterRecord confirmed = confirmWithAllBrokers(cluster, brokers);
         boolean hasTopic = brokers.hasMetadataTopic();
         try {
             if (!hasTopic) {
                 CutoverMarker.createTopic(brokers, importedPartitions(), checker::requireRunning);
             }
-            write(cluster, brokers);
+            write(confirmed, brokers);
         } catch (CommandException e) {
-            String create = hasTopic ? "" : " --create-topic " + importedPartitions();
             throw CommandException.as(
                     e,
                     "the cutover marker is still missing: " + e.getMessage()
-                            + ". To put it back, run 'shelfmark migrate --yes"
-                            + create + "' with a login that may " + (hasTopic ? "" : "create, ") + "read and write "
-                            + MetadataTopic.NAME);
+                            + ". To put it back, run 'shelfmark repair --yes' with a Kafka login that may "
+                            + (hasTopic ? "" : "create, ") + "read and write " + MetadataTopic.NAME);
         }
         session.print("put the cutover marker back: " + CutoverMarker.IN_PLACE);
-    }
-
-    /** Prints whatever is wrong with the marker. */
-    private boolean isMissing(MarkerStatus status) {
-        if (status.kind() != MarkerStatus.Kind.FINE) {
-            session.print((status.kind() == MarkerStatus.Kind.NOT_CONFIGURED ? "note: " : "warning: ") + status.text());
-        }
-        return status.kind() == MarkerStatus.Kind.MISSING;
     }
 
     /** After an {@code init} by mistake the topic still has the only metadata, and a marker would prevent its import. */
@@ -81,14 +87,21 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
         }
     }
 
-    private void requireAllBrokersOnCatalogue(ClusterRecord cluster, Brokers brokers) {
-        if (!brokerWait.until(() -> brokersOffCatalogue(cluster, brokers).isEmpty())) {
-            throw CommandException.refused(
-                    "the cutover marker is still missing, because the brokers "
-                            + brokersOffCatalogue(cluster, brokers)
-                            + " have not confirmed that they use the catalogue. A broker"
-                            + " that runs Kafka's own manager can delete tiered data: stop it now, and then run this command again");
+    /**
+     * Asks the brokers to acknowledge a new revision. Their earlier heartbeats prove nothing, because this database may be a
+     * copy from just before a rollback.
+     */
+    private ClusterRecord confirmWithAllBrokers(ClusterRecord cluster, Brokers brokers) {
+        ClusterRecord asked = session.store()
+                .clusters()
+                .move(cluster, ClusterState.READY, cluster.condition(), "shelfmark repair: asking the brokers to confirm");
+        if (!brokerWait.until(() -> brokersOffCatalogue(asked, brokers).isEmpty())) {
+            throw CommandException.refused("the cutover marker is still missing, because the brokers "
+                    + brokersOffCatalogue(asked, brokers)
+                    + " have not confirmed that they use the catalogue. If one of them runs Kafka's own manager, it can delete"
+                    + " tiered data, so stop it now. Then run this command again");
         }
+        return asked;
     }
 
     private Set<Integer> brokersOffCatalogue(ClusterRecord cluster, Brokers brokers) {
@@ -107,7 +120,7 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
         }
         MetadataTopic topic = brokers.metadataTopic()
                 .orElseThrow(() -> CommandException.refused("the brokers do not know the topic yet"));
-        // The new revision ends a rollback that is still running although a failover has lost its record.
+        // A new revision also ends a rollback that is still running although a failover has lost its record.
         ClusterRecord own = session.store()
                 .clusters()
                 .move(cluster, ClusterState.READY, "shelfmark repair: marking the topic as out of date");

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.repair;
 
+import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.check.BucketIndex;
 import dev.shelfmark.tool.check.BucketOwnership;
@@ -106,12 +107,10 @@ public final class RepairCommand extends ToolCommand {
             warnIfObjectsMayBeForeign(session, checker);
             Repair repair = new RepairPlanner(session, checker, policy, brokerWait).choose();
             MarkerRepair marker = new MarkerRepair(session, checker, brokerWait);
-            if (confirmation.isGiven()) {
-                exitWith(repair.apply().code());
-                marker.apply();
-            } else {
-                exitWith(repair.preview().code());
-                marker.preview();
+            exitWith((confirmation.isGiven() ? repair.apply() : repair.preview()).code());
+            boolean hasExaminedMarker = confirmation.isGiven() ? marker.apply() : marker.preview();
+            if (!hasExaminedMarker) {
+                exitWith(ExitCode.REFUSED.code());
             }
         }
     }

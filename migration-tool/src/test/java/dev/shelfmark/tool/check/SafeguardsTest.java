@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.check;
 
+import dev.shelfmark.tool.support.cluster.MarkerStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.admin.BulkLoader;
@@ -106,7 +107,11 @@ final class SafeguardsTest extends TieredCluster {
 
     private static Stream<Row> ofMarker() {
         FindingCause missing = FindingCause.MISSING_CUTOVER_MARKER;
-        Consumer<SafeguardsTest> repair = test -> test.repair(" --yes").exits(0);
+        Consumer<SafeguardsTest> repair = test -> {
+            test.letBrokerPoll();
+            test.repair(" --yes").exits(0);
+            test.shell.brokers.onRegistered = () -> {};
+        };
         return Stream.of(
                 new Row(
                         "the metadata topic is deleted",
@@ -238,22 +243,51 @@ final class SafeguardsTest extends TieredCluster {
 
     @Test
     void aRepairWithoutTheRightsNamesTheCommand() {
+        letBrokerPoll();
         shell.brokers.denied.addAll(List.of(AclOperation.WRITE, AclOperation.CREATE));
         rollBackTheTopic();
-        assertThat(repair(" --yes").exits(1).err()).contains("lacks Write", "'shelfmark migrate --yes'");
+        assertThat(repair(" --yes").exits(1).err()).contains("lacks Write", "'shelfmark repair --yes' with a Kafka login that may read and write");
 
         shell.brokers.deleteMetadataTopic();
-        assertThat(repair(" --yes").exits(1).err()).contains("'shelfmark migrate --yes --create-topic 3'");
+        assertThat(repair(" --yes").exits(1).err()).contains("with a Kafka login that may create, read and write");
     }
 
     /** The cluster may have been rolled back, and this database may be an older copy. */
     @Test
     void noMarkerIsWrittenWhileABrokerMayUseTheTopic() {
         rollBackTheTopic();
+        letBrokerPoll();
         shell.brokers.registered.put(2, true);
 
         assertThat(repair(" --yes").exits(1).err()).contains("the brokers [2] have not confirmed");
         assertThat(shell.brokers.records()).noneMatch(CutoverMarker::is);
+    }
+
+    /** In a copy of the database from just before a rollback, every broker has a recent heartbeat. */
+    @Test
+    void aHeartbeatFromBeforeTheRepairIsNoConfirmation() {
+        rollBackTheTopic();
+
+        assertThat(repair(" --yes").exits(1).err()).contains("the brokers [1] have not confirmed");
+        assertThat(shell.brokers.records()).noneMatch(CutoverMarker::is);
+    }
+
+    @Test
+    void aRepairFailsIfItCannotExamineTheMarker() {
+        shell.brokers.metadataLeader = null;
+
+        assertThat(repair("").exits(1).err()).contains("could not be examined");
+        assertThat(repair(" --yes").exits(1).err()).contains("could not be examined");
+    }
+
+    @Test
+    void aRecoveredCatalogueThatHasForgottenItsImportGetsANote() {
+        String other = "recovered";
+        shell.cluster(new ClusterRecord(other, ClusterState.READY, 1, MONTH_AGO, "bob", "", CatalogueCondition.RECONCILED));
+        shell.brokers.deleteMetadataTopic();
+
+        assertThat(MarkerStatus.readInAnyState(shell.provider.administration(), other, shell.brokers))
+                .returns(MarkerStatus.Kind.NOT_CONFIGURED, MarkerStatus::kind);
     }
 
     @Test
@@ -273,12 +307,17 @@ final class SafeguardsTest extends TieredCluster {
     void aRecoveryEndsWithTheMarker() {
         rollBackTheTopic();
         shell.cluster(new ClusterRecord(Shell.CLUSTER, ClusterState.RESTORING, 3, MONTH_AGO, "bob", ""));
-        shell.brokers.onRegistered = () -> report(1, Shell.NOW, Map.of());
+        letBrokerPoll();
 
         assertThat(repair("").err()).contains("would put the cutover marker back");
         repair(" --yes").exits(0);
 
         assertNeitherShows("cutover marker");
+    }
+
+    /** Makes the broker acknowledge each revision of the cluster's record. */
+    private void letBrokerPoll() {
+        shell.brokers.onRegistered = () -> report(1, Shell.NOW, Map.of());
     }
 
     private Shell.Result check() {

@@ -306,6 +306,7 @@ public final class ClusterWatch implements AutoCloseable {
             leave();
         }
         thread.shutdownNow();
+        guard.close();
 
         // This poll fails at once, which tells those who wait that the plugin is closed.
         pollOnRequest();

@@ -1,5 +1,6 @@
 package dev.shelfmark.plugin.guard;
 
+import java.util.concurrent.ExecutorService;
 import dev.shelfmark.catalogue.StoreTrust;
 import dev.shelfmark.plugin.broker.LogDirectories;
 import dev.shelfmark.plugin.config.PluginEnvironment;
@@ -48,6 +49,7 @@ public final class CatalogueGuard {
     private final StoreTrust trust;
     private final Failover failover;
     private final Clock clock;
+    private final ExecutorService checkpointWriter;
     private final Checkpoints checkpoints;
     private final OwnRegistration registration;
     private final DuplicateBrokerGuard duplicates;
@@ -82,7 +84,8 @@ public final class CatalogueGuard {
         this.trust = trust;
         this.failover = failover;
         this.clock = environment.clock();
-        this.checkpoints = new Checkpoints(broker, stateDirectory);
+        this.checkpointWriter = environment.pool(broker.brokerId(), "checkpoint", 1, 1);
+        this.checkpoints = new Checkpoints(broker, stateDirectory, checkpointWriter);
         this.registration = new OwnRegistration(store, broker);
         this.duplicates = new DuplicateBrokerGuard(broker, registration, failover::hasAssignments, ticker);
         this.notices = new RefusalNotices(broker, registration);
@@ -294,6 +297,11 @@ public final class CatalogueGuard {
         if (mayWrite()) {
             duplicates.leave();
         }
+    }
+
+    /** Ends the thread that writes the checkpoint. Thread-safe. */
+    public void close() {
+        checkpointWriter.shutdown();
     }
 
     /** Records that this broker has committed something, so that its counter is raised. Thread-safe. */

@@ -1,5 +1,13 @@
 package dev.shelfmark.plugin.guard;
 
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CompletableFuture;
+import java.time.Duration;
+import dev.shelfmark.store.StoreException;
 import dev.shelfmark.plugin.config.StateDirectory;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.cluster.CoordinationState;
@@ -17,15 +25,19 @@ import org.slf4j.LoggerFactory;
 
 /**
  * This broker's {@link CatalogueCheckpoint}, in memory and in a file. If the file cannot be written, the broker warns and
- * goes on from memory. Only the polling thread calls this class.
+ * goes on from memory. Only the polling thread calls this class. The file is written on another thread, because a disk that
+ * hangs would otherwise stop the polls, and with them the heartbeat that reports the disk.
  */
 final class Checkpoints {
 
     private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
 
+    private static final Duration WRITE_LIMIT = Duration.ofSeconds(5);
+
     private final String clusterId;
     private final int brokerId;
     private final CheckpointFile file;
+    private final ExecutorService writer;
 
     private String directoryId = TextualId.of(UUID.randomUUID());
     private boolean isLoaded;
@@ -34,6 +46,7 @@ final class Checkpoints {
     private @Nullable CatalogueCheckpoint seen;
     private @Nullable CatalogueCheckpoint written;
 
+    private Future<?> lastWrite = CompletableFuture.completedFuture(true);
     private @Nullable String writeFailure;
 
     /** A file that cannot be read, is damaged, or belongs to another broker. The message says what to do. */
@@ -47,7 +60,8 @@ final class Checkpoints {
         }
     }
 
-    Checkpoints(BrokerIdentity broker, StateDirectory directory) {
+    Checkpoints(BrokerIdentity broker, StateDirectory directory, ExecutorService writer) {
+        this.writer = writer;
         this.clusterId = broker.clusterId();
         this.brokerId = broker.brokerId();
         this.file = new CheckpointFile(directory, "shelfmark-catalogue-checkpoint", clusterId, broker.brokerId());
@@ -138,20 +152,34 @@ final class Checkpoints {
     }
 
     private void write(CatalogueCheckpoint next) {
-        if (next.equals(written) && writeFailure == null) {
+        boolean isUpToDate = next.equals(written) && writeFailure == null;
+        if (isUpToDate || !lastWrite.isDone()) {
             return;
         }
-        try {
+        lastWrite = writer.submit(() -> {
             file.write(next.lines(brokerId));
+            return true;
+        });
+        try {
+            lastWrite.get(WRITE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
             written = next;
             writeFailure = null;
-        } catch (IOException | RuntimeException e) {
-            if (writeFailure == null) {
-                writeFailure = "the checkpoint " + file.path() + " cannot be written (" + e
-                        + "), so after a restart this broker may not notice an earlier state of the cluster. Free or"
-                        + " replace the disk, or correct the directory's permissions";
-                LOG.warn("Cluster {}: {}", clusterId, writeFailure);
-            }
+        } catch (ExecutionException e) {
+            report(String.valueOf(e.getCause()));
+        } catch (TimeoutException e) {
+            report("a write has taken more than " + WRITE_LIMIT.toSeconds() + " s");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StoreException.Unavailable("interrupted while writing " + file.path(), e);
+        }
+    }
+
+    private void report(String cause) {
+        if (writeFailure == null) {
+            writeFailure = "the checkpoint " + file.path() + " cannot be written (" + cause
+                    + "), so after a restart this broker may not notice that the database was restored to an earlier time."
+                    + " The broker keeps trying; check the disk, its free space and the directory's permissions";
+            LOG.warn("Cluster {}: {}", clusterId, writeFailure);
         }
     }
 

@@ -1,5 +1,9 @@
 package dev.shelfmark.plugin.bridge;
 
+import java.util.function.Supplier;
+import java.util.concurrent.CompletableFuture;
+import dev.shelfmark.plugin.config.StateDirectory;
+import dev.shelfmark.plugin.config.PluginEnvironment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -55,7 +59,39 @@ class BackgroundWorkTest {
     private final SwitchableProvider.Server server = SwitchableProvider.server(cluster);
 
     @AutoClose
-    private final CatalogueRemoteLogMetadataManager broker = Plugins.probing(() -> TopicProbe.Result.STARTABLE);
+    private final CatalogueRemoteLogMetadataManager broker = Plugins.probing(() -> TopicProbe.Result.STARTABLE, new PluginEnvironment() {
+        @Override
+        public StateDirectory stateDirectory(Path path, Path logDirectory) {
+            return new HangingDirectory(PluginEnvironment.SYSTEM.stateDirectory(path, logDirectory), () -> diskAnswers);
+        }
+    });
+
+    private volatile CompletableFuture<Boolean> diskAnswers = CompletableFuture.completedFuture(true);
+
+    /** A directory whose writes wait until the disk answers. */
+    private record HangingDirectory(StateDirectory disk, Supplier<CompletableFuture<Boolean>> answers) implements StateDirectory {
+        @Override
+        public Path path() {
+            return disk.path();
+        }
+
+        @Override
+        public Optional<List<String>> read(String name) throws IOException {
+            return disk.read(name);
+        }
+
+        @Override
+        public void write(String name, List<String> lines) throws IOException {
+            answers.get().join();
+            disk.write(name, lines);
+        }
+
+        @Override
+        public void append(String name, List<String> lines) throws IOException {
+            answers.get().join();
+            disk.append(name, lines);
+        }
+    }
 
     private final TopicIdPartition partition = new TopicIdPartition(Uuid.randomUuid(), new TopicPartition("orders", 0));
 
@@ -362,6 +398,42 @@ class BackgroundWorkTest {
         Awaitility.await()
                 .atMost(SOON)
                 .until(() -> reasonsFor(Safeguard.CHECKPOINT).isEmpty());
+    }
+
+    @Test
+    void aDiskThatHangsStopsNeitherThePollsNorTheHeartbeat(@TempDir Path directory) {
+        diskAnswers = new CompletableFuture<>();
+        try {
+            start("state.directory", directory.toString());
+
+            Awaitility.await()
+                    .atMost(SOON.multipliedBy(3))
+                    .until(() -> reasonsFor(Safeguard.CHECKPOINT).contains("a write has taken more than"));
+            awaitReady();
+        } finally {
+            diskAnswers.complete(true);
+        }
+
+        Awaitility.await()
+                .atMost(SOON)
+                .until(() -> reasonsFor(Safeguard.CHECKPOINT).isEmpty());
+        assertThat(directory.resolve("shelfmark-catalogue-checkpoint")).exists();
+    }
+
+    @Test
+    void theHeartbeatNamesAnUnknownThreadThatRunsRetention() {
+        start();
+        awaitReady();
+        broker.onPartitionLeadershipChanges(Set.of(partition), Set.of());
+
+        FutureTask<Boolean> list =
+                new FutureTask<>(() -> broker.listRemoteLogSegments(partition).hasNext());
+        new Thread(list, "renamed-expiration-0").start();
+
+        assertThat(list).succeedsWithin(SOON);
+        Awaitility.await()
+                .atMost(SOON)
+                .until(() -> reasonsFor(Safeguard.THREAD_NAMES).contains("renamed-expiration-0"));
     }
 
     @Test

@@ -66,6 +66,11 @@ public interface StoreAdministration extends AutoCloseable {
         throw noRoles();
     }
 
+    /** Returns what {@link #createRoles} would do, one line per step, and changes nothing. */
+    default List<String> pendingRoles() {
+        return List.of();
+    }
+
     /**
      * Checks that {@link #createRoles} is allowed, and changes nothing.
      *

@@ -151,6 +151,7 @@ class MigrationBrokerTest {
                     .as("no broker was restarted since the first cutover")
                     .isEqualTo(processes);
 
+            loseAndRepairTheCutoverMarker();
             meetTheCutoverMarker();
             rollBackWithoutTheManagersSettings();
 
@@ -228,6 +229,16 @@ class MigrationBrokerTest {
         private void thaw(Broker broker) {
             broker.resume();
             topic.awaitInSync(0, Set.copyOf(replicas));
+        }
+
+        private void loseAndRepairTheCutoverMarker() {
+            Kafka.answer(topic.cluster().admin().deleteTopics(List.of("__remote_log_metadata")).all(), "deleting the metadata topic");
+            TwoBrokers.eventually(
+                    "check to miss the cutover marker",
+                    () -> assertThat(shelfmark.run("check").output()).contains("the cutover marker is missing"));
+
+            assertThat(shelfmark.run("repair", "--yes").exits(0).output()).contains("put the cutover marker back");
+            assertThat(shelfmark.run("check").output()).doesNotContain("cutover marker");
         }
 
         /** Without the marker, the broker would answer from a topic that lacks what was tiered since the cutover. */

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.support.cluster;
 
+import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * needs the marker if it has Kafka's metadata topic, or if its catalogue was imported from that topic. A cluster that began
  * with the catalogue has neither the topic nor old settings to return to.
  *
- * @param text a sentence without a full stop; empty if all is well
+ * @param text a sentence without a full stop; empty if the marker is fine
  */
 public record MarkerStatus(Kind kind, String text) {
 
@@ -31,13 +32,18 @@ public record MarkerStatus(Kind kind, String text) {
         MISSING,
         /** Reading the topic has failed. */
         UNREADABLE,
-        /** The operator has named no brokers, or a login that may not read the topic. */
+        /** The command was not given what it needs to tell, such as the brokers or a login that may read the topic. */
         NOT_CONFIGURED
     }
 
     private static final MarkerStatus FINE = new MarkerStatus(Kind.FINE, "");
 
-    /** Whether the marker has to stand in this state. A rollback writes behind the marker, and finally deletes it. */
+    private static final MarkerStatus HISTORY_LOST = new MarkerStatus(
+            Kind.NOT_CONFIGURED,
+            "there is no cutover marker, and the recovered catalogue does not say whether the cluster needs one. If the"
+                    + " brokers have ever used Kafka's own manager, see docs/guides/migration.md#the-cutover-marker");
+
+    /** Whether the marker has to stand in this state. A rollback writes after the marker, and finally deletes it. */
     public static boolean isExpected(ClusterRecord cluster) {
         return cluster.state() == ClusterState.READY && !cluster.preparingRollback();
     }
@@ -66,7 +72,7 @@ public record MarkerStatus(Kind kind, String text) {
     public static MarkerStatus readInAnyState(
             StoreAdministration administration, String clusterId, @Nullable Brokers brokers) {
         if (brokers == null) {
-            return withoutTopic(administration, clusterId, notConfigured("no brokers of this cluster are named"));
+            return byHistory(administration, clusterId, notConfigured("no brokers of this cluster are named"), FINE);
         }
         try {
             ClusterLayout layout = brokers.layout();
@@ -74,19 +80,22 @@ public record MarkerStatus(Kind kind, String text) {
             if (topic.isPresent()) {
                 return ofTopic(brokers, topic.get());
             }
-            MarkerStatus ifImported = layout.metadataTopicPresence() == Presence.GONE
-                    ? missing("the topic " + MetadataTopic.NAME + " was deleted")
-                    : lacks("Describe");
-            return withoutTopic(administration, clusterId, ifImported);
+            if (layout.metadataTopicPresence() != Presence.GONE) {
+                return byHistory(administration, clusterId, lacks("Describe"), FINE);
+            }
+            // A catalogue that was rebuilt from the bucket no longer knows that it was once imported.
+            boolean wasRecovered = administration.cluster(clusterId).filter(cluster -> cluster.condition() == CatalogueCondition.RECONCILED).isPresent();
+            return byHistory(administration, clusterId, missing("the topic " + MetadataTopic.NAME + " was deleted"), wasRecovered ? HISTORY_LOST : FINE);
         } catch (CommandException e) {
             return unreadable(String.valueOf(e.getMessage()));
         }
     }
 
-    private static MarkerStatus withoutTopic(
-            StoreAdministration administration, String clusterId, MarkerStatus ifImported) {
+    /** Only an import leaves checkpoints, so they tell whether the cluster was migrated. */
+    private static MarkerStatus byHistory(
+            StoreAdministration administration, String clusterId, MarkerStatus ifImported, MarkerStatus otherwise) {
         try {
-            return administration.checkpoints(clusterId).isEmpty() ? FINE : ifImported;
+            return administration.checkpoints(clusterId).isEmpty() ? otherwise : ifImported;
         } catch (StoreException.AccessDenied e) {
             return notConfigured(
                     "a broker's database login may not read whether the cluster was migrated; use an auditor's");
