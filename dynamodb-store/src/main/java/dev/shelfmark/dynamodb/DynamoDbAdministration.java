@@ -164,7 +164,7 @@ record DynamoDbAdministration(
                 Write.delete(Item.of(ItemKeys.registry(key.clusterId()), ItemKeys.registered(key)))));
         int withHead = Math.min(highest.size(), Call.MAX_ACTIONS - writes.size());
         highest.subList(0, withHead).forEach(sortKey -> writes.add(Write.delete(Item.of(pk, sortKey))));
-        Call removal = table.changing("remove.head", "removal of the head of " + key);
+        Call removal = table.changing("remove.head", "removal of the summary of " + key);
         if (removal.transaction(UUID.randomUUID().toString(), writes).isPresent()) {
             return false;
         }

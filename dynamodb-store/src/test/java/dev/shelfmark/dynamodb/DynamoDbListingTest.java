@@ -132,7 +132,7 @@ final class DynamoDbListingTest {
                 .filteredOn(Unreadable.class::isInstance)
                 .extracting(item -> ((Unreadable<?>) item).reason())
                 .satisfiesExactlyInAnyOrder(
-                        reason -> assertThat(reason).contains("no head"),
+                        reason -> assertThat(reason).contains("no partition summary"),
                         reason -> assertThat(reason).contains("MAYBE"));
     }
 

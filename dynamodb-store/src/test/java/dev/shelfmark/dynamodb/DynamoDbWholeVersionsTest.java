@@ -205,9 +205,9 @@ final class DynamoDbWholeVersionsTest {
                 new SegmentCatalogue(store, CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run);
 
         assertThatThrownBy(() -> withoutCheckpoint.list(key, segment -> segment))
-                .hasMessageContaining("no head");
+                .hasMessageContaining("no partition summary");
         assertThatThrownBy(() -> withoutCheckpoint.lookup(key, 4, 5, segment -> segment))
-                .hasMessageContaining("no head");
+                .hasMessageContaining("no partition summary");
     }
 
     @Test

@@ -48,8 +48,11 @@ final class RefusedCatalogueTest {
         shell.registered();
         shell.store().initCatalogueId(Shell.CLUSTER, "older");
         BrokerStatus refusal = BrokerStatus.of("older")
-                .withClosure(
-                        new Refusal(Refusal.Kind.OLDER_CATALOGUE, "older", Set.of(), "the database was rolled back"));
+                .withClosure(new Refusal(
+                        Refusal.Kind.OLDER_CATALOGUE,
+                        "older",
+                        Set.of(),
+                        "the database has gone back to an earlier state"));
         shell.store().putBrokerRecord(Shell.CLUSTER, new BrokerRecord(1, 0, refusal));
     }
 
@@ -74,7 +77,7 @@ final class RefusedCatalogueTest {
         assertThat(shell.runConfigured(command.replace("DIRECTORY", directory.toString()))
                         .err())
                 .containsOnlyOnce(WARNING)
-                .contains("the database was rolled back", "docs/guides/restore.md");
+                .contains("the database has gone back to an earlier state", "docs/guides/restore.md");
     }
 
     @Test

@@ -156,16 +156,16 @@ public final class BoundedReads {
                         long ms = TimeUnit.NANOSECONDS.toMillis(idleTimeoutNanos);
                         if (now == 0 && queuedNanos > idleTimeoutNanos / 2) {
                             throw new CatalogueException.Busy(
-                                    what + ": no thread was free to read the store within " + ms + " ms");
+                                    what + ": no thread was free to read from the database within " + ms + " ms");
                         }
                         throw new StoreException.Unavailable(
-                                what + ": the store has been silent for " + ms + " ms", null);
+                                what + ": the database has not answered for " + ms + " ms", null);
                     }
                     before = now;
                 } catch (InterruptedException e) {
                     abandoned = true;
                     Thread.currentThread().interrupt();
-                    throw new StoreException.Unavailable(what + ": interrupted while waiting for the store", e);
+                    throw new StoreException.Unavailable(what + ": interrupted while waiting for the database", e);
                 } catch (ExecutionException e) {
                     throw rethrown(e.getCause());
                 }

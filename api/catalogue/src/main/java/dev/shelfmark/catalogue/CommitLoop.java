@@ -108,8 +108,8 @@ public final class CommitLoop {
                 }
                 listener.conflicted();
                 failure = new StoreException.Unavailable(
-                        "partition " + key + " keeps conflicting with other writers: gave up after " + attempt
-                                + " attempts",
+                        "partition " + key + " keeps being changed by other writers, so this write gave up after "
+                                + attempt + " attempts",
                         null);
             } catch (StoreException.OutcomeUnknown e) {
                 listener.outcomeUnknown();

@@ -536,7 +536,7 @@ public final class SegmentCatalogue {
             guard.onDeletionMark(key);
             throw new StoreException.Unavailable(
                     "all segments of partition " + key
-                            + " are being deleted, and it answers again when its rows say so",
+                            + " are being deleted, so lookups have to wait until the deletion is recorded",
                     null);
         }
         if (index.head().deletion() == PartitionDeletion.DELETE_PARTITION_FINISHED) {

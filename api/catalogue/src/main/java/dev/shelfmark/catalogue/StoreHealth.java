@@ -71,7 +71,9 @@ public final class StoreHealth {
         long now = ticker.nanoTime();
         if (now - tried < caller.retryAfter().toNanos() || !triedAtNanos.compareAndSet(tried, now)) {
             throw new StoreException.Unavailable(
-                    "the store failed " + TimeUnit.NANOSECONDS.toMillis(now - tried) + " ms ago: " + known, null);
+                    "a request to the database failed " + TimeUnit.NANOSECONDS.toMillis(now - tried) + " ms ago: "
+                            + known,
+                    null);
         }
     }
 

@@ -130,17 +130,14 @@ public final class RlmmConfig {
                         4,
                         between(1, 64),
                         LOW,
-                        "How many threads write to the store. Each writes everything that waits for one partition in "
-                                + "one commit. More threads than the store has connections gain nothing.")
+                        "How many threads write to the store. A thread writes all of a partition's waiting changes in one commit. There is no benefit in having more threads than the store has connections.")
                 .define(
                         CACHE_MAX_SEGMENTS,
                         LONG,
                         1_000_000L,
                         atLeast(1_000),
                         HIGH,
-                        "The most segments held in memory, about 80 bytes each plus custom metadata. Should cover the partitions that this "
-                                + "broker leads: their lists are read by the broker every 30 seconds, and one that "
-                                + "does not fit is read from the store each time.")
+                        "The maximum number of segments held in memory, at about 80 bytes each plus custom metadata. It should cover all partitions that this broker leads, because Kafka lists their segments every 30 seconds, and a partition that does not fit is read from the store each time.")
                 .define(
                         CACHE_LEADER_MAX_STALENESS_MS,
                         LONG,
@@ -148,8 +145,7 @@ public final class RlmmConfig {
                         atLeastMs(0),
                         MEDIUM,
                         "How long a partition that this broker leads is answered from memory without asking the store "
-                                + "whether something changed, in milliseconds. The broker sees its own changes at "
-                                + "once; this bounds how long a stale leader answers.")
+                                + "whether something changed, in milliseconds. The broker sees its own changes at once, so this only limits how long a former leader can give outdated answers.")
                 .define(
                         CACHE_OUTAGE_MAX_STALENESS_MS,
                         LONG,
@@ -165,16 +161,13 @@ public final class RlmmConfig {
                         5_000L,
                         between(100, 60_000),
                         LOW,
-                        "How often the broker reads the state of its cluster from the store, in milliseconds; once a "
-                                + "second at least while the cluster is not ready.")
+                        "How often the broker reads the state of its cluster from the store, in milliseconds. While the cluster is not ready, the broker reads the state at least once a second.")
                 .define(
                         STATE_DIRECTORY,
                         STRING,
                         "",
                         LOW,
-                        "A directory of this broker alone, on a disk that outlives it. It holds the journal, from which the broker replays "
-                                + "what the database has lost: about 50 MiB at most. It is created if necessary, and must not be "
-                                + "a subdirectory of a log directory. Empty: the broker's first log directory.")
+                        "The directory for the journal, from which the broker replays commits that the database has lost. The journal takes about 50 MiB at most. Each broker needs a directory of its own, on a disk that survives restarts. The directory is created if necessary, and must not be a subdirectory of a log directory. If this is empty, the broker uses its first log directory.")
                 .define(
                         MIGRATION_LEASE_MS,
                         LONG,
@@ -197,17 +190,14 @@ public final class RlmmConfig {
                         7 * DAY_MS,
                         atLeastMs(0),
                         MEDIUM,
-                        "How long the history of state changes is kept for `shelfmark history`, in milliseconds: for "
-                                + "each change of a segment or of a partition's deletion, when it was, by which "
-                                + "broker, and from what to what. 0 keeps none. A change applies to what is written "
-                                + "from then on.")
+                        "How long the history of state changes is kept for `shelfmark history`, in milliseconds. The history records when each segment or partition changed its state, and which broker changed it. 0 turns the history off. A new value applies only to changes that are written from then on.")
                 .define(
                         PURGE_INTERVAL_MS,
                         LONG,
                         600_000L,
                         atLeastMs(1_000),
                         LOW,
-                        "How often the broker removes records of deleted segments and history that are due, in "
+                        "How often the broker removes expired records of deleted segments and expired history, in "
                                 + "milliseconds. The brokers of a cluster share the work.")
                 .define(
                         CLOSE_TIMEOUT_MS,
@@ -271,7 +261,7 @@ public final class RlmmConfig {
     private static String requireBrokerSetting(Map<String, ?> given, String key) {
         Object value = given.get(key);
         if (value == null || value.toString().isEmpty()) {
-            throw new ConfigException(key + " is missing: a broker passes it to its plugins by itself");
+            throw new ConfigException(key + " is missing, although a broker normally passes it to its plugins");
         }
         return value.toString();
     }

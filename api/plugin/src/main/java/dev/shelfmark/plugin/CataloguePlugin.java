@@ -204,7 +204,10 @@ public final class CataloguePlugin {
     /** Says in the heartbeat how many partitions are quarantined; empty for none. */
     private String quarantineNote() {
         int partitions = failover.quarantinedPartitions().size();
-        return partitions == 0 ? "" : "'shelfmark repair': " + partitions + " partitions are quarantined";
+        return partitions == 0
+                ? ""
+                : "'shelfmark repair': " + (partitions == 1 ? "1 partition is" : partitions + " partitions are")
+                        + " quarantined";
     }
 
     /** Returns the methods that Kafka calls. */

@@ -78,7 +78,7 @@ public record PartitionHead(
     public void requireNotLost(PartitionKey key) {
         if (isLost()) {
             throw new StoreException.Corrupt(
-                    "partition " + key + " has records, but no head; run 'shelfmark repair'", null);
+                    "partition " + key + " has segments, but no partition summary; run 'shelfmark repair'", null);
         }
     }
 

@@ -174,7 +174,7 @@ public final class DynamoDbTable implements AutoCloseable {
             throw notSent(call, mayBeApplied, "the thread is interrupted");
         }
         if (call.deadline().passed()) {
-            throw notSent(call, mayBeApplied, "the time limit passed");
+            throw notSent(call, mayBeApplied, "the time limit was reached");
         }
     }
 
@@ -182,7 +182,7 @@ public final class DynamoDbTable implements AutoCloseable {
         String message = this + ": " + why + " before the " + call.about();
         return mayBeApplied
                 ? new StoreException.OutcomeUnknown(
-                        message + "; an earlier attempt may be applied, read the partition to see", null)
+                        message + "; an earlier attempt may have been applied, so read the partition to find out", null)
                 : new StoreException.Unavailable(message, null);
     }
 

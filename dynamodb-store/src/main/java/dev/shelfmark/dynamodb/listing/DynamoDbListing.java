@@ -115,7 +115,7 @@ public final class DynamoDbListing implements CatalogueListing {
     private static Listed<PartitionSummary> summary(PartitionKey key, @Nullable Item head) {
         String id = TextualId.of(key.topicId()) + "-" + key.partition();
         if (head == null) {
-            return new Unreadable<>(id, "it is registered, but has no head");
+            return new Unreadable<>(id, "it is registered, but has no partition summary");
         }
 
         return listed(

@@ -89,8 +89,8 @@ public final class PartitionWriter {
 
     private static StoreException movedOn(PartitionKey key, ConditionFailedException refusal) {
         return new StoreException.OutcomeUnknown(
-                "commit to " + key + ": an earlier attempt got no answer, and the partition has moved on;"
-                        + " read it to see whether this commit is part of it",
+                "commit to " + key
+                        + ": an earlier attempt got no answer, and the partition has changed since; read it to find out whether this commit was applied",
                 refusal);
     }
 

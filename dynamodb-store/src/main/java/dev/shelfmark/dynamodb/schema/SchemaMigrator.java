@@ -86,7 +86,7 @@ public final class SchemaMigrator {
         }
         int version = version();
         if (version > TableSchema.SUPPORTED) {
-            throw items.mismatch("is of schema version " + version + ", this build of " + TableSchema.SUPPORTED
+            throw items.mismatch("has schema version " + version + ", but this build supports " + TableSchema.SUPPORTED
                     + "; use a newer build");
         }
         applySettings(done);
@@ -198,8 +198,8 @@ public final class SchemaMigrator {
                 String status =
                         description.map(TableDescription::tableStatusAsString).orElse("not there yet");
                 throw new StoreException.Unavailable(
-                        "DynamoDB table " + table + " is " + status + "; waited as long as " + limit
-                                + " allows; run the command again to continue",
+                        "DynamoDB table " + table + " is " + status + ", and the wait that " + limit
+                                + " allows is over. Run the command again to continue",
                         null);
             }
         }

@@ -67,7 +67,7 @@ public record TableSchema(int version, int oldestBuild) {
             throw table.mismatch(
                     "holds no Shelfmark catalogue; run 'shelfmark upgrade-schema', or check dynamodb.table and dynamodb.region");
         } else if (found.oldestBuild > SUPPORTED) {
-            throw table.mismatch("is of schema version " + found.version + ", which this build (version " + SUPPORTED
+            throw table.mismatch("has schema version " + found.version + ", which this build (version " + SUPPORTED
                     + ") cannot work with; upgrade Shelfmark");
         }
         requireUpgradable(found.version, table);

@@ -166,7 +166,7 @@ final class ConnectionPool implements AutoCloseable {
                 busy
                         ? "all " + pool.getMaximumPoolSize() + " connections were in use for " + wait.toMillis()
                                 + " ms; raise " + JdbcStoreConfig.POOL_MAX_SIZE
-                                + " if the server allows it, or find what takes long"
+                                + " if the server allows it, or find out which statements are slow"
                         : "no answer within " + wait.toMillis() + " ms (" + JdbcStoreConfig.POOL_WAIT
                                 + "); check the network and whether PostgreSQL hangs",
                 timeout);

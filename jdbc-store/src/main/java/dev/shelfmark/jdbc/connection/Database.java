@@ -194,7 +194,8 @@ public final class Database implements AutoCloseable {
         boolean reported = "on".equals(driver.getParameterStatus("default_transaction_read_only"))
                 || "on".equals(driver.getParameterStatus("in_hot_standby"));
         if (reported && !ServerStatus.of(session.handle().getConnection()).writable()) {
-            throw new SQLException("the server has become read-only, its answer may be old", SqlErrors.READ_ONLY);
+            throw new SQLException(
+                    "the server has become read-only, so its answer may be out of date", SqlErrors.READ_ONLY);
         }
     }
 

@@ -35,7 +35,7 @@ final class StatementPooling {
         PGConnection driver = pooled.unwrap(PGConnection.class);
         if (!namesPassThrough && driver.getPrepareThreshold() != 0 && findsDriversNames(pooled)) {
             namesPassThrough = true;
-            LOG.info("The connection pooler does not keep prepared statements apart, so none are used;"
+            LOG.info("The connection pooler does not support prepared statements, so they are turned off;"
                     + " see docs/guides/postgresql.md#pgbouncer");
         }
         if (namesPassThrough) {

@@ -1,6 +1,5 @@
 package dev.shelfmark.jdbc.schema;
 
-import java.util.stream.Stream;
 import dev.shelfmark.jdbc.connection.Database;
 import dev.shelfmark.jdbc.connection.JdbcStoreConfig;
 import dev.shelfmark.jdbc.connection.Request;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.postgresql.util.PSQLException;
 import org.postgresql.util.PasswordUtil;
 import org.postgresql.util.ServerErrorMessage;
@@ -37,9 +37,11 @@ public final class Roles {
     /** What follows the creation of the roles, in the script and then in {@link Grants}. */
     private static final List<String> STEPS_OF_SCRIPT = List.of(
             "let the three roles connect to this database, and set their search path and missing timeouts",
-            "make this login a member of " + OWNER + ", and create the schemas shelfmark and shelfmark_audit for that role",
+            "make this login a member of " + OWNER
+                    + ", and create the schemas shelfmark and shelfmark_audit for that role",
             "revoke CREATE on the schema public from PUBLIC, if PUBLIC has it",
-            "in a new catalogue, give " + BROKER + " and " + AUDITOR + " their privileges, unless jdbc.grant.* names other roles");
+            "in a new catalogue, give " + BROKER + " and " + AUDITOR
+                    + " their privileges, unless jdbc.grant.* names other roles");
 
     /** SQLSTATE of the errors that the script raises itself. */
     private static final String RAISED = "P0001";
@@ -101,10 +103,14 @@ public final class Roles {
 
     /** Returns the steps of {@link #create}, and changes nothing. */
     public static List<String> pending(Database database) {
-        return database.run(Request.read("roles", ""), session -> Stream.concat(
-                        ALL.stream().filter(role -> !exists(session, role)).map(role -> "create the role " + role),
-                        STEPS_OF_SCRIPT.stream())
-                .toList());
+        return database.run(
+                Request.read("roles", ""),
+                session -> Stream.concat(
+                                ALL.stream()
+                                        .filter(role -> !exists(session, role))
+                                        .map(role -> "create the role " + role),
+                                STEPS_OF_SCRIPT.stream())
+                        .toList());
     }
 
     /** Throws unless this login may create roles and schemas. */

@@ -213,7 +213,7 @@ public final class SchemaMigrator {
             return database.withConnection(work);
         } catch (FlywayValidateException e) {
             throw new StoreException.SchemaMismatch(
-                    "the history of the schema " + schema.name() + " is not that of this build's migrations: "
+                    "the history of the schema " + schema.name() + " does not match this build's migrations: "
                             + e.getMessage(),
                     e);
         } catch (FlywayException | SQLException e) {

@@ -1,6 +1,5 @@
 package dev.shelfmark.jdbc.connection;
 
-import dev.shelfmark.store.cluster.Safeguard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -22,6 +21,7 @@ import dev.shelfmark.store.StoreContext.Role;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.Safeguard;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package dev.shelfmark.jdbc.connection;
 
-import dev.shelfmark.store.cluster.Safeguard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -20,6 +19,7 @@ import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.cluster.Safeguard;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;

@@ -29,7 +29,8 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
         if (record().filter(ClusterRecord::preparingRollback).isPresent()) {
             return true;
         }
-        MarkerStatus status = MarkerStatus.readInAnyState(administration(), clusterId(), checker.sources().brokers());
+        MarkerStatus status = MarkerStatus.readInAnyState(
+                administration(), clusterId(), checker.sources().brokers());
         print(status);
         if (status.kind() == MarkerStatus.Kind.MISSING) {
             session.print("would put the cutover marker back; add --yes to do it");
@@ -43,7 +44,8 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
         if (cluster == null) {
             return true;
         }
-        MarkerStatus status = MarkerStatus.read(administration(), cluster, checker.sources().brokers());
+        MarkerStatus status =
+                MarkerStatus.read(administration(), cluster, checker.sources().brokers());
         print(status);
         if (status.kind() == MarkerStatus.Kind.MISSING) {
             putBack(cluster, Objects.requireNonNull(checker.sources().brokers()));
@@ -94,7 +96,11 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
     private ClusterRecord confirmWithAllBrokers(ClusterRecord cluster, Brokers brokers) {
         ClusterRecord asked = session.store()
                 .clusters()
-                .move(cluster, ClusterState.READY, cluster.condition(), "shelfmark repair: asking the brokers to confirm");
+                .move(
+                        cluster,
+                        ClusterState.READY,
+                        cluster.condition(),
+                        "shelfmark repair: asking the brokers to confirm");
         if (!brokerWait.until(() -> brokersOffCatalogue(asked, brokers).isEmpty())) {
             throw CommandException.refused("the cutover marker is still missing, because the brokers "
                     + brokersOffCatalogue(asked, brokers)

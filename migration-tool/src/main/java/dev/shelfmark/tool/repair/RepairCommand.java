@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.repair;
 
-import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.check.BucketIndex;
 import dev.shelfmark.tool.check.BucketOwnership;
@@ -11,6 +10,7 @@ import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import dev.shelfmark.tool.support.cli.Confirmation;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.ExitCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;

@@ -302,7 +302,7 @@ final class CheckCommandTest {
     @Test
     void duplicateBrokerProcessIsReported() {
         shell.store().initCatalogueId(Shell.CLUSTER, "catalogue");
-        shell.store().putRegistration(Shell.CLUSTER, 3, Shell.refusing(Shell.NOW, "another process works"));
+        shell.store().putRegistration(Shell.CLUSTER, 3, Shell.refusing(Shell.NOW, "another process is running"));
         shell.store().putRegistration(Shell.CLUSTER, 4, Shell.refusing(Shell.NOW.minusSeconds(600), "long ago"));
 
         finds(FindingCause.CLOSED_BROKER, "paused in a process of broker 3: another process works");

@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.check;
 
-import dev.shelfmark.tool.support.cluster.MarkerStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.admin.BulkLoader;
@@ -14,6 +13,7 @@ import dev.shelfmark.store.cluster.TopicManagerStatus;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
 import dev.shelfmark.tool.support.cluster.CutoverMarker;
+import dev.shelfmark.tool.support.cluster.MarkerStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -246,7 +246,8 @@ final class SafeguardsTest extends TieredCluster {
         letBrokerPoll();
         shell.brokers.denied.addAll(List.of(AclOperation.WRITE, AclOperation.CREATE));
         rollBackTheTopic();
-        assertThat(repair(" --yes").exits(1).err()).contains("lacks Write", "'shelfmark repair --yes' with a Kafka login that may read and write");
+        assertThat(repair(" --yes").exits(1).err())
+                .contains("lacks Write", "'shelfmark repair --yes' with a Kafka login that may read and write");
 
         shell.brokers.deleteMetadataTopic();
         assertThat(repair(" --yes").exits(1).err()).contains("with a Kafka login that may create, read and write");
@@ -283,7 +284,8 @@ final class SafeguardsTest extends TieredCluster {
     @Test
     void aRecoveredCatalogueThatHasForgottenItsImportGetsANote() {
         String other = "recovered";
-        shell.cluster(new ClusterRecord(other, ClusterState.READY, 1, MONTH_AGO, "bob", "", CatalogueCondition.RECONCILED));
+        shell.cluster(
+                new ClusterRecord(other, ClusterState.READY, 1, MONTH_AGO, "bob", "", CatalogueCondition.RECONCILED));
         shell.brokers.deleteMetadataTopic();
 
         assertThat(MarkerStatus.readInAnyState(shell.provider.administration(), other, shell.brokers))

@@ -123,11 +123,11 @@ final class StandstillTest extends TieredCluster {
 
     /** Whatever closes a broker without a refusal, such as a damaged checkpoint, shows in its heartbeat. */
     private static Stream<Way> ofVerdict(Class<?> verdict) {
-        if (verdict == Verdict.Open.class) {
+        if (verdict == Verdict.Admitted.class) {
             return Stream.empty();
         }
 
-        assertThat(verdict).isEqualTo(Verdict.Closed.class);
+        assertThat(verdict).isEqualTo(Verdict.Paused.class);
         return Stream.of(
                 new Way(
                         "closed since a restart",
@@ -211,7 +211,7 @@ final class StandstillTest extends TieredCluster {
                     broker,
                     BrokerStatus.of(ID).withClosure(new Refusal(Refusal.Kind.OLDER_CATALOGUE, ID, Set.of(), REASON)));
         }
-        bridgeHeartbeat(null, "the catalogue to open: " + REASON);
+        bridgeHeartbeat(null, "tiered storage to resume: " + REASON);
 
         assertThat(shell.runConfigured("state").err())
                 .hasLineCount(2)

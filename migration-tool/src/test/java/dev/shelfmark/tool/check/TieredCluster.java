@@ -188,7 +188,10 @@ public abstract class TieredCluster {
         shell.store().initCatalogueId(Shell.CLUSTER, "found");
         BrokerStatus regression = BrokerStatus.of("found")
                 .withClosure(new Refusal(
-                        Refusal.Kind.OLDER_CATALOGUE, "found", Set.of("seen"), "the database was rolled back"));
+                        Refusal.Kind.OLDER_CATALOGUE,
+                        "found",
+                        Set.of("seen"),
+                        "the database has gone back to an earlier state"));
         shell.store().putBrokerRecord(Shell.CLUSTER, new BrokerRecord(1, 0, regression));
     }
 

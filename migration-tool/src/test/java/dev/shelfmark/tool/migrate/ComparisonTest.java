@@ -132,7 +132,7 @@ final class ComparisonTest {
             ImportFixture catalogue = imported((head, rows) -> new PartitionHead(
                     head.version(), "orders", 3, head.maxOffsetSpan(), head.deletion(), head.storedOffsets()));
 
-            assertThatThrownBy(catalogue::verify).hasMessageContaining("has 2 live segments, but its head counts 3");
+            assertThatThrownBy(catalogue::verify).hasMessageContaining("has 2 live segments, but its summary counts 3");
             assertThatThrownBy(() -> rollbackPass(catalogue)).hasMessageContaining("its head counts 3");
         }
 
@@ -153,7 +153,7 @@ final class ComparisonTest {
         void aLostHeadFails() {
             ImportFixture catalogue = imported((head, rows) -> head.with(0, head.storedOffsets()));
 
-            assertThatThrownBy(catalogue::verify).hasMessageContaining("has records, but no head");
+            assertThatThrownBy(catalogue::verify).hasMessageContaining("has segments, but no partition summary");
         }
 
         @Test

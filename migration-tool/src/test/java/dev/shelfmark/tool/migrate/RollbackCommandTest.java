@@ -117,7 +117,8 @@ class RollbackCommandTest extends MigratingCluster {
                 });
 
         // The other run has deleted the records that this one was about to read.
-        assertThat(rollback().exits(4).err()).contains("another process has changed", "is bridged", "no longer has offset");
+        assertThat(rollback().exits(4).err())
+                .contains("another process has changed", "is bridged", "no longer has offset");
 
         assertThat(shell.brokers.size()).isEqualTo(records.get());
         assertRolledBack();
@@ -339,7 +340,8 @@ class RollbackCommandTest extends MigratingCluster {
     void aRefusalThatBeginsDuringTheRollbackIsNamedOnceWithTheStepThatEndsIt() {
         shell.store().initCatalogueId(Shell.CLUSTER, "older");
         String id = shell.store().coordination(Shell.CLUSTER).orElseThrow().catalogueId();
-        Refusal refusal = new Refusal(Refusal.Kind.OLDER_CATALOGUE, id, Set.of(), "the database was rolled back");
+        Refusal refusal = new Refusal(
+                Refusal.Kind.OLDER_CATALOGUE, id, Set.of(), "the database has gone back to an earlier state");
         deadline = "2";
         shell.brokers.onRegistered = () -> {
             if (now().state() == ClusterState.DRAINING_TO_BRIDGED) {
@@ -357,7 +359,7 @@ class RollbackCommandTest extends MigratingCluster {
         assertThat(rollback().exits(1).err().lines().filter(line -> line.startsWith("shelfmark: error")))
                 .singleElement()
                 .asString()
-                .containsOnlyOnce("the database was rolled back")
+                .containsOnlyOnce("the database has gone back to an earlier state")
                 .contains("shelfmark repair")
                 .doesNotContain("has not acknowledged");
     }
@@ -366,12 +368,16 @@ class RollbackCommandTest extends MigratingCluster {
     void aDatabaseThatBrokersRefuseIsLeftAlone() {
         shell.store().initCatalogueId(Shell.CLUSTER, "older");
         var notice = BrokerStatus.of("older")
-                .withClosure(
-                        new Refusal(Refusal.Kind.OLDER_CATALOGUE, "older", Set.of(), "the database was rolled back"));
+                .withClosure(new Refusal(
+                        Refusal.Kind.OLDER_CATALOGUE,
+                        "older",
+                        Set.of(),
+                        "the database has gone back to an earlier state"));
         shell.store().putBrokerRecord(Shell.CLUSTER, new BrokerRecord(3, 0, notice));
 
-        assertThat(rollback().exits(1).err()).contains("was rolled back", "shelfmark repair --bucket");
-        assertThat(migrate().exits(1).err()).contains("was rolled back", "shelfmark repair --bucket");
+        assertThat(rollback().exits(1).err())
+                .contains("has gone back to an earlier state", "shelfmark repair --bucket");
+        assertThat(migrate().exits(1).err()).contains("has gone back to an earlier state", "shelfmark repair --bucket");
         assertThat(now().revision()).isEqualTo(4);
     }
 }

@@ -72,9 +72,9 @@ public final class PartitionIndex {
     public void requireAllSegments(PartitionKey key) {
         if (size != head.liveSegments()) {
             throw new StoreException.Corrupt(
-                    "partition " + key + " has " + size + " live segments, but its head counts "
+                    "partition " + key + " has " + size + " live segments, but its summary counts "
                             + head.liveSegments() + " at version " + head.version()
-                            + "; run 'shelfmark repair', and see docs/guides/repair.md",
+                            + ". Run 'shelfmark repair' (docs/guides/repair.md)",
                     null);
         }
     }

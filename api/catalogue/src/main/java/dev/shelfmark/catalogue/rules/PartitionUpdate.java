@@ -70,7 +70,8 @@ public final class PartitionUpdate {
         WriteOutcome outcome;
         if (deletion == PartitionDeletion.ALL_SEGMENTS_IN_DELETION && isUpload(event)) {
             outcome = new WriteOutcome.Refused(
-                    false, "all segments are being deleted: the partition takes no upload until that is recorded");
+                    false,
+                    "all segments are being deleted, so the partition accepts no upload until the deletion is recorded");
         } else if (event instanceof MarkSegments mark) {
             outcome = mark(mark);
         } else if (event instanceof AddSegment add) {
@@ -148,7 +149,7 @@ public final class PartitionUpdate {
 
     private WriteOutcome add(AddSegment add) {
         if (deletion == PartitionDeletion.DELETE_PARTITION_FINISHED) {
-            return new WriteOutcome.Refused(false, "the partition is deleted: it takes no more segments");
+            return new WriteOutcome.Refused(false, "the partition is deleted, so it accepts no more segments");
         }
         return put(SegmentLifecycle.decide(current(add.segment().segmentId()), add, version + 1), null);
     }

@@ -132,7 +132,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
     private void addGauges() {
         metrics.gauge(
                 "bridge-source-of-truth",
-                "where this broker reads: 1 Kafka's topic, 2 the catalogue, 0 neither (closed)",
+                "where this broker reads: 1 for Kafka's topic, 2 for the catalogue, 0 while tiered storage is paused",
                 () -> switch (sourceWithinLease()) {
                     case TOPIC -> 1;
                     case CATALOGUE -> 2;
@@ -159,7 +159,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
         ClusterSnapshot snapshot = permits.snapshot();
         // A broker that is closed must not look like one that works.
         Acknowledgement acknowledged = snapshot.state() == null
-                ? Acknowledgement.NOTHING.withWaitingFor("the catalogue to open: " + snapshot.reason())
+                ? Acknowledgement.NOTHING.withWaitingFor("tiered storage to resume: " + snapshot.reason())
                 : permits.acknowledgement(obstacle(snapshot).orElse(""));
         return snapshot.migrating() ? acknowledged.withTopicManager(topicManagerStatus(snapshot)) : acknowledged;
     }
@@ -257,7 +257,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
         CompletableFuture<ClusterSnapshot> next = catalogue.watch().nextPoll();
         if (next == overduePoll && !next.isDone()) {
             // The watch still waits for the store, and the poll that timed out has not even begun.
-            throw unreadable("the store is silent");
+            throw unreadable("the database has not answered");
         }
         long waitMs = BrokerThread.STATE_WAIT.toMillis();
         try {

@@ -36,6 +36,10 @@ import org.slf4j.LoggerFactory;
  * also written to the new one and confirmed in the same way. So it does not matter how long a thread was paused between
  * its permit and its write.
  *
+ * <p>For example, a broker writes the end of an upload to Kafka's topic, and the cutover finishes just then. The next poll names
+ * the catalogue, which may have been imported without that upload. So the broker writes the upload to the catalogue as well, and
+ * only then acknowledges it to Kafka.
+ *
  * <p>One thread sends the reports, in the order of the calls, and handles the answers. Reports that cannot be sent yet
  * wait until their deadline.
  */
@@ -197,7 +201,7 @@ final class ConfirmedWrites {
 
     private void onAnswer(Write pending, SourceOfTruth where, @Nullable Throwable failure) {
         if (failure != null) {
-            pending.fail("not written, or the outcome is unknown: " + failure.getMessage(), failure);
+            pending.fail("the write has failed, or its outcome is unknown: " + failure.getMessage(), failure);
             return;
         }
         Written written = new Written(pending, where);
@@ -230,7 +234,7 @@ final class ConfirmedWrites {
                     "bridge-writes-carried-over-total",
                     "writes that were repeated because the source of truth had changed");
             LOG.info(
-                    "{} was written to the {} before the cluster was {} (revision {}): writing it to the {} too",
+                    "{} was written to the {} just before the cluster's state changed to {} (revision {}), so it is now written to the {} too",
                     pending.request,
                     written.where(),
                     snapshot.state(),

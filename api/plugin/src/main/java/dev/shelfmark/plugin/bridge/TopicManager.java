@@ -72,7 +72,7 @@ final class TopicManager {
     /** Whether the current manager has once been ready for all partitions. */
     private boolean loaded;
 
-    /** Why the wanted manager is not started yet. */
+    /** Why the wanted manager has not started yet. */
     private TopicManagerStatus notStarted = TopicManagerStatus.CHECKING;
 
     /** The result of the last probe, so that only changes are logged. */
@@ -130,7 +130,7 @@ final class TopicManager {
         RemoteLogMetadataManager manager = current()
                 .orElseThrow(
                         () -> KafkaExceptions.notReady(
-                                "Kafka's metadata topic is the source of truth, and Kafka's own metadata manager is not started yet"));
+                                "Kafka's metadata topic is the source of truth, and Kafka's own metadata manager has not started yet"));
         try {
             return question.on(manager);
         } catch (IllegalStateException e) {
@@ -140,7 +140,7 @@ final class TopicManager {
                 throw e;
             }
             // The manager was closed during the call.
-            throw KafkaExceptions.notReady("the cluster is being cut over or rolled back");
+            throw KafkaExceptions.notReady("a cutover or a rollback is in progress");
         }
     }
 
@@ -316,7 +316,7 @@ final class TopicManager {
             } catch (NoSuchMethodException before42) {
                 LOG.debug("Brokers before 4.2 start their manager when they configure it", before42);
             }
-            LOG.info("Kafka's own metadata manager is started for {} partitions", assigned.size());
+            LOG.info("Kafka's own metadata manager has started for {} partitions", assigned.size());
             inUse = true;
         } finally {
             if (!inUse) {
@@ -331,7 +331,7 @@ final class TopicManager {
     private static void close(RemoteLogMetadataManager manager) {
         try {
             manager.close();
-            LOG.info("Kafka's own metadata manager is closed: its memory is freed");
+            LOG.info("Kafka's own metadata manager has been closed, which frees its memory");
         } catch (IOException | RuntimeException | Error e) {
             LOG.warn("Kafka's own metadata manager could not be closed", e);
         }

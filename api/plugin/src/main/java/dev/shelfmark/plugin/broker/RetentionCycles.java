@@ -352,8 +352,9 @@ public final class RetentionCycles {
                 requireLocalSizeIsCurrent();
             }
             if (expected != null && (found.differs() || !knowsHighestOffset(partition, leadership))) {
-                throw KafkaExceptions.notReady("retention of " + partition.topicPartition()
-                        + " begins again, because its segments have changed since the last cycle");
+                throw KafkaExceptions.notReady(
+                        "retention of " + partition.topicPartition()
+                                + " is retried in the next cycle, because the partition's segments have changed since the last cycle");
             }
             return Uncounted.ofEpoch(segments, this::mustBeUncounted);
         }

@@ -56,7 +56,8 @@ public final class CallGate {
             return reason;
         }
         watch.pollIfServerChanged();
-        return Optional.of("the database has changed, and this broker is examining it");
+        return Optional.of(
+                "the database server has changed, and this broker is checking that it holds the same catalogue");
     }
 
     /** Returns why a write must fail now; empty if it may be queued until {@link #mayCommit}. */

@@ -44,7 +44,7 @@ public final class ClusterGate {
         }
         if (seen.expired(nowNanos)) {
             long seconds = TimeUnit.NANOSECONDS.toSeconds(nowNanos - seen.seenAtNanos());
-            return Optional.of("the store was last reached " + seconds + " s ago");
+            return Optional.of("the database was last reached " + seconds + " s ago");
         }
         return Optional.empty();
     }
@@ -61,7 +61,7 @@ public final class ClusterGate {
             case READY -> "a rollback is being prepared; reads and writes still use the catalogue";
             case DRAINING_TO_BRIDGED ->
                 "reads use the catalogue; uploads and remote deletions pause until the rollback is done";
-            case BRIDGED -> "the cluster is rolled back; reads and writes use Kafka's metadata topic";
+            case BRIDGED -> "the rollback has finished; reads and writes use Kafka's metadata topic";
             case RESTORING ->
                 "the catalogue of cluster " + clusterId
                         + " is being restored; 'shelfmark state' shows how to make it ready";

@@ -26,7 +26,7 @@ public record ClusterSnapshot(
 
     /** Returns the snapshot of a broker that has not polled yet. */
     public static ClusterSnapshot beforeFirstPoll(long nowNanos) {
-        return new ClusterSnapshot(null, "the store has not been reached yet", 0, false, Duration.ZERO, nowNanos);
+        return new ClusterSnapshot(null, "the database has not been reached yet", 0, false, Duration.ZERO, nowNanos);
     }
 
     /** Returns this snapshot with an unknown state, after a poll that has not found a usable record. */

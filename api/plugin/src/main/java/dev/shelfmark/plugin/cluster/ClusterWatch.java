@@ -88,7 +88,7 @@ public final class ClusterWatch implements AutoCloseable {
             verified = true;
         } catch (RuntimeException | Error e) {
             // The first poll tries again and reports the failure.
-            LOG.debug("Cluster {}: the store cannot be reached yet", clusterId, e);
+            LOG.debug("Cluster {}: the database cannot be reached yet", clusterId, e);
         }
     }
 
@@ -200,15 +200,15 @@ public final class ClusterWatch implements AutoCloseable {
             failure = null;
             if (outageLogged) {
                 outageLogged = false;
-                LOG.info("Cluster {}: the store can be reached again", clusterId);
+                LOG.info("Cluster {}: the database can be reached again", clusterId);
             }
             observer.observed(next);
             if (!guard.isContested()) {
                 heartbeats.beatIfDue(observer.acknowledgement(), next, snapshot.revision());
             }
             snapshot = next;
-            if (examination.verdict() instanceof Verdict.Open open) {
-                publishRecord(open);
+            if (examination.verdict() instanceof Verdict.Admitted admitted) {
+                publishRecord(admitted);
             }
             return next;
         } catch (StoreException.Unavailable | StoreException.OutcomeUnknown e) {
@@ -225,7 +225,7 @@ public final class ClusterWatch implements AutoCloseable {
             if (!failureLogged) {
                 failureLogged = true;
                 LOG.error(
-                        "Cluster {}: reading its state failed unexpectedly (logged once until it succeeds)",
+                        "Cluster {}: reading the cluster's state failed unexpectedly (logged once until a read succeeds)",
                         clusterId,
                         e);
             }
@@ -246,17 +246,17 @@ public final class ClusterWatch implements AutoCloseable {
         Verdict verdict = guard.check(cluster, serverChanges);
         boolean migrating = cluster == null ? snapshot.migrating() : cluster.migrating();
         Duration lease = migrating ? config.shortLease() : config.longLease();
-        if (cluster != null && verdict instanceof Verdict.Open) {
+        if (cluster != null && verdict instanceof Verdict.Admitted) {
             return new Examination(
                     new ClusterSnapshot(cluster.state(), "", cluster.revision(), migrating, lease, began), verdict);
         }
-        String reason = ((Verdict.Closed) verdict).reason();
+        String reason = ((Verdict.Paused) verdict).reason();
         return new Examination(new ClusterSnapshot(null, reason, 0, migrating, lease, began), verdict);
     }
 
-    private void publishRecord(Verdict.Open open) {
+    private void publishRecord(Verdict.Admitted admitted) {
         try {
-            guard.publishRecord(open);
+            guard.publishRecord(admitted);
         } catch (StoreException e) {
             // The next poll tries again. Callers that wait for this one already have a result.
             LOG.debug("Cluster {}: this broker's progress cannot be recorded yet", clusterId, e);
@@ -277,7 +277,7 @@ public final class ClusterWatch implements AutoCloseable {
             unknown(observer, reason, before.seenAtNanos());
         } else if (!outageLogged && ticker.nanoTime() - before.seenAtNanos() > 2 * poll.toNanos()) {
             outageLogged = true;
-            LOG.warn("Cluster {}: the store cannot be reached (logged once until it can): {}", clusterId, reason);
+            LOG.warn("Cluster {}: the database cannot be reached (logged once per outage): {}", clusterId, reason);
         }
     }
 
@@ -286,8 +286,8 @@ public final class ClusterWatch implements AutoCloseable {
         try {
             thread.submit(() -> {
                         // Since the last poll, another process may have taken the place.
-                        if (examine(ticker.nanoTime()).verdict() instanceof Verdict.Open open) {
-                            guard.publishRecord(open);
+                        if (examine(ticker.nanoTime()).verdict() instanceof Verdict.Admitted admitted) {
+                            guard.publishRecord(admitted);
                             guard.leave();
                         }
                     })

@@ -183,8 +183,9 @@ public final class Failover {
         String name = assignments.isAssigned(first)
                 ? assignments.topicNameOf(first) + "-" + first.partition()
                 : first.toString();
-        return Optional.of("lost commits of " + behind.size() + " partitions, such as " + name
-                + ", which it replays when it leads them in a ready cluster");
+        return Optional.of(
+                "the replay of commits that the database has lost in " + behind.size() + " partitions, such as " + name
+                        + ". The broker replays a partition once it is the leader and the cluster is ready");
     }
 
     private List<PartitionKey> partitionsBehind() {

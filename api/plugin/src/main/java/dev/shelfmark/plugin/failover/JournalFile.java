@@ -118,11 +118,11 @@ final class JournalFile {
         if (texts.size() < first
                 || !texts.get(0).equals(FORMAT)
                 || !texts.get(first - 1).startsWith(CATALOGUE)) {
-            throw new IOException("its header is damaged or of another version");
+            throw new IOException("its header is damaged, or was written by another version of Shelfmark");
         }
         if (!texts.subList(0, header.size()).equals(header)) {
             throw new IOException(
-                    "it is of " + texts.get(2) + " in " + texts.get(1) + ": it was copied from elsewhere");
+                    "it belongs to " + texts.get(2) + " in " + texts.get(1) + ", so it was copied from elsewhere");
         }
         List<JournalLine> lines = new ArrayList<>();
         int firstUnreadable = texts.size();
@@ -134,14 +134,13 @@ final class JournalFile {
         boolean isDamaged = firstUnreadable < texts.size() - 1;
         if (isDamaged) {
             LOG.warn(
-                    "Cluster {}: {} is damaged at line {}. This broker uses the intact lines, and takes from"
-                            + " Kafka's own files how far each partition is tiered",
+                    "Cluster {}: {} is damaged at line {}. This broker uses the intact lines, and reads Kafka's own files to find out how far each partition is tiered",
                     clusterId,
                     path(),
                     firstUnreadable + 1);
         } else if (firstUnreadable < texts.size()) {
             LOG.info(
-                    "Cluster {}: the last line of {} is torn, as after a power failure, and is ignored",
+                    "Cluster {}: the last line of {} is incomplete and will be ignored. This is normal after a power failure",
                     clusterId,
                     path());
         }

@@ -171,7 +171,7 @@ final class JournalWriter {
                 .toList();
         if (!next.isReachedBy(head) && !epochsAt(offset, rows).containsKey(epoch)) {
             throw new StoreException.Unavailable(
-                    "partition " + key + " has just lost commits: " + next.describeLoss(head), null);
+                    "the database has just lost commits of partition " + key + ": " + next.describeLoss(head), null);
         }
         int maxRows = continues ? MAX_ROWS : ROWS_AT_FIRST_SIGHT;
         long boundary =

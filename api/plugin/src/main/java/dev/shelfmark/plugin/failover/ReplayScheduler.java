@@ -158,7 +158,9 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
             }
         } catch (RuntimeException | Error e) {
             LOG.error(
-                    "Cluster {}: the replay of the journal has failed unexpectedly, and is tried again", clusterId, e);
+                    "Cluster {}: the replay of the journal has failed unexpectedly, and will be tried again",
+                    clusterId,
+                    e);
         }
     }
 
@@ -268,7 +270,7 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
         if (assignments.isAssigned(key) && quarantines.put(key, Quarantine.rolledBack(requiredVersion)) == null) {
             LOG.warn(
                     "Cluster {}: {}-{} ({}) is quarantined, because the database has lost commits that this broker cannot replay: {}."
-                            + " This broker cannot lead it, and other partitions continue. Run 'shelfmark repair', and see docs/guides/repair.md",
+                            + " Its tiered storage is paused on this broker, and other partitions are unaffected. Run 'shelfmark repair' (docs/guides/repair.md)",
                     clusterId,
                     assignments.topicNameOf(key),
                     key.partition(),

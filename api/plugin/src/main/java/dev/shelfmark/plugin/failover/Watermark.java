@@ -13,6 +13,10 @@ import java.util.TreeMap;
  * The highest tiered offset of a partition that the plugin has acknowledged to this broker. The broker may have dropped its local
  * copy of all records up to there, so the catalogue must cover them.
  *
+ * <p>For example, a leader has uploaded offsets up to 199 in epoch 4, so its watermark is {@code {4=199}}. After a failover the
+ * catalogue ends at offset 99 of that epoch. It has not reached the watermark, so lookups fail until the broker has replayed
+ * the lost upload from its journal.
+ *
  * @param minVersion the first version of the {@linkplain Generations generation} in which the offset was acknowledged
  * @param offsets the highest acknowledged offset of the latest leader epoch; empty for none. If an unclean election has brought
  *     an earlier epoch back since, its offset is here too. Unmodifiable
@@ -108,10 +112,10 @@ record Watermark(long minVersion, NavigableMap<Integer, Long> offsets, long rais
     /** Says what a head that is behind lacks, as a sentence without a full stop. */
     String describeLoss(PartitionHead head) {
         if (head.version() < minVersion) {
-            return "it is at version " + head.version() + ", and this broker has seen version " + minVersion;
+            return "the partition is at version " + head.version() + ", but this broker has seen version " + minVersion;
         }
         Map<Integer, Long> found = new TreeMap<>(head.highestOffsets());
         found.keySet().retainAll(offsets.keySet());
-        return "by leader epoch, its highest offsets are " + found + ", and this broker has seen " + offsets;
+        return "its highest offset in each leader epoch is " + found + ", but this broker has seen " + offsets;
     }
 }

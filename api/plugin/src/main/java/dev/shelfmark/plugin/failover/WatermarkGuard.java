@@ -61,7 +61,7 @@ final class WatermarkGuard implements PartitionGuard {
         if (locks.isLockedAt(key, head)) {
             throw new StoreException.Corrupt(
                     "partition " + key
-                            + " is quarantined, because its repair has not finished; if none is running, run 'shelfmark repair', and see docs/guides/repair.md",
+                            + " is quarantined, because its repair has not finished. If no repair is running, run 'shelfmark repair' again (docs/guides/repair.md)",
                     null);
         }
 
@@ -85,7 +85,7 @@ final class WatermarkGuard implements PartitionGuard {
         }
         return new StoreException.Corrupt(
                 what
-                        + "; the partition's leader replays or uploads them again. If 'shelfmark state' names it as quarantined, run 'shelfmark repair'",
+                        + "; the partition's leader will replay them, or upload the segments again. If 'shelfmark state' names it as quarantined, run 'shelfmark repair'",
                 null);
     }
 

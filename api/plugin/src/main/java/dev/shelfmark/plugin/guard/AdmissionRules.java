@@ -12,30 +12,36 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Compares what a broker has seen with what the database says. Pure functions. */
+/**
+ * Compares what a broker has seen with what the database says. Pure functions.
+ *
+ * <p>For example, a broker has seen the cutover, at revision 5 of the cluster's record. Then somebody restores yesterday's backup,
+ * in which the cluster is still importing at revision 2. Following that record would send the broker back to Kafka's outdated
+ * topic, so the broker pauses tiered storage in the whole cluster instead.
+ */
 final class AdmissionRules {
 
-    private static final String NEXT_STEP = "; nothing is answered until the broker reaches the right database, or"
-            + " 'shelfmark repair' has recovered this one: do not restart brokers, and follow docs/guides/restore.md";
+    private static final String NEXT_STEP =
+            ". Tiered storage stays paused until the broker reaches the right database, or 'shelfmark repair' has recovered this one. Do not restart the brokers, and follow docs/guides/restore.md";
 
     private AdmissionRules() {}
 
     /** What follows from the comparison. */
     sealed interface Admission {
 
-        /** The database holds the catalogue that the broker knows. Single partitions may still be behind. */
+        /** The database holds the catalogue that the broker knows. It may still have lost commits of single partitions. */
         record Admit() implements Admission {}
 
-        /** This process stays closed, and says why. It may not be the registered broker, so the other brokers stay open. */
-        record RefuseAlone(Refusal refusal) implements Admission {}
+        /** This process pauses its tiered storage, and says why. It may not be the registered broker, so the others carry on. */
+        record PauseAlone(Refusal refusal) implements Admission {}
 
         /**
          * The cluster's own catalogue has gone back to an earlier id or cluster state. No journal can replay these. All
-         * brokers must close.
+         * brokers must pause tiered storage.
          */
-        record CloseCluster(Refusal refusal) implements Admission {}
+        record PauseCluster(Refusal refusal) implements Admission {}
 
-        /** Another broker has closed the cluster, so this broker closes too. */
+        /** Another broker has paused tiered storage in the whole cluster, so this broker pauses too. */
         record FollowOthers(String reason) implements Admission {}
     }
 
@@ -51,8 +57,8 @@ final class AdmissionRules {
             boolean mayBeUnregistered =
                     contradiction.get().kind() == Kind.OTHER_CATALOGUE || hasOtherAddress(seen, now);
             return mayBeUnregistered
-                    ? new Admission.RefuseAlone(contradiction.get())
-                    : new Admission.CloseCluster(contradiction.get());
+                    ? new Admission.PauseAlone(contradiction.get())
+                    : new Admission.PauseCluster(contradiction.get());
         }
         for (BrokerRecord broker : coordination.brokers()) {
             Optional<Refusal> closure = coordination.statusOf(broker.brokerId()).closedBecause();
@@ -65,9 +71,9 @@ final class AdmissionRules {
 
     /**
      * Decides for a process that has started without a checkpoint. It cannot judge the catalogue, so it relies on the other
-     * brokers. For example, a broker with new disks must not open on an empty database that the rest of its cluster refuses.
+     * brokers. For example, a broker with new disks must not use an empty database that the rest of its cluster refuses.
      *
-     * @param seen what the process has seen since its start, or null if it has not opened yet
+     * @param seen what the process has seen since its start, or null if it has not been admitted yet
      */
     static Admission admitNewcomer(@Nullable CatalogueCheckpoint seen, Observation now) {
         Admission admission = admit(seen, now);
@@ -86,9 +92,9 @@ final class AdmissionRules {
     }
 
     /**
-     * A newcomer that has opened already may simply have been the first to reach a wrong database. It gives way if the
+     * A newcomer that was admitted already may simply have been the first to reach a wrong database. It gives way if the
      * objectors that have never worked with this catalogue are at least as many as the brokers that have. A single
-     * misconfigured broker therefore cannot close a new cluster of several.
+     * misconfigured broker therefore cannot pause a new cluster of several.
      */
     private static List<BrokerRecord> outsidersThatPrevail(List<BrokerRecord> objectors, Observation now) {
         List<BrokerRecord> outsiders =
@@ -144,9 +150,9 @@ final class AdmissionRules {
                     Kind.OLDER_CATALOGUE,
                     seen,
                     now,
-                    "the database was rolled back: the cluster is "
+                    "the database has gone back to an earlier state: the cluster is "
                             + now.cluster().state() + " at revision "
-                            + now.cluster().revision() + ", and this broker has seen revision " + seen.revision());
+                            + now.cluster().revision() + ", but this broker has seen revision " + seen.revision());
         }
         return Optional.empty();
     }

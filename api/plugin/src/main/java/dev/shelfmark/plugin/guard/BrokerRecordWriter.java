@@ -40,7 +40,7 @@ final class BrokerRecordWriter {
         hasUncountedCommits.set(true);
     }
 
-    /** Closes the whole cluster. */
+    /** Pauses tiered storage in the whole cluster. */
     void writeClosure(CoordinationState coordination, Refusal refusal) {
         int id = broker.brokerId();
         write(

@@ -1,6 +1,5 @@
 package dev.shelfmark.plugin.guard;
 
-import java.util.concurrent.ExecutorService;
 import dev.shelfmark.catalogue.StoreTrust;
 import dev.shelfmark.plugin.broker.LogDirectories;
 import dev.shelfmark.plugin.config.PluginEnvironment;
@@ -23,6 +22,7 @@ import java.time.Clock;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ExecutorService;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,12 +62,12 @@ public final class CatalogueGuard {
     /** The id of the catalogue that the journal belongs to; null until the first catalogue is admitted. */
     private @Nullable String journalledCatalogue;
 
-    private volatile Verdict verdict = new Verdict.Closed("the store has not been reached yet");
+    private volatile Verdict verdict = new Verdict.Paused("the database has not been reached yet");
 
     /**
      * Creates a guard that has seen no poll.
      *
-     * @param trust is granted while the verdict is open
+     * @param trust is granted while the broker is admitted
      * @param stateDirectory where the checkpoint is kept
      */
     public CatalogueGuard(
@@ -108,9 +108,9 @@ public final class CatalogueGuard {
             CatalogueCheckpoint seen = checkpoints.load();
             next = cluster == null ? refuseUnknownCluster(seen) : check(seen, cluster, serverChanges);
         } catch (UnusableFileException e) {
-            next = new Verdict.Closed(String.valueOf(e.getMessage()));
+            next = new Verdict.Paused(String.valueOf(e.getMessage()));
         }
-        if (!(next instanceof Verdict.Open)) {
+        if (!(next instanceof Verdict.Admitted)) {
             trust.revoke();
             silentBrokers.reset();
         }
@@ -120,9 +120,9 @@ public final class CatalogueGuard {
 
     private Verdict refuseUnknownCluster(@Nullable CatalogueCheckpoint seen) {
         if (seen != null && seen.authoritative()) {
-            return new Verdict.Closed(AdmissionRules.unknownCluster(broker.clusterId(), seen));
+            return new Verdict.Paused(AdmissionRules.unknownCluster(broker.clusterId(), seen));
         }
-        return new Verdict.Closed("cluster " + broker.clusterId() + " is not registered; run 'shelfmark init' for a new"
+        return new Verdict.Paused("cluster " + broker.clusterId() + " is not registered; run 'shelfmark init' for a new"
                 + " cluster, 'shelfmark migrate' for one that has tiered data, or 'shelfmark repair' if its catalogue was"
                 + " lost");
     }
@@ -138,24 +138,24 @@ public final class CatalogueGuard {
         }
         Optional<String> unimported = unimportedData.objection(seen, now);
         if (unimported.isPresent()) {
-            return new Verdict.Closed(unimported.get());
+            return new Verdict.Paused(unimported.get());
         }
         if (!AdmissionRules.isAuthoritative(seen, now)) {
             useCatalogue(Failover.NO_CATALOGUE);
-            return open(now);
+            return admit(now);
         }
         Optional<Refusal> copy = identity.check(seen, now);
         if (copy.isPresent()) {
             return refuseAlone(copy.get(), now);
         }
         if (hasChangedDuringFirstRegistration(now)) {
-            return new Verdict.Closed("the cluster's record has just changed");
+            return new Verdict.Paused("the cluster's record has just changed");
         }
         useCatalogue(now.coordination().catalogueId());
-        return open(now);
+        return admit(now);
     }
 
-    /** A command that closes the cluster waits only for brokers that it finds registered, which this one was not. */
+    /** A command that pauses the cluster waits only for brokers that it finds registered, which this one was not. */
     private boolean hasChangedDuringFirstRegistration(Observation now) {
         BrokerRegistration before = now.coordination().broker(broker.brokerId()).registration();
         return before.state() == BrokerRegistration.State.NONE
@@ -171,7 +171,7 @@ public final class CatalogueGuard {
         }
         if (coordination.isEmpty() || store.serverChanges() != serverChanges) {
             throw new StoreException.Unavailable(
-                    "the database has changed while cluster " + clusterId + " was read", null);
+                    "the database server changed while cluster " + clusterId + " was being read", null);
         }
         return new Observation(
                 cluster,
@@ -183,29 +183,29 @@ public final class CatalogueGuard {
 
     private Verdict refuse(Admission admission, Observation now) {
         trust.revoke();
-        if (admission instanceof Admission.RefuseAlone alone) {
+        if (admission instanceof Admission.PauseAlone alone) {
             return refuseAlone(alone.refusal(), now);
         }
-        if (admission instanceof Admission.CloseCluster closing) {
-            return closeCluster(closing.refusal(), now);
+        if (admission instanceof Admission.PauseCluster pause) {
+            return pauseCluster(pause.refusal(), now);
         }
-        return new Verdict.Closed(((Admission.FollowOthers) admission).reason());
+        return new Verdict.Paused(((Admission.FollowOthers) admission).reason());
     }
 
     private Verdict refuseAlone(Refusal refusal, Observation now) {
         trust.revoke();
         tryToPublish(() -> notices.publish(refusal, now));
-        return new Verdict.Closed(refusal.reason());
+        return new Verdict.Paused(refusal.reason());
     }
 
-    private Verdict closeCluster(Refusal refusal, Observation now) {
+    private Verdict pauseCluster(Refusal refusal, Observation now) {
         if (now.coordination().statusOf(broker.brokerId()).closedBecause().isEmpty()) {
             tryToPublish(() -> writeClosure(refusal, now));
         }
-        return new Verdict.Closed(refusal.reason());
+        return new Verdict.Paused(refusal.reason());
     }
 
-    /** Only the process that is registered as this broker may close the cluster. */
+    /** Only the process that is registered as this broker may pause the whole cluster. */
     private void writeClosure(Refusal refusal, Observation now) {
         CoordinationState coordination = now.coordination();
         if (duplicates.register(checkpoints.directoryId()).isPresent()) {
@@ -242,7 +242,7 @@ public final class CatalogueGuard {
      * Calls may use the database once the trust is granted, so the checkpoint, the repair locks and the cache are
      * updated first.
      */
-    private Verdict open(Observation now) {
+    private Verdict admit(Observation now) {
         checkpoints.saveTrusted(now);
         failover.onPoll(now.cluster().state(), now.coordination().repairLock());
         if (!trust.isGranted()) {
@@ -254,19 +254,19 @@ public final class CatalogueGuard {
         if (duplicates.isRegistered()) {
             tryToPublish(notices::onAdmitted);
         }
-        return new Verdict.Open(now.coordination());
+        return new Verdict.Admitted(now.coordination());
     }
 
     /**
      * Writes this broker's counter and its list of quarantined partitions. This is a step of its own, so that no answer
      * waits for it.
      *
-     * @param open the verdict that {@link #check} has just returned
+     * @param admitted the verdict that {@link #check} has just returned
      * @throws StoreException if the record could not be written; the next poll tries again
      */
-    public void publishRecord(Verdict.Open open) {
+    public void publishRecord(Verdict.Admitted admitted) {
         if (mayWrite()) {
-            CoordinationState coordination = open.coordination();
+            CoordinationState coordination = admitted.coordination();
             writer.writeRecord(
                     coordination,
                     QuarantineNotice.of(
@@ -316,7 +316,7 @@ public final class CatalogueGuard {
 
     /** Whether a request has found another server, which the next poll examines. Thread-safe. */
     public boolean awaitsExamination() {
-        return verdict instanceof Verdict.Open && !trust.isGranted();
+        return verdict instanceof Verdict.Admitted && !trust.isGranted();
     }
 
     /** Returns why this broker's checkpoint cannot be written, if so. Only for the polling thread. */

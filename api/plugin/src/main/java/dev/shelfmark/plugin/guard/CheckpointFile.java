@@ -51,12 +51,12 @@ final class CheckpointFile {
         if (lines.size() <= header.size()
                 || !lines.get(0).equals(header.get(0))
                 || !lines.get(lines.size() - 1).equals(END)) {
-            throw new IOException("it is damaged or of another version");
+            throw new IOException("it is damaged, or was written by another version of Shelfmark");
         }
         for (int i = 1; i < header.size(); i++) {
             if (!lines.get(i).equals(header.get(i))) {
-                throw new IOException(
-                        "it is of " + lines.get(i) + ", not of " + header.get(i) + ": it was copied from elsewhere");
+                throw new IOException("it belongs to " + lines.get(i) + " rather than " + header.get(i)
+                        + ", so it was copied from elsewhere");
             }
         }
         return Optional.of(lines.subList(header.size(), lines.size() - 1));

@@ -1,24 +1,24 @@
 package dev.shelfmark.plugin.guard;
 
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.Future;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
-import dev.shelfmark.store.StoreException;
 import dev.shelfmark.plugin.config.StateDirectory;
+import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.cluster.CoordinationState;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,9 +53,10 @@ final class Checkpoints {
     static final class UnusableFileException extends Exception {
         UnusableFileException(Path file, Exception cause) {
             super(
-                    "the file " + file + ", which says how far this broker has seen the catalogue, cannot be used: "
+                    "the file " + file
+                            + ", in which this broker records what it has seen of the catalogue, cannot be used: "
                             + cause.getMessage()
-                            + "; make sure that the database was not restored to an earlier state, then remove the file",
+                            + ". Make sure that the database was not restored to an earlier state, and then remove the file",
                     cause);
         }
     }
@@ -118,7 +119,7 @@ final class Checkpoints {
             counter = seen.isAbout(coordination) ? Math.max(counter, seen.counter()) : counter;
             if (!seen.catalogueId().equals(coordination.catalogueId())) {
                 LOG.info(
-                        "Cluster {}: the catalogue {} was accepted in the place of {}",
+                        "Cluster {}: this broker has accepted the catalogue {} as the replacement of {}",
                         clusterId,
                         coordination.catalogueId(),
                         seen.catalogueId());

@@ -95,7 +95,7 @@ final class DuplicateBrokerGuard {
     }
 
     private Optional<String> describeRival() {
-        String found = "another process works as broker " + broker.brokerId() + " of cluster " + broker.clusterId()
+        String found = "another process is running as broker " + broker.brokerId() + " of cluster " + broker.clusterId()
                 + ": " + rival + "; this one is " + broker.process() + ". ";
         String ofCopies =
                 "If one of them belongs to another cluster with the same id, such as a copy for tests, give that"
@@ -103,8 +103,9 @@ final class DuplicateBrokerGuard {
         return switch (rivalry) {
             case NONE -> Optional.empty();
             case UNTIL_ACCEPTED ->
-                Optional.of(found + ofCopies + "A replacement opens once the other process has stopped, and Kafka has"
-                        + " given it a tiered partition");
+                Optional.of(
+                        found + ofCopies
+                                + "If this process replaces the other, its tiered storage resumes once the other has stopped and Kafka has assigned it a tiered partition");
             case PERMANENT -> Optional.of(found + ofCopies + "Otherwise stop the other process, and restart this one");
         };
     }

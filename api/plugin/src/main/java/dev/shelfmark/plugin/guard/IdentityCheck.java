@@ -55,18 +55,19 @@ final class IdentityCheck {
         if (seen != null && (seen.equals(olderCheckpoint) || AdmissionRules.hasOlderDisks(id, seen, coordination))) {
             olderCheckpoint = seen;
             checkpoints.unload();
-            String reason = "broker " + id + " has committed changes that these disks do not know (its counter is "
-                    + stored + ", and the file " + checkpoints.path() + " says " + seen.counter() + "): another"
-                    + " process runs as broker " + id + " of cluster " + broker.clusterId() + ", or the disks are an"
+            String reason = "broker " + id
+                    + " has committed changes that this process has no record of (the database's counter is "
+                    + stored + ", and the file " + checkpoints.path() + " says " + seen.counter()
+                    + "). Either another process is running as broker " + id + " of cluster " + broker.clusterId()
+                    + ", or the disks are an"
                     + " older copy. If this is a copy for tests, give it a catalogue and a bucket or prefix of its own"
-                    + " (docs/guides/lifecycle.md#copy-a-cluster). If the disks were set back on purpose, remove the file";
+                    + " (docs/guides/lifecycle.md#copy-a-cluster). If you have restored the disks on purpose, remove the file";
             return Optional.of(refusal(Refusal.Kind.OLDER_DISKS, now, reason));
         }
         if (seen == null && stored > 0) {
             LOG.warn(
                     "Cluster {}: the database knows broker {}, but its checkpoint is not in the state directory. That is"
-                            + " normal for new disks. Otherwise check the order of log.dirs, and run 'shelfmark check' with"
-                            + " the brokers and the bucket: this broker may not notice that the database was rolled back",
+                            + " normal for new disks. Otherwise check the order of log.dirs, and run 'shelfmark check' with the brokers and the bucket, because this broker may not notice that the database has gone back to an earlier state",
                     broker.clusterId(),
                     id);
         }

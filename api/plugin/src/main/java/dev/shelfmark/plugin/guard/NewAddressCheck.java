@@ -40,8 +40,8 @@ final class NewAddressCheck {
             return Optional.empty();
         }
         return Optional.of("this broker was given another database, " + now.address() + " instead of " + seen.address()
-                + ", and the brokers " + missing + " do not answer there. If they use the old database, one of the two"
-                + " is a copy: configure the same database on all brokers. This broker opens once all of them use it."
+                + ", and the brokers " + missing
+                + " do not answer there. If they use the old database, one of the two databases is a copy, so configure the same database on all brokers. Tiered storage resumes on this broker once they all use it."
                 + " If they are gone permanently, run 'shelfmark state forget-broker'. See"
                 + " docs/guides/lifecycle.md#move-the-catalogue");
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Notices that {@code init} was run in the place of {@code migrate}: the catalogue was registered as new, and a broker
- * that has never used it has tiered data already. Such a broker stays closed, so that the catalogue stays empty and can
+ * that has never used it has tiered data already. Such a broker keeps tiered storage paused, so that the catalogue stays empty and can
  * still be imported.
  */
 final class UnimportedData {
@@ -46,7 +46,7 @@ final class UnimportedData {
 
     private Optional<String> evidence(@Nullable CatalogueCheckpoint seen) {
         if (seen != null && seen.source() == SourceOfTruth.TOPIC) {
-            return Optional.of("this broker has last used Kafka's metadata topic");
+            return Optional.of("this broker was using Kafka's metadata topic until now");
         }
         try {
             int tiered = logDirectories.countTieredLogs();

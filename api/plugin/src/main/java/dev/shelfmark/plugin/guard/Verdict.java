@@ -6,12 +6,12 @@ import dev.shelfmark.store.cluster.CoordinationState;
 public sealed interface Verdict {
 
     /** The database has this broker's catalogue. The cluster's state says what it may be used for. */
-    record Open(CoordinationState coordination) implements Verdict {}
+    record Admitted(CoordinationState coordination) implements Verdict {}
 
     /**
      * The database must not be used.
      *
      * @param reason what is wrong and what to do; for display only
      */
-    record Closed(String reason) implements Verdict {}
+    record Paused(String reason) implements Verdict {}
 }

@@ -150,9 +150,13 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
     private LatencyHistogram histogram(String what, Map<String, String> tags) {
         LatencyHistogram times = new LatencyHistogram(ticker);
         publish(what + "s-total", what + "s since the start", tags, times::count);
-        publish(what + "-latency-p50-ms", "median time of the last minutes", tags, () -> times.quantileMs(0.5));
-        publish(what + "-latency-p99-ms", "99th percentile of the last minutes", tags, () -> times.quantileMs(0.99));
-        publish(what + "-latency-max-ms", "longest time of the last minutes", tags, () -> times.quantileMs(1.0));
+        publish(what + "-latency-p50-ms", "median time over the last few minutes", tags, () -> times.quantileMs(0.5));
+        publish(
+                what + "-latency-p99-ms",
+                "99th percentile over the last few minutes",
+                tags,
+                () -> times.quantileMs(0.99));
+        publish(what + "-latency-max-ms", "longest time in the last few minutes", tags, () -> times.quantileMs(1.0));
         return times;
     }
 

@@ -90,6 +90,6 @@ public final class CatalogueWrites {
 
     /** If the report is part of a deletion, this also tells the operator that Kafka has given that deletion up. */
     private CompletableFuture<Void> fail(WriteRequest request, String reason) {
-        return deletions.reject(request, "the catalogue takes no writes now: " + reason);
+        return deletions.reject(request, "the catalogue is not accepting writes: " + reason);
     }
 }

@@ -92,7 +92,7 @@ public final class DeletionWrites {
     private CompletableFuture<Void> send(
             WriteRequest request, Duration usual, BiFunction<WriteRequest, Duration, CompletableFuture<Void>> submit) {
         if (silent && watch.snapshot().seenAtNanos() - silentAtNanos <= 0) {
-            return reject(request, "not tried, as the store did not answer a moment ago");
+            return reject(request, "the write was not attempted, because the database did not answer a moment ago");
         }
         Duration limit = usual.compareTo(BrokerThread.METADATA_WAIT) < 0 ? usual : BrokerThread.METADATA_WAIT;
         return window.submit(() -> submit.apply(request, limit)).whenComplete((done, failure) -> {
@@ -123,8 +123,7 @@ public final class DeletionWrites {
         topics.log(
                 partition.topicId(),
                 omitted -> LOG.warn(
-                        "Topic {} ({}): its deletion could not be recorded, and Kafka does not try again; its remote segments stay."
-                                + " When the database answers, 'shelfmark repair' and 'shelfmark clean' delete what is left. Logged once per topic: {}",
+                        "Topic {} ({}): its deletion could not be recorded. Kafka does not try again, so the topic's segments remain in the remote storage. Once the database is available, run 'shelfmark repair' and 'shelfmark clean' to delete them. This is logged once per topic: {}",
                         partition.topic(),
                         partition.topicId(),
                         failure.getMessage()));

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class PendingWrites {
 
     private static final long RETRY_MS = 200;
-    private static final String UNKNOWN = "; the outcome is unknown; repeating the write is safe";
+    private static final String UNKNOWN = "; the outcome is unknown, but it is safe to repeat the write";
 
     private final Set<Write> pending;
     private final ScheduledExecutorService deadlines;
@@ -79,7 +79,7 @@ public final class PendingWrites {
             queue.accept(write);
         } catch (RuntimeException | Error e) {
             // For example an OutOfMemoryError. If it reached Kafka's task, the task would never run again.
-            write.fail("not written, or the outcome is unknown: " + e, e);
+            write.fail("the write has failed, or its outcome is unknown: " + e, e);
         }
         return result;
     }

@@ -1,14 +1,12 @@
 package dev.shelfmark.plugin.bridge;
 
-import java.util.function.Supplier;
-import java.util.concurrent.CompletableFuture;
-import dev.shelfmark.plugin.config.StateDirectory;
-import dev.shelfmark.plugin.config.PluginEnvironment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.CatalogueRemoteLogMetadataManager;
 import dev.shelfmark.Plugins;
+import dev.shelfmark.plugin.config.PluginEnvironment;
+import dev.shelfmark.plugin.config.StateDirectory;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
@@ -31,9 +29,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.management.JMException;
 import javax.management.ObjectName;
@@ -59,17 +59,20 @@ class BackgroundWorkTest {
     private final SwitchableProvider.Server server = SwitchableProvider.server(cluster);
 
     @AutoClose
-    private final CatalogueRemoteLogMetadataManager broker = Plugins.probing(() -> TopicProbe.Result.STARTABLE, new PluginEnvironment() {
-        @Override
-        public StateDirectory stateDirectory(Path path, Path logDirectory) {
-            return new HangingDirectory(PluginEnvironment.SYSTEM.stateDirectory(path, logDirectory), () -> diskAnswers);
-        }
-    });
+    private final CatalogueRemoteLogMetadataManager broker =
+            Plugins.probing(() -> TopicProbe.Result.STARTABLE, new PluginEnvironment() {
+                @Override
+                public StateDirectory stateDirectory(Path path, Path logDirectory) {
+                    return new HangingDirectory(
+                            PluginEnvironment.SYSTEM.stateDirectory(path, logDirectory), () -> diskAnswers);
+                }
+            });
 
     private volatile CompletableFuture<Boolean> diskAnswers = CompletableFuture.completedFuture(true);
 
     /** A directory whose writes wait until the disk answers. */
-    private record HangingDirectory(StateDirectory disk, Supplier<CompletableFuture<Boolean>> answers) implements StateDirectory {
+    private record HangingDirectory(StateDirectory disk, Supplier<CompletableFuture<Boolean>> answers)
+            implements StateDirectory {
         @Override
         public Path path() {
             return disk.path();
@@ -379,7 +382,7 @@ class BackgroundWorkTest {
                         .singleElement()
                         .satisfies(beat -> {
                             assertThat(beat.acknowledgedRevision()).isZero();
-                            assertThat(beat.waitingFor()).contains("the database was rolled back");
+                            assertThat(beat.waitingFor()).contains("the database has gone back to an earlier state");
                         }));
     }
 

@@ -667,7 +667,7 @@ final class BridgeTest {
         // Later changes of the record raise its revision again, which repairs nothing.
         server.restored = Optional.empty();
         soon(() -> assertThatThrownBy(this::listed)
-                .hasMessageContaining("broker 1 reports: the database was rolled back"));
+                .hasMessageContaining("broker 1 reports: the database has gone back to an earlier state"));
 
         server.restored = old;
         InMemoryAdministration owner = new InMemoryAdministration(server.database);
@@ -732,7 +732,7 @@ final class BridgeTest {
         server.restored = Optional.of(new ClusterRecord(
                 cluster, ClusterState.READY, 1, Instant.EPOCH, "init", "", CatalogueCondition.REGISTERED_AS_NEW));
 
-        soon(() -> assertThatThrownBy(this::listed).hasMessageContaining("has last used Kafka's metadata topic"));
+        soon(() -> assertThatThrownBy(this::listed).hasMessageContaining("was using Kafka's metadata topic"));
     }
 
     @Test

@@ -32,16 +32,16 @@ class AdmissionRulesTest {
     @ParameterizedTest
     @CsvSource({
         "CATALOGUE, ours,     READY,     5, db,        Admit",
-        "CATALOGUE, ours,     READY,     4, db,        CloseCluster",
-        "CATALOGUE, ours,     READY,     4, elsewhere, RefuseAlone",
-        "CATALOGUE, ours,     IMPORTING, 4, db,        CloseCluster",
-        "CATALOGUE, older,    READY,     9, db,        CloseCluster",
-        "CATALOGUE, another,  READY,     9, db,        RefuseAlone",
+        "CATALOGUE, ours,     READY,     4, db,        PauseCluster",
+        "CATALOGUE, ours,     READY,     4, elsewhere, PauseAlone",
+        "CATALOGUE, ours,     IMPORTING, 4, db,        PauseCluster",
+        "CATALOGUE, older,    READY,     9, db,        PauseCluster",
+        "CATALOGUE, another,  READY,     9, db,        PauseAlone",
         "CATALOGUE, repaired, READY,     1, db,        Admit",
         "TOPIC,     ours,     IMPORTING, 4, db,        Admit",
-        "TOPIC,     ours,     READY,     4, db,        CloseCluster",
+        "TOPIC,     ours,     READY,     4, db,        PauseCluster",
         "TOPIC,     another,  IMPORTING, 1, db,        Admit",
-        "TOPIC,     another,  READY,     1, db,        CloseCluster"
+        "TOPIC,     another,  READY,     1, db,        PauseCluster"
     })
     void onlyTheSameCatalogueOrItsAcceptedSuccessorIsAdmitted(
             SourceOfTruth source, String id, ClusterState state, long revision, String address, String expected) {

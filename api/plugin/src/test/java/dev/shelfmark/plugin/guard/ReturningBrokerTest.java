@@ -82,13 +82,13 @@ class ReturningBrokerTest {
     @Test
     void aBrokerWithoutACheckpointClosesWhenAnotherBrokerReportsADifferentCatalogue(@TempDir Path directory) {
         CatalogueGuard guard = guard(store, directory);
-        assertThat(guard.check(READY, 0)).isInstanceOf(Verdict.Open.class);
+        assertThat(guard.check(READY, 0)).isInstanceOf(Verdict.Admitted.class);
 
         Refusal refusal = new Refusal(Refusal.Kind.OTHER_CATALOGUE, "catalogue", Set.of("lost"), "it is another one");
         store.putRegistration(
                 "c", 2, BrokerRegistration.NONE.withRefusal(new ProcessRefusal("2@host", Instant.now(), refusal)));
 
-        assertThat(guard.check(READY, 0)).isEqualTo(new Verdict.Closed("broker 2 reports: it is another one"));
+        assertThat(guard.check(READY, 0)).isEqualTo(new Verdict.Paused("broker 2 reports: it is another one"));
     }
 
     @Test
@@ -113,7 +113,7 @@ class ReturningBrokerTest {
         ByteArrayOutputStream log = new ByteArrayOutputStream();
         System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
         try {
-            assertThat(guard(store, anotherDirectory).check(READY, 0)).isInstanceOf(Verdict.Open.class);
+            assertThat(guard(store, anotherDirectory).check(READY, 0)).isInstanceOf(Verdict.Admitted.class);
         } finally {
             System.setErr(before);
         }

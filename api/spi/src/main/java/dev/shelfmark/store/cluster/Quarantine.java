@@ -52,8 +52,8 @@ public record Quarantine(Cause cause, long requiredVersion) {
     /** Describes the cause for people, as a sentence without a full stop. */
     public String describe() {
         return switch (cause) {
-            case ROLLED_BACK -> "the database has lost uploads of it that its leader cannot replay";
-            case UNPROVED -> "a database failover may have lost changes of it that no running broker remembers";
+            case ROLLED_BACK -> "the database has lost uploads that the partition's leader cannot replay";
+            case UNPROVED -> "a database failover may have lost changes that no running broker remembers";
             case UNDER_REPAIR -> "its repair has not finished";
             case DAMAGED -> "its rows are incomplete or cannot be read";
         };

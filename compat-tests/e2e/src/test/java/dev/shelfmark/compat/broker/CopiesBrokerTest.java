@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class CopiesBrokerTest {
 
     private static final String COPY = "restored";
-    private static final String TWIN = "another process works as broker 1";
+    private static final String TWIN = "another process is running as broker 1";
 
     @BeforeAll
     static void skip() {

@@ -232,7 +232,12 @@ class MigrationBrokerTest {
         }
 
         private void loseAndRepairTheCutoverMarker() {
-            Kafka.answer(topic.cluster().admin().deleteTopics(List.of("__remote_log_metadata")).all(), "deleting the metadata topic");
+            Kafka.answer(
+                    topic.cluster()
+                            .admin()
+                            .deleteTopics(List.of("__remote_log_metadata"))
+                            .all(),
+                    "deleting the metadata topic");
             TwoBrokers.eventually(
                     "check to miss the cutover marker",
                     () -> assertThat(shelfmark.run("check").output()).contains("the cutover marker is missing"));

@@ -167,7 +167,7 @@ class UpgradeTest {
         assertThatThrownBy(() -> broker.remoteLogSegmentMetadata(LOST, 0, 0))
                 .as("a partition that has lost its head")
                 // DynamoDB keeps highest offsets apart from the head, and notices their loss first.
-                .hasMessageFindingMatch("and this broker has seen|has records, but no head");
+                .hasMessageFindingMatch("but this broker has seen|has segments, but no partition summary");
     }
 
     private static boolean hasHeartbeat(CatalogueServer catalogue) {

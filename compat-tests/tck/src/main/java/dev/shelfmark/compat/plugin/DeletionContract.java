@@ -74,7 +74,7 @@ public abstract class DeletionContract extends PluginContract {
         reportAll(leader, METADATA_THREAD, listed, DELETE_SEGMENT_STARTED);
         assertThat(commits).hasValue(1);
         assertReadsRetriable(other, orders, "are being deleted");
-        assertThatThrownBy(() -> copy(other, started(orders, 0, 0))).hasMessageContaining("takes no upload");
+        assertThatThrownBy(() -> copy(other, started(orders, 0, 0))).hasMessageContaining("accepts no upload");
         reportAll(leader, METADATA_THREAD, listed, DELETE_SEGMENT_FINISHED);
 
         assertThat(head().liveSegments()).isZero();

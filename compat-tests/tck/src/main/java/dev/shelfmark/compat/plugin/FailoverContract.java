@@ -148,7 +148,8 @@ public abstract class FailoverContract extends PluginContract {
         assertThat(follower.remoteLogSegmentMetadata(orders, 0, 5)).contains(kept);
         assertThatThrownBy(() -> follower.remoteLogSegmentMetadata(orders, 0, 15))
                 .isInstanceOf(RetriableException.class)
-                .hasMessageContaining("its highest offsets are {0=9}, and this broker has seen {0=19}");
+                .hasMessageContaining(
+                        "its highest offset in each leader epoch is {0=9}, but this broker has seen {0=19}");
         assertThatThrownBy(() -> follower.nextSegmentWithTxnIndex(orders, 0, 15))
                 .isInstanceOf(RetriableException.class);
         assertThat(follower.addRemoteLogSegmentMetadata(started(orders, 20, 29)))
@@ -278,7 +279,8 @@ public abstract class FailoverContract extends PluginContract {
                 .atMost(SOON)
                 .untilAsserted(() -> assertThatThrownBy(() -> restarted.remoteLogSegmentMetadata(orders, 0, 15))
                         .isInstanceOf(RetriableException.class)
-                        .hasMessageContaining("its highest offsets are {0=9}, and this broker has seen {0=19}"));
+                        .hasMessageContaining(
+                                "its highest offset in each leader epoch is {0=9}, but this broker has seen {0=19}"));
     }
 
     @Test
@@ -316,7 +318,9 @@ public abstract class FailoverContract extends PluginContract {
         Awaitility.await()
                 .atMost(SOON)
                 .untilAsserted(() -> assertReadsRetriable(
-                        other, orders, "it is of broker 1 in cluster " + cluster + ": it was copied from elsewhere"));
+                        other,
+                        orders,
+                        "it is of broker 1 in cluster " + cluster + ", so it was copied from elsewhere"));
         Files.delete(copied);
         awaitReady(other);
     }

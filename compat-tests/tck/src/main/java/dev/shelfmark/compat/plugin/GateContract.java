@@ -174,8 +174,8 @@ public abstract class GateContract extends PluginContract {
         }
 
         CatalogueRemoteLogMetadataManager twin = start(1, Map.of("log.dir", copy.toString()));
-        awaitClosed(twin, "another process runs as broker 1");
-        awaitRefusal("these disks do not know");
+        awaitClosed(twin, "another process is running as broker 1");
+        awaitRefusal("this process has no record of");
         assertThat(manager.isReady(anotherPartition())).isTrue();
 
         Files.delete(copy.resolve(CHECKPOINT));
@@ -192,14 +192,14 @@ public abstract class GateContract extends PluginContract {
         // It belongs to another Kafka cluster, which has accepted it.
         second.onPartitionLeadershipChanges(Set.of(orders), Set.of());
         awaitClosed(second, "and restart this one");
-        awaitRefusal("another process works as broker 1");
+        awaitRefusal("another process is running as broker 1");
         copy(first, started(anotherPartition(), 0, 9));
 
         first.close();
         Awaitility.await()
                 .during(Duration.ofMillis(1500))
                 .atMost(SOON)
-                .untilAsserted(() -> assertClosed(second, "another process works as broker 1"));
+                .untilAsserted(() -> assertClosed(second, "another process is running as broker 1"));
         copy(broker(1), started(anotherPartition(), 0, 9));
     }
 
@@ -209,7 +209,7 @@ public abstract class GateContract extends PluginContract {
         CatalogueRemoteLogMetadataManager old = broker(1);
         copy(old, started(orders, 0, 9));
         CatalogueRemoteLogMetadataManager replacement = start(1, Map.of("cluster.state.poll.ms", "2000"));
-        awaitRefusal("A replacement opens once");
+        awaitRefusal("If this process replaces the other");
 
         old.close();
         replacement.onPartitionLeadershipChanges(Set.of(orders), Set.of());

@@ -14,10 +14,12 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.PartitionScan;
 import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.Refusal;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -82,6 +84,27 @@ public abstract class RefusalsContract extends StoreContract {
 
         assertThat(TestPartition.readSet(store(), selections))
                 .isEqualTo(Map.of(partition.key(), partition.read(new Selection.All())));
+    }
+
+    @Test
+    @DisplayName("A scan shows the intact rows of a partition that a set leaves out")
+    void aScanShowsWhatASetLeavesOut() {
+        SegmentRecord corrupted = partition.putOne(Segments.finished(0, 9));
+        SegmentRecord sound = partition.putOne(Segments.finished(10, 19));
+        corruptible().corruptSegmentState(partition.key(), corrupted.segmentId());
+
+        assertThat(TestPartition.readSet(store(), Map.of(partition.key(), new Selection.All())))
+                .isEmpty();
+        List<SegmentRecord> intact = new ArrayList<>();
+        List<String> damaged = new ArrayList<>();
+        new PartitionScan(listing(), () -> {})
+                .readLive(
+                        List.of(partition.key()),
+                        scanned -> scanned.segments(CatalogueListing.Kept.LIVE)
+                                .onUnreadable(row -> damaged.add(row.id()))
+                                .forEach(intact::add));
+        assertThat(intact).containsExactly(sound);
+        assertThat(damaged).containsExactly(TextualId.of(corrupted.segmentId()));
     }
 
     @Test

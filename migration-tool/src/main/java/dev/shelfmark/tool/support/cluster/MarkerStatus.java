@@ -1,8 +1,8 @@
 package dev.shelfmark.tool.support.cluster;
 
-import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.support.console.Formats;
@@ -84,8 +84,15 @@ public record MarkerStatus(Kind kind, String text) {
                 return byHistory(administration, clusterId, lacks("Describe"), FINE);
             }
             // A catalogue that was rebuilt from the bucket no longer knows that it was once imported.
-            boolean wasRecovered = administration.cluster(clusterId).filter(cluster -> cluster.condition() == CatalogueCondition.RECONCILED).isPresent();
-            return byHistory(administration, clusterId, missing("the topic " + MetadataTopic.NAME + " was deleted"), wasRecovered ? HISTORY_LOST : FINE);
+            boolean wasRecovered = administration
+                    .cluster(clusterId)
+                    .filter(cluster -> cluster.condition() == CatalogueCondition.RECONCILED)
+                    .isPresent();
+            return byHistory(
+                    administration,
+                    clusterId,
+                    missing("the topic " + MetadataTopic.NAME + " was deleted"),
+                    wasRecovered ? HISTORY_LOST : FINE);
         } catch (CommandException e) {
             return unreadable(String.valueOf(e.getMessage()));
         }
