@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.check.CheckSession;
@@ -22,6 +23,9 @@ import org.apache.kafka.common.acl.AclOperation;
  * Kafka's own manager: it is written only when all running brokers have confirmed that they use the catalogue.
  */
 record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait brokerWait) {
+
+    /** Heartbeats are a minute apart, and the usual wait for the brokers is 30 seconds. */
+    private static final int HEARTBEAT_WAITS = 3;
 
     /** Says what {@link #apply} would do. Returns false if the marker could not be examined. */
     boolean preview() {
@@ -61,13 +65,13 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
 
     private void putBack(ClusterRecord cluster, Brokers brokers) {
         requireImported(cluster, brokers);
-        ClusterRecord confirmed = confirmWithAllBrokers(cluster, brokers);
+        requireAllBrokersOnCatalogue(cluster, brokers);
         boolean hasTopic = brokers.hasMetadataTopic();
         try {
             if (!hasTopic) {
                 CutoverMarker.createTopic(brokers, importedPartitions(), checker::requireRunning);
             }
-            write(confirmed, brokers);
+            write(cluster, brokers);
         } catch (CommandException e) {
             throw CommandException.as(
                     e,
@@ -90,31 +94,30 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
     }
 
     /**
-     * Asks the brokers to acknowledge a new revision. Their earlier heartbeats prove nothing, because this database may be a
-     * copy from just before a rollback.
+     * Waits for a new heartbeat of every broker. Earlier heartbeats prove nothing, because this database may be a copy from just
+     * before a rollback. Raising the revision would get a quicker answer, but would help such a copy to pass for current.
      */
-    private ClusterRecord confirmWithAllBrokers(ClusterRecord cluster, Brokers brokers) {
-        ClusterRecord asked = session.store()
-                .clusters()
-                .move(
-                        cluster,
-                        ClusterState.READY,
-                        cluster.condition(),
-                        "shelfmark repair: asking the brokers to confirm");
-        if (!brokerWait.until(() -> brokersOffCatalogue(asked, brokers).isEmpty())) {
+    private void requireAllBrokersOnCatalogue(ClusterRecord cluster, Brokers brokers) {
+        Set<BrokerHeartbeat> earlier = Set.copyOf(administration().heartbeats(clusterId()));
+        session.print("waiting for the next heartbeat of each broker, which can take a minute");
+        BrokerWait forHeartbeats =
+                new BrokerWait(brokerWait.limit().multipliedBy(HEARTBEAT_WAITS), brokerWait.checkCancelled());
+        if (!forHeartbeats.until(
+                () -> brokersOffCatalogue(cluster, brokers, earlier).isEmpty())) {
             throw CommandException.refused("the cutover marker is still missing, because the brokers "
-                    + brokersOffCatalogue(asked, brokers)
+                    + brokersOffCatalogue(cluster, brokers, earlier)
                     + " have not confirmed that they use the catalogue. If one of them runs Kafka's own manager, it can delete"
                     + " tiered data, so stop it now. Then run this command again");
         }
-        return asked;
     }
 
-    private Set<Integer> brokersOffCatalogue(ClusterRecord cluster, Brokers brokers) {
+    private Set<Integer> brokersOffCatalogue(ClusterRecord cluster, Brokers brokers, Set<BrokerHeartbeat> earlier) {
         return Heartbeats.brokersWithout(
                 brokers.registeredBrokers(),
                 Heartbeats.ofRunningBrokers(administration(), clusterId(), checker.now()),
-                beat -> beat.acknowledged() == ClusterState.READY && beat.acknowledgedRevision() == cluster.revision());
+                beat -> !earlier.contains(beat)
+                        && beat.acknowledged() == ClusterState.READY
+                        && beat.acknowledgedRevision() == cluster.revision());
     }
 
     private void write(ClusterRecord cluster, Brokers brokers) {
@@ -126,7 +129,7 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
         }
         MetadataTopic topic = brokers.metadataTopic()
                 .orElseThrow(() -> CommandException.refused("the brokers do not know the topic yet"));
-        // A new revision also ends a rollback that is still running although a failover has lost its record.
+        // The new revision ends a rollback that is still running although a failover has lost its record.
         ClusterRecord own = session.store()
                 .clusters()
                 .move(cluster, ClusterState.READY, "shelfmark repair: marking the topic as out of date");

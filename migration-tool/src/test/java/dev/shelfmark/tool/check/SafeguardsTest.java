@@ -40,6 +40,7 @@ final class SafeguardsTest extends TieredCluster {
     private static final String REASON = "the cause and the cure";
 
     private String brokers = BROKERS;
+    private int beats;
 
     /**
      * A safeguard, and how the commands show that it is off.
@@ -270,6 +271,9 @@ final class SafeguardsTest extends TieredCluster {
         rollBackTheTopic();
 
         assertThat(repair(" --yes").exits(1).err()).contains("the brokers [1] have not confirmed");
+        assertThat(record().revision())
+                .as("brokers recognise an older copy by its revision")
+                .isEqualTo(2);
         assertThat(shell.brokers.records()).noneMatch(CutoverMarker::is);
     }
 
@@ -317,7 +321,7 @@ final class SafeguardsTest extends TieredCluster {
         assertNeitherShows("cutover marker");
     }
 
-    /** Makes the broker acknowledge each revision of the cluster's record. */
+    /** Makes the broker send new heartbeats. */
     private void letBrokerPoll() {
         shell.brokers.onRegistered = () -> report(1, Shell.NOW, Map.of());
     }
@@ -345,7 +349,7 @@ final class SafeguardsTest extends TieredCluster {
                         Shell.CLUSTER,
                         broker,
                         "a start",
-                        1,
+                        ++beats,
                         BrokerHeartbeat.Mode.CATALOGUE,
                         version,
                         record().state(),

@@ -35,8 +35,7 @@ final class DiskStateDirectory implements StateDirectory {
     @Override
     public Optional<List<String>> read(String name) throws IOException {
         Path file = path.resolve(name);
-        // A directory that the broker may not enter must not stop it. The first write fails, and reports the directory.
-        if (!Files.isDirectory(path) || !Files.isExecutable(path) || Files.notExists(file)) {
+        if (!Files.isDirectory(path) || Files.notExists(file)) {
             return Optional.empty();
         }
         // Unlike Files.readAllLines, this tolerates the bytes that a torn write leaves.
