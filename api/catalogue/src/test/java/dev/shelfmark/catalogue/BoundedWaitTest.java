@@ -91,13 +91,13 @@ class BoundedWaitTest {
         hang();
         assertThatThrownBy(() -> broker.lookup(PARTITION, 0, 5, SegmentRecord::segmentId))
                 .isInstanceOf(StoreException.Unavailable.class)
-                .hasMessageContaining("silent for 100 ms");
+                .hasMessageContaining("has not answered for 100 ms");
         store.asked.clear();
 
         for (int i = 0; i < 1_000; i++) {
             assertThatThrownBy(() -> broker.highestOffset(PARTITION, 0))
                     .isInstanceOf(StoreException.Unavailable.class)
-                    .hasMessageContaining("the store failed");
+                    .hasMessageContaining("a request to the database failed");
         }
         assertThat(store.asked).isEmpty();
     }

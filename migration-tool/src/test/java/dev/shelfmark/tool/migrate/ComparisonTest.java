@@ -133,7 +133,7 @@ final class ComparisonTest {
                     head.version(), "orders", 3, head.maxOffsetSpan(), head.deletion(), head.storedOffsets()));
 
             assertThatThrownBy(catalogue::verify).hasMessageContaining("has 2 live segments, but its summary counts 3");
-            assertThatThrownBy(() -> rollbackPass(catalogue)).hasMessageContaining("its head counts 3");
+            assertThatThrownBy(() -> rollbackPass(catalogue)).hasMessageContaining("its summary counts 3");
         }
 
         @Test

@@ -382,8 +382,8 @@ final class BridgeTest {
 
         move(ClusterState.DRAINING_TO_BRIDGED);
 
-        soon(() -> assertThat(beat().orElseThrow().waitingFor())
-                .contains("lost commits of 1 partitions, such as orders-0"));
+        soon(() ->
+                assertThat(beat().orElseThrow().waitingFor()).contains("has lost in 1 partitions, such as orders-0"));
         assertThat(beat().orElseThrow().acknowledgedRevision()).isEqualTo(revision - 1);
         moveAndAwait(ClusterState.READY);
         soon(() -> assertThat(broker.isReady(partition)).isTrue());
@@ -403,7 +403,7 @@ final class BridgeTest {
         try (CatalogueRemoteLogMetadataManager restarted = Plugins.probing(() -> probed)) {
             restarted.configure(settings("log.dir", logs.toString()));
 
-            soon(() -> assertThat(beat().orElseThrow().waitingFor()).contains("lost commits of 1 partitions"));
+            soon(() -> assertThat(beat().orElseThrow().waitingFor()).contains("has lost in 1 partitions"));
             assertThat(beat().orElseThrow().acknowledgedRevision()).isLessThan(revision);
         }
     }

@@ -320,7 +320,7 @@ public abstract class FailoverContract extends PluginContract {
                 .untilAsserted(() -> assertReadsRetriable(
                         other,
                         orders,
-                        "it is of broker 1 in cluster " + cluster + ", so it was copied from elsewhere"));
+                        "it belongs to broker 1 in cluster " + cluster + ", so it was copied from elsewhere"));
         Files.delete(copied);
         awaitReady(other);
     }
