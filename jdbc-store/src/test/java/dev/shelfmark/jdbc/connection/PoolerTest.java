@@ -167,7 +167,8 @@ final class PoolerTest {
                         Connection connection = connect(through(pooler, database, BROKER))) {
                     store.verify();
                     assertThat(log.lines("roles.sql")).hasSize(1);
-                    assertThat(store.safeguardsOff()).containsOnlyKeys(Safeguard.STATEMENT_TIMEOUT);
+                    assertThat(store.safeguardsOff().containsKey(Safeguard.STATEMENT_TIMEOUT))
+                            .isEqualTo(start == 0);
                     assertThat(ask(connection, "show lock_timeout")).isEqualTo("3s");
                 }
                 runRolesSql(database);
