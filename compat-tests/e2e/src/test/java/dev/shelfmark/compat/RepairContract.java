@@ -241,7 +241,7 @@ abstract class RepairContract extends StoreContract {
         upload(segment(100));
         row(upload(segment(200)));
         ((CorruptibleHarness) harness()).corruptHead(key);
-        assertThat(repair(1)).contains("2 x DAMAGED_ROW", "--rewrite").doesNotContain("is paused in cluster");
+        assertThat(repair(1)).contains("3 x DAMAGED_ROW", "--rewrite").doesNotContain("is paused in cluster");
 
         repair(0, " --rewrite");
 
