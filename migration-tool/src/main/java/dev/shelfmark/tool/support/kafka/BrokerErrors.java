@@ -5,6 +5,7 @@ import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.FileErrors;
 import dev.shelfmark.tool.support.failure.NativeCodecs;
 import java.io.IOException;
+import java.security.cert.CertificateException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,8 +61,12 @@ final class BrokerErrors {
     private static String describe(KafkaConnection connection, String action, Throwable cause) {
         String brokers = "the brokers at " + connection;
         if (cause instanceof SslAuthenticationException) {
-            return "no TLS connection to " + brokers + ": " + Causes.root(cause).getMessage()
-                    + "; the connection was made with the client's ssl. settings" + WHERE;
+            // The innermost cause alone, such as "Signature does not match", may not mention the certificate.
+            String rejected =
+                    Causes.first(cause, CertificateException.class) == null ? "" : "their certificate was rejected: ";
+            return "no TLS connection to " + brokers + ": " + rejected
+                    + Causes.root(cause).getMessage() + "; the connection was made with the client's ssl. settings"
+                    + WHERE;
         } else if (cause instanceof AuthenticationException) {
             return brokers + " refused the login from the client's security settings" + WHERE + ": "
                     + cause.getMessage();
