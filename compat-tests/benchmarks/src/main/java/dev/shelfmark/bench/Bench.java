@@ -205,7 +205,7 @@ public final class Bench implements Callable<Integer> {
 
     private void measureCommands(Path directory) throws Exception {
         step("repair from a bucket");
-        try (JdbcCatalogue database = JdbcCatalogue.startDurable()) {
+        try (JdbcCatalogue database = JdbcCatalogue.start()) {
             Rebuilding.measure(database, directory, quick ? 100 : 10_000, results);
             Verifying.measure(database, directory, quick ? Verifying.Size.QUICK : Verifying.Size.FULL, results);
         }
@@ -214,7 +214,7 @@ public final class Bench implements Callable<Integer> {
     /** Measures both managers on one catalogue, with a metadata topic and a database of its own. */
     private void compare(Shape spread, Layout layout, Series series, Path parent, Results into) throws IOException {
         Path directory = Files.createTempDirectory(parent, "shape-");
-        try (JdbcCatalogue database = JdbcCatalogue.startDurable();
+        try (JdbcCatalogue database = JdbcCatalogue.start();
                 TestCluster kafka = TestCluster.builder()
                         .asInProduction()
                         // The measurements run in other brokers.

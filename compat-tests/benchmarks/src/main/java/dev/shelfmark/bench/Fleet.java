@@ -81,7 +81,7 @@ final class Fleet {
     }
 
     static void measure(Size size, Path directory, Results results) throws IOException {
-        try (JdbcCatalogue database = JdbcCatalogue.startDurable()) {
+        try (JdbcCatalogue database = JdbcCatalogue.start()) {
             Fleet fleet = new Fleet(size, database);
             try {
                 fleet.fill();

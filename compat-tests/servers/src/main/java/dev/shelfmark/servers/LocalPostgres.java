@@ -42,7 +42,7 @@ public final class LocalPostgres extends PostgresServer {
         this.programs = programs;
         this.directory = directory;
         this.options = "-p " + port() + " -c unix_socket_directories='' -c max_connections=300 -c " + TIME_ZONE
-                + " -c fsync=" + (durable ? "on" : "off");
+                + (durable ? "" : " -c fsync=off");
         Path passwordFile = directory.resolve("password");
         try {
             Files.createDirectories(directory);
@@ -71,17 +71,17 @@ public final class LocalPostgres extends PostgresServer {
 
     /** Like {@link #startTemporary()}, with the programs in a given directory. */
     public static LocalPostgres startTemporary(Path programs) {
-        return new LocalPostgres(programs, temporaryDirectory(), false, false);
+        return new LocalPostgres(programs, temporaryDirectory(), true, false);
     }
 
-    /** Like {@link #startTemporary()}, with {@code fsync} on. */
-    public static LocalPostgres startDurable() {
-        return new LocalPostgres(PostgresPrograms.find(), temporaryDirectory(), true, false);
+    /** Like {@link #startTemporary()}, with {@code fsync} off, for the many tests that create a database each. */
+    static LocalPostgres startWithoutFsync() {
+        return new LocalPostgres(PostgresPrograms.find(), temporaryDirectory(), false, false);
     }
 
     /** Starts a server that outlives this JVM. {@link #close} removes the directory. */
     public static LocalPostgres startLasting(Path directory) {
-        return new LocalPostgres(PostgresPrograms.find(), directory, false, true);
+        return new LocalPostgres(PostgresPrograms.find(), directory, true, true);
     }
 
     private static Path temporaryDirectory() {

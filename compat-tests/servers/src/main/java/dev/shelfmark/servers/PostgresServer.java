@@ -53,7 +53,7 @@ public class PostgresServer implements AutoCloseable {
     public static PostgresServer startOwn() {
         return Machine.setting(PostgresPrograms.DIRECTORY).isEmpty() && Docker.isAvailable()
                 ? startContainer()
-                : LocalPostgres.startTemporary();
+                : LocalPostgres.startWithoutFsync();
     }
 
     private static PostgresServer given(String url) {

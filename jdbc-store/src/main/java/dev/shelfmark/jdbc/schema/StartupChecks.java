@@ -10,7 +10,9 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.Safeguard;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -39,6 +41,7 @@ public final class StartupChecks {
 
     /** The columns from which {@link #risks} are found. */
     private static final String RISKS = """
+            current_setting('fsync')::boolean as fsync,
             current_setting('synchronous_commit') as synchronous_commit,
             current_setting('synchronous_standby_names') <> '' as has_synchronous_standby,
             (1000 * extract(epoch from current_setting('statement_timeout')::interval))::bigint as statement_timeout_ms,
@@ -184,19 +187,9 @@ public final class StartupChecks {
                             + " the cluster's state or drop the catalogue. If the database can have a separate role for brokers, name"
                             + " that role in " + JdbcStoreConfig.USER);
         }
-        String synchronousCommit = server.getString("synchronous_commit");
-        if (synchronousCommit.equals("local") && server.getBoolean("has_synchronous_standby")) {
-            risks.put(
-                    Safeguard.DURABLE_COMMITS,
-                    "synchronous_commit is local for the role " + role
-                            + ", so its commits do not wait for the synchronous standby, and a failover can lose them."
-                            + " Set it to on");
-        } else if (synchronousCommit.equals("off")) {
-            risks.put(
-                    Safeguard.DURABLE_COMMITS,
-                    "synchronous_commit is off for the role " + role
-                            + ", so a crash of PostgreSQL can lose changes of the"
-                            + " catalogue whose segments were already uploaded or deleted. Set it to on");
+        List<String> durability = durabilityRisks(server, role);
+        if (!durability.isEmpty()) {
+            risks.put(Safeguard.DURABLE_COMMITS, String.join(". Also, ", durability));
         }
         long statementTimeoutMillis =
                 database.config().duration(JdbcStoreConfig.STATEMENT_TIMEOUT).toMillis();
@@ -211,6 +204,25 @@ public final class StartupChecks {
                             + " is "
                             + actualMillis + " ms. Run this release's roles.sql, or set the limits on the role: see"
                             + " docs/guides/postgresql.md#pgbouncer");
+        }
+        return risks;
+    }
+
+    private static List<String> durabilityRisks(ResultSet server, String role) throws SQLException {
+        List<String> risks = new ArrayList<>();
+        if (!server.getBoolean("fsync")) {
+            risks.add(
+                    "fsync is off, so a power failure of the database's machine can corrupt the catalogue. Set it to on");
+        }
+        String synchronousCommit = server.getString("synchronous_commit");
+        if (synchronousCommit.equals("local") && server.getBoolean("has_synchronous_standby")) {
+            risks.add("synchronous_commit is local for the role " + role
+                    + ", so its commits do not wait for the synchronous standby, and a failover can lose them."
+                    + " Set it to on");
+        } else if (synchronousCommit.equals("off")) {
+            risks.add("synchronous_commit is off for the role " + role
+                    + ", so a crash of PostgreSQL can lose changes of the"
+                    + " catalogue whose segments were already uploaded or deleted. Set it to on");
         }
         return risks;
     }

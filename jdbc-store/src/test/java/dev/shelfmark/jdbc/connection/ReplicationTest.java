@@ -99,13 +99,17 @@ final class ReplicationTest {
             TestDatabase database = server.database();
             database.execute("alter database " + database.name() + " set synchronous_commit = local");
             try (CatalogueStore store = database.store()) {
-                assertThat(store.safeguardsOff()).doesNotContainKey(Safeguard.DURABLE_COMMITS);
+                assertThat(durabilityRisks(store)).doesNotContain("synchronous_commit");
 
                 standby(database, "ghost");
 
-                await().until(() -> store.safeguardsOff().containsKey(Safeguard.DURABLE_COMMITS));
+                await().until(() -> durabilityRisks(store).contains("synchronous_commit is local"));
             }
         }
+    }
+
+    private static String durabilityRisks(CatalogueStore store) {
+        return store.safeguardsOff().getOrDefault(Safeguard.DURABLE_COMMITS, "");
     }
 
     @Test

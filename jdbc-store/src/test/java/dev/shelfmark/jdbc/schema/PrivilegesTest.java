@@ -236,14 +236,18 @@ final class PrivilegesTest {
 
     @Test
     void riskySettingsAreReportedWhileTheyLast() {
-        assertThat(safeguardsOff("broker")).isEmpty();
-        assertThat(safeguardsOff("owner")).containsOnlyKeys(Safeguard.LEAST_PRIVILEGE);
+        Map<Safeguard, String> ofTestServer = safeguardsOff("broker");
+        assertThat(ofTestServer).containsOnlyKeys(Safeguard.DURABLE_COMMITS);
+        assertThat(ofTestServer.get(Safeguard.DURABLE_COMMITS))
+                .contains("fsync is off")
+                .doesNotContain("synchronous_commit");
+        assertThat(safeguardsOff("owner")).containsKey(Safeguard.LEAST_PRIVILEGE);
 
         database.execute("alter database " + database.name() + " set synchronous_commit = off");
-        assertThat(safeguardsOff("broker")).containsOnlyKeys(Safeguard.DURABLE_COMMITS);
+        assertThat(safeguardsOff("broker").get(Safeguard.DURABLE_COMMITS)).contains("synchronous_commit is off");
 
         database.execute("alter database " + database.name() + " reset synchronous_commit");
-        assertThat(safeguardsOff("broker")).isEmpty();
+        assertThat(safeguardsOff("broker")).isEqualTo(ofTestServer);
     }
 
     private Map<Safeguard, String> safeguardsOff(String role) {

@@ -63,7 +63,7 @@ class RestoreTimesBrokerTest {
     @MethodSource("sizes")
     void aBucketWithoutABackupIsEnough(int partitions) throws Exception {
         SkippedBackEnds.abortIfNamed("postgres");
-        try (JdbcCatalogue catalogue = JdbcCatalogue.startDurable();
+        try (JdbcCatalogue catalogue = JdbcCatalogue.start();
                 TestCluster cluster = LostCluster.builder(catalogue)
                         .jvmOption("-Xmx2g")
                         .upWithin(Duration.ofMinutes(10))
