@@ -158,6 +158,7 @@ public final class CataloguePlugin {
         safeguards.watch(Safeguard.JOURNAL, failover::journalFailure);
         safeguards.watch(Safeguard.LOG_COMPARISON, failover::logComparisonFailure);
         safeguards.watch(Safeguard.CHECKPOINT, guard::checkpointFailure);
+        safeguards.watch(Safeguard.PERSISTENT_STATE, guard::lostStateNote);
         safeguards.watch(Safeguard.THREAD_NAMES, retention::unknownThreadNote);
     }
 

@@ -15,12 +15,21 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
-/** A state directory on the broker's disk. */
+/**
+ * A state directory on the broker's disk. A directory that the broker may not enter, such as a new volume that belongs to root,
+ * counts as empty, so that tiering continues. However, the directory may have held a journal after all, so a file that turns up
+ * once the permissions are corrected is never replaced. It is left for the next start. Thread-safe.
+ */
 final class DiskStateDirectory implements StateDirectory {
 
     private final Path path;
     private final boolean isLogDirectory;
+
+    /** The files for which {@link #read} could not tell whether they exist. */
+    private final Set<String> unreachable = ConcurrentHashMap.newKeySet();
 
     DiskStateDirectory(Path path, Path logDirectory) {
         this.path = path;
@@ -35,7 +44,10 @@ final class DiskStateDirectory implements StateDirectory {
     @Override
     public Optional<List<String>> read(String name) throws IOException {
         Path file = path.resolve(name);
-        if (!Files.isDirectory(path) || Files.notExists(file)) {
+        if (!Files.exists(file)) {
+            if (!Files.notExists(file)) {
+                unreachable.add(name);
+            }
             return Optional.empty();
         }
         // Unlike Files.readAllLines, this tolerates the bytes that a torn write leaves.
@@ -50,6 +62,7 @@ final class DiskStateDirectory implements StateDirectory {
         if (!isLogDirectory) {
             create(path.toAbsolutePath());
         }
+        requireNoUnreadFile(name);
         Path next = path.resolve(name + ".tmp");
         try {
             writeAndSync(
@@ -70,6 +83,21 @@ final class DiskStateDirectory implements StateDirectory {
     @Override
     public void append(String name, List<String> lines) throws IOException {
         writeAndSync(path.resolve(name), lines, StandardOpenOption.APPEND);
+    }
+
+    private void requireNoUnreadFile(String name) throws IOException {
+        if (!unreachable.contains(name)) {
+            return;
+        }
+        Path file = path.resolve(name);
+        if (Files.exists(file)) {
+            throw new IOException(
+                    "the file could not be reached when the broker started; restart the broker to read it");
+        }
+        if (!Files.notExists(file)) {
+            throw new IOException("the broker cannot enter " + path);
+        }
+        unreachable.remove(name);
     }
 
     private static void create(Path directory) throws IOException {

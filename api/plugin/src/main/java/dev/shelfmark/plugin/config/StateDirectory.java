@@ -11,7 +11,7 @@ public interface StateDirectory {
     /** Returns where the files are. */
     Path path();
 
-    /** Returns the lines of a file, or empty if there is none. */
+    /** Returns the lines of a file, or empty if there is none or if the directory cannot be entered. */
     Optional<List<String>> read(String name) throws IOException;
 
     /** Replaces a file atomically and durably, so a crash leaves the old or the new one. */

@@ -324,6 +324,11 @@ public final class CatalogueGuard {
         return checkpoints.writeFailure();
     }
 
+    /** Returns a note if the state directory has not survived the last restart. Only for the polling thread. */
+    public Optional<String> lostStateNote() {
+        return identity.lostStateNote();
+    }
+
     /** Whether another process may be working as this broker, so that this process must not write a heartbeat. */
     public boolean isContested() {
         return duplicates.isContested();

@@ -5,6 +5,7 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.cluster.CoordinationState;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -55,9 +56,16 @@ final class Checkpoints {
             super(
                     "the file " + file
                             + ", in which this broker records what it has seen of the catalogue, cannot be used: "
-                            + cause.getMessage()
-                            + ". Make sure that the database was not restored to an earlier state, and then remove the file",
+                            + causeAndCure(cause),
                     cause);
+        }
+
+        private static String causeAndCure(Exception cause) {
+            if (cause instanceof AccessDeniedException) {
+                return "the broker's user may not read it. Correct the file's owner or permissions";
+            }
+            return cause.getMessage()
+                    + ". Make sure that the database was not restored to an earlier state, and then remove the file";
         }
     }
 
@@ -176,10 +184,11 @@ final class Checkpoints {
     }
 
     private void report(String cause) {
-        if (writeFailure == null) {
-            writeFailure = "the checkpoint " + file.path() + " cannot be written (" + cause
-                    + "), so after a restart this broker may not notice that the database was restored to an earlier time."
-                    + " The broker keeps trying; check the disk, its free space and the directory's permissions";
+        boolean isNew = writeFailure == null;
+        writeFailure = "the checkpoint " + file.path() + " cannot be written (" + cause
+                + "), so after a restart this broker may not notice that the database was restored to an earlier time."
+                + " The broker keeps trying; check the disk, its free space and the directory's permissions";
+        if (isNew) {
             LOG.warn("Cluster {}: {}", clusterId, writeFailure);
         }
     }

@@ -21,6 +21,7 @@ final class IdentityCheck {
     private final DuplicateBrokerGuard duplicates;
     private final NewAddressCheck newAddress;
     private boolean hasCheckedDisks;
+    private @Nullable String lostState;
 
     /** The checkpoint that was found to be an older copy. It stays refused, even if a failover lowers the counter again. */
     private @Nullable CatalogueCheckpoint olderCheckpoint;
@@ -65,14 +66,22 @@ final class IdentityCheck {
             return Optional.of(refusal(Refusal.Kind.OLDER_DISKS, now, reason));
         }
         if (seen == null && stored > 0) {
+            lostState = "the checkpoint " + checkpoints.path() + " was missing when this broker started, although the"
+                    + " broker has used the catalogue before. That is normal for new disks. Otherwise, make sure that the"
+                    + " directory survives a restart, and that the order of log.dirs has not changed";
             LOG.warn(
-                    "Cluster {}: the database knows broker {}, but its checkpoint is not in the state directory. That is"
-                            + " normal for new disks. Otherwise check the order of log.dirs, and run 'shelfmark check' with the brokers and the bucket, because this broker may not notice that the database has gone back to an earlier state",
+                    "Cluster {}: {}. Run 'shelfmark check' with the brokers and the bucket, because this broker may not"
+                            + " have noticed that the database has gone back to an earlier state",
                     broker.clusterId(),
-                    id);
+                    lostState);
         }
         hasCheckedDisks = true;
         return Optional.empty();
+    }
+
+    /** Returns a note if this process has started without the files of an earlier one. */
+    Optional<String> lostStateNote() {
+        return Optional.ofNullable(lostState);
     }
 
     private Optional<Refusal> duplicateBroker(Observation now) {

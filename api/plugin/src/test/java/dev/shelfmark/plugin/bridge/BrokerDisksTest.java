@@ -5,12 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.CatalogueRemoteLogMetadataManager;
 import dev.shelfmark.Plugins;
+import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.Retention;
+import dev.shelfmark.store.StoreListener;
+import dev.shelfmark.store.cluster.BrokerRecord;
+import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.Safeguard;
+import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -117,6 +124,37 @@ class BrokerDisksTest {
         awaitJournalIn("shelfmark/state");
         server.down = false;
         Awaitility.await().atMost(SOON).until(() -> reasonsFor(Safeguard.JOURNAL), String::isEmpty);
+    }
+
+    /** A link to itself stands in for missing permissions, which do not stop a test that runs as root. */
+    @Test
+    void aJournalThatCouldNotBeReachedAtTheStartIsNotReplaced() throws IOException {
+        Path volume = Files.createSymbolicLink(disks.resolve("volume"), disks.resolve("volume"));
+        Path earlier = Files.createDirectories(disks.resolve("earlier/state"));
+        Files.writeString(earlier.resolve(JOURNAL), "of the last process");
+        start("volume/state");
+        Awaitility.await().atMost(SOON).until(() -> reasonsFor(Safeguard.JOURNAL), why -> why.contains(JOURNAL));
+
+        Path corrected = Files.createSymbolicLink(disks.resolve("corrected"), earlier.getParent());
+        Files.move(corrected, volume, StandardCopyOption.ATOMIC_MOVE);
+
+        Awaitility.await().atMost(SOON).until(() -> reasonsFor(Safeguard.JOURNAL), why -> why.contains("restart"));
+        Awaitility.await().atMost(SOON).until(() -> reasonsFor(Safeguard.CHECKPOINT), String::isEmpty);
+        assertThat(earlier.resolve(JOURNAL)).hasContent("of the last process");
+    }
+
+    @Test
+    void aKnownBrokerWithoutItsFilesGetsANote() {
+        try (CatalogueStore store = new InMemoryCatalogueStore(server.database, Retention.NONE, StoreListener.NONE)) {
+            store.initCatalogueId(cluster, "catalogue");
+            store.putBrokerRecord(cluster, new BrokerRecord(1, 5, BrokerStatus.of("catalogue")));
+        }
+
+        start("empty");
+
+        Awaitility.await()
+                .atMost(SOON)
+                .until(() -> reasonsFor(Safeguard.PERSISTENT_STATE), why -> why.contains("survives a restart"));
     }
 
     @Test

@@ -17,6 +17,8 @@ public enum Safeguard {
     LOG_COMPARISON,
     /** The checkpoint file, by which a restarted broker detects an older or another catalogue. */
     CHECKPOINT,
+    /** The journal and the checkpoint have survived the broker's last restart. */
+    PERSISTENT_STATE,
     /** The broker recognises Kafka's threads by their names, and so knows which task a call belongs to. */
     THREAD_NAMES,
     /** The broker runs a version of Kafka that this release was tested with. */

@@ -69,7 +69,7 @@ public final class BrokerSafeguards {
         return switch (safeguard) {
             case JOURNAL, CHECKPOINT -> Level.ERROR;
             case LOG_COMPARISON, THREAD_NAMES, DURABLE_COMMITS, STATEMENT_TIMEOUT, UNKNOWN -> Level.WARNING;
-            case TESTED_KAFKA, LEAST_PRIVILEGE -> Level.NOTE;
+            case PERSISTENT_STATE, TESTED_KAFKA, LEAST_PRIVILEGE -> Level.NOTE;
         };
     }
 }
