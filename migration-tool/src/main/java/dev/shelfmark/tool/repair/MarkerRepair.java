@@ -24,8 +24,8 @@ import org.apache.kafka.common.acl.AclOperation;
  */
 record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait brokerWait) {
 
-    /** Heartbeats are a minute apart, and the usual wait for the brokers is 30 seconds. */
-    private static final int HEARTBEAT_WAITS = 3;
+    /** Heartbeats are one to two minutes apart, and the default of {@code --wait} is 30 seconds. */
+    private static final int HEARTBEAT_WAITS = 5;
 
     /** Says what {@link #apply} would do. Returns false if the marker could not be examined. */
     boolean preview() {
@@ -107,7 +107,7 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
             throw CommandException.refused("the cutover marker is still missing, because the brokers "
                     + brokersOffCatalogue(cluster, brokers, earlier)
                     + " have not confirmed that they use the catalogue. If one of them runs Kafka's own manager, it can delete"
-                    + " tiered data, so stop it now. Then run this command again");
+                    + " tiered data, so stop it now. Otherwise, run this command again with a longer --wait");
         }
     }
 

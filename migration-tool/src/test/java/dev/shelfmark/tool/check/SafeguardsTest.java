@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -166,7 +167,7 @@ final class SafeguardsTest extends TieredCluster {
             case JOURNAL, CHECKPOINT -> FindingCause.UNPROTECTED_BROKER;
             case LOG_COMPARISON, THREAD_NAMES, DURABLE_COMMITS, STATEMENT_TIMEOUT, UNKNOWN ->
                 FindingCause.DEGRADED_BROKER;
-            case TESTED_KAFKA, LEAST_PRIVILEGE -> null;
+            case PERSISTENT_STATE, TESTED_KAFKA, LEAST_PRIVILEGE -> null;
         };
         return new Row(
                 safeguard.name(),
@@ -285,15 +286,27 @@ final class SafeguardsTest extends TieredCluster {
         assertThat(repair(" --yes").exits(1).err()).contains("could not be examined");
     }
 
-    @Test
-    void aRecoveredCatalogueThatHasForgottenItsImportGetsANote() {
+    /** The next change of the record, such as a new marker, makes a reconciled catalogue an ordinary one. */
+    @ParameterizedTest
+    @CsvSource({"RECONCILED, NOT_CONFIGURED", "ORDINARY, NOT_CONFIGURED", "REGISTERED_AS_NEW, FINE"})
+    void aCatalogueThatMayHaveForgottenItsImportGetsANote(CatalogueCondition condition, MarkerStatus.Kind expected) {
         String other = "recovered";
-        shell.cluster(
-                new ClusterRecord(other, ClusterState.READY, 1, MONTH_AGO, "bob", "", CatalogueCondition.RECONCILED));
+        shell.cluster(new ClusterRecord(other, ClusterState.READY, 1, MONTH_AGO, "bob", "", condition));
         shell.brokers.deleteMetadataTopic();
 
         assertThat(MarkerStatus.readInAnyState(shell.provider.administration(), other, shell.brokers))
-                .returns(MarkerStatus.Kind.NOT_CONFIGURED, MarkerStatus::kind);
+                .returns(expected, MarkerStatus::kind);
+    }
+
+    /** After a rollback a restarted broker does not register, so its registration still says that it has shut down. */
+    @Test
+    void theSafeguardsOfABrokerOnTheBridgeAreShownAfterARestart() {
+        shell.cluster(new ClusterRecord(Shell.CLUSTER, ClusterState.BRIDGED, 3, MONTH_AGO, "bob", ""));
+        shell.store().putRegistration(Shell.CLUSTER, 1, BrokerRegistration.stopped(""));
+
+        report(1, Shell.NOW, Map.of(Safeguard.JOURNAL, REASON));
+
+        assertThat(warningsOfState()).contains("broker 1: " + REASON);
     }
 
     @Test
@@ -350,7 +363,9 @@ final class SafeguardsTest extends TieredCluster {
                         broker,
                         "a start",
                         ++beats,
-                        BrokerHeartbeat.Mode.CATALOGUE,
+                        record().state() == ClusterState.BRIDGED
+                                ? BrokerHeartbeat.Mode.BRIDGE
+                                : BrokerHeartbeat.Mode.CATALOGUE,
                         version,
                         record().state(),
                         record().revision(),

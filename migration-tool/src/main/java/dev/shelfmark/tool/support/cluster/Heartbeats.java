@@ -70,8 +70,10 @@ public final class Heartbeats {
                 .map(BrokerRecord::brokerId)
                 .collect(Collectors.toSet());
         Instant since = storeTime(administration, now).minus(age);
+        // A broker on the bridge does not register, so its registration may be that of an earlier process.
         return administration.heartbeats(clusterId).stream()
-                .filter(beat -> beat.at().isAfter(since) && !stopped.contains(beat.brokerId()))
+                .filter(beat -> beat.at().isAfter(since))
+                .filter(beat -> beat.mode() == BrokerHeartbeat.Mode.BRIDGE || !stopped.contains(beat.brokerId()))
                 .toList();
     }
 

@@ -2,7 +2,6 @@ package dev.shelfmark.tool.support.cluster;
 
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.StoreAdministration;
-import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.support.console.Formats;
@@ -84,15 +83,15 @@ public record MarkerStatus(Kind kind, String text) {
                 return byHistory(administration, clusterId, lacks("Describe"), FINE);
             }
             // A catalogue that was rebuilt from the bucket no longer knows that it was once imported.
-            boolean wasRecovered = administration
+            boolean hasAlwaysUsedCatalogue = administration
                     .cluster(clusterId)
-                    .filter(cluster -> cluster.condition() == CatalogueCondition.RECONCILED)
-                    .isPresent();
+                    .map(ClusterRecord::registeredAsNew)
+                    .orElse(true);
             return byHistory(
                     administration,
                     clusterId,
                     missing("the topic " + MetadataTopic.NAME + " was deleted"),
-                    wasRecovered ? HISTORY_LOST : FINE);
+                    hasAlwaysUsedCatalogue ? FINE : HISTORY_LOST);
         } catch (CommandException e) {
             return unreadable(String.valueOf(e.getMessage()));
         }
