@@ -99,7 +99,7 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
      */
     private void requireAllBrokersOnCatalogue(ClusterRecord cluster, Brokers brokers) {
         Set<BrokerHeartbeat> earlier = Set.copyOf(administration().heartbeats(clusterId()));
-        session.print("waiting for the next heartbeat of each broker, which can take a minute");
+        session.print("waiting for the next heartbeat of each broker, which can take a minute or two");
         BrokerWait forHeartbeats =
                 new BrokerWait(brokerWait.limit().multipliedBy(HEARTBEAT_WAITS), brokerWait.checkCancelled());
         if (!forHeartbeats.until(

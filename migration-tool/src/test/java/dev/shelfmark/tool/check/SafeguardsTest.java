@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.check;
 
+import dev.shelfmark.tool.support.cluster.Heartbeats;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.admin.BulkLoader;
@@ -307,6 +308,17 @@ final class SafeguardsTest extends TieredCluster {
         report(1, Shell.NOW, Map.of(Safeguard.JOURNAL, REASON));
 
         assertThat(warningsOfState()).contains("broker 1: " + REASON);
+    }
+
+    @Test
+    void aBrokerThatWasRemovedAfterARollbackIsNotForeign() {
+        shell.cluster(new ClusterRecord(Shell.CLUSTER, ClusterState.BRIDGED, 3, MONTH_AGO, "bob", ""));
+        report(9, Shell.NOW, Map.of());
+        assertThat(Heartbeats.foreignBrokers(shell.provider.administration(), shell.brokers, Shell.NOW)).containsExactly(9);
+
+        shell.store().putRegistration(Shell.CLUSTER, 9, BrokerRegistration.stopped(""));
+
+        assertThat(Heartbeats.foreignBrokers(shell.provider.administration(), shell.brokers, Shell.NOW)).isEmpty();
     }
 
     @Test

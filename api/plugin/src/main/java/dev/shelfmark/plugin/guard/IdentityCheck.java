@@ -66,7 +66,7 @@ final class IdentityCheck {
             return Optional.of(refusal(Refusal.Kind.OLDER_DISKS, now, reason));
         }
         if (seen == null && stored > 0) {
-            lostState = "the checkpoint " + checkpoints.path() + " was missing when this broker started, although the"
+            lostState = "the checkpoint " + checkpoints.path() + " was not found when this broker started, although the"
                     + " broker has used the catalogue before. That is normal for new disks. Otherwise, make sure that the"
                     + " directory survives a restart, and that the order of log.dirs has not changed";
             LOG.warn(

@@ -44,9 +44,10 @@ public final class Heartbeats {
      */
     public static List<Integer> foreignBrokers(StoreAdministration administration, Brokers brokers, Instant now) {
         Set<Integer> registered = brokers.registeredBrokers().keySet();
-        List<Integer> unlisted = activeWithin(RECENT, administration, brokers.clusterId(), now).stream()
+        Set<Integer> stopped = stoppedBrokers(administration, brokers.clusterId());
+        List<Integer> unlisted = writtenWithin(RECENT, administration, brokers.clusterId(), now).stream()
                 .map(BrokerHeartbeat::brokerId)
-                .filter(id -> !registered.contains(id))
+                .filter(id -> !registered.contains(id) && !stopped.contains(id))
                 .toList();
         if (unlisted.isEmpty()) {
             return unlisted;
@@ -56,24 +57,31 @@ public final class Heartbeats {
         return unlisted.stream().filter(id -> !known.contains(id)).toList();
     }
 
-    /** Returns the last heartbeats of the brokers that are neither silent nor shut down. */
+    /**
+     * Returns the last heartbeats of the brokers that are neither silent nor shut down. A broker on the bridge counts until it
+     * is silent: it does not register, so a registration that says "stopped" may be that of an earlier process.
+     */
     public static List<BrokerHeartbeat> ofRunningBrokers(
             StoreAdministration administration, String clusterId, Instant now) {
-        return activeWithin(SILENT, administration, clusterId, now);
+        Set<Integer> stopped = stoppedBrokers(administration, clusterId);
+        return writtenWithin(SILENT, administration, clusterId, now).stream()
+                .filter(beat -> beat.mode() == BrokerHeartbeat.Mode.BRIDGE || !stopped.contains(beat.brokerId()))
+                .toList();
     }
 
-    private static List<BrokerHeartbeat> activeWithin(
-            Duration age, StoreAdministration administration, String clusterId, Instant now) {
-        Set<Integer> stopped = Refusals.readableCoordination(administration, clusterId).stream()
+    private static Set<Integer> stoppedBrokers(StoreAdministration administration, String clusterId) {
+        return Refusals.readableCoordination(administration, clusterId).stream()
                 .flatMap(coordination -> coordination.brokers().stream())
                 .filter(broker -> broker.registration().state() == BrokerRegistration.State.STOPPED)
                 .map(BrokerRecord::brokerId)
                 .collect(Collectors.toSet());
+    }
+
+    private static List<BrokerHeartbeat> writtenWithin(
+            Duration age, StoreAdministration administration, String clusterId, Instant now) {
         Instant since = storeTime(administration, now).minus(age);
-        // A broker on the bridge does not register, so its registration may be that of an earlier process.
         return administration.heartbeats(clusterId).stream()
                 .filter(beat -> beat.at().isAfter(since))
-                .filter(beat -> beat.mode() == BrokerHeartbeat.Mode.BRIDGE || !stopped.contains(beat.brokerId()))
                 .toList();
     }
 

@@ -39,7 +39,7 @@ public record MarkerStatus(Kind kind, String text) {
 
     private static final MarkerStatus HISTORY_LOST = new MarkerStatus(
             Kind.NOT_CONFIGURED,
-            "there is no cutover marker, and the recovered catalogue does not say whether the cluster needs one. If the"
+            "there is no cutover marker, and the catalogue does not say whether the cluster needs one. If the"
                     + " brokers have ever used Kafka's own manager, see docs/guides/migration.md#the-cutover-marker");
 
     /** Whether the marker has to stand in this state. A rollback writes after the marker, and finally deletes it. */
