@@ -1,5 +1,9 @@
 package dev.shelfmark.tool.repair;
 
+import org.apache.kafka.common.TopicPartition;
+import dev.shelfmark.tool.support.cluster.Actor;
+import dev.shelfmark.tool.support.kafka.MemoryBrokers;
+import dev.shelfmark.kafka.KafkaMapping;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,6 +16,7 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.check.FindingCause;
 import dev.shelfmark.tool.check.TieredCluster;
 import java.io.IOException;
@@ -293,6 +298,77 @@ final class CleanCommandTest extends TieredCluster {
 
         assertThat(clean(" --yes").exits(1).err()).contains("OUTDATED_ROWS");
         assertThat(exists(orphan)).isTrue();
+    }
+
+    @Test
+    void damageInALaterPartitionIsFoundBeforeAnythingIsDeleted() {
+        AuditFixture later = AuditFixture.of(shell.store(), TOPIC, 8);
+        later.put(upload(later, segment(0, 99)));
+        clean("").exits(0);
+        later.headOf(5, 99, Map.of());
+
+        assertThat(clean(" --yes").exits(1).err()).contains("OUTDATED_ROWS");
+        assertThat(exists(orphan)).isTrue();
+    }
+
+    @Test
+    void noPlanIsMadeFromACatalogueThatBrokersRefuse() {
+        brokerRefuses();
+
+        assertThat(clean("").exits(1).err()).contains("no object may be deleted");
+        assertThat(directory.resolve("plan")).doesNotExist();
+    }
+
+    @Test
+    void anOldCopyOfTheBucketIsNotCleaned() {
+        clean("").exits(0);
+        row(segment(300, 399));
+
+        assertThat(clean(" --yes").exits(1).err()).contains("lacks the newest", "old copy");
+        assertThat(exists(orphan)).isTrue();
+    }
+
+    @Test
+    void aSegmentBeyondTheEndOfTheLogIsDeletedOnlyIfNamed() {
+        SegmentRecord beyond = upload(segment(400, 499));
+        shell.brokers.logRanges.put(new TopicPartition(TOPIC, 7), new LogRange(100, 2, 300));
+
+        planAndApply("");
+        assertThat(List.of(orphan, beyond)).filteredOn(this::exists).containsExactly(beyond);
+        planAndApply(" --include OUTSIDE_LOG");
+        assertThat(exists(beyond)).isFalse();
+    }
+
+    @Test
+    void objectsOfAnUntieredTopicAreOrphansOnlyIfTheyHadARow() {
+        AuditFixture local = AuditFixture.of(shell.store(), "local", 0);
+        shell.brokers.topics.put(
+                KafkaMapping.uuid(local.key().topicId()), MemoryBrokers.tiered("local", "remote.storage.enable=false"));
+        SegmentRecord ours = upload(local, segment(0, 99), "log");
+        local.put(in(DELETE_SEGMENT_FINISHED, ours));
+        SegmentRecord ofACopy = upload(local, segment(100, 199));
+
+        planAndApply("");
+
+        assertThat(object(local, ours, "log")).doesNotExist();
+        assertThat(object(local, ofACopy, "log")).exists();
+    }
+
+    /** The offsets of such a placeholder are below the log start offset, but they mean nothing. */
+    @Test
+    void aRowWithoutASizeDoesNotProveThatItsObjectsHaveExpired() {
+        SegmentRecord damaged = upload(segment(300, 399));
+        write(object(orders, damaged, "rsm-manifest"), new byte[0], MONTH_AGO);
+        row(SegmentRecord.builder(damaged.segmentId(), 0, 0, LeaderEpochs.of(0, 0))
+                .state(DELETE_SEGMENT_FINISHED)
+                .brokerId(Actor.REPAIR)
+                .eventTimestampMs(MONTH_AGO.toEpochMilli())
+                .sizeInBytes(0)
+                .build());
+
+        planAndApply("");
+
+        assertThat(exists(damaged)).isTrue();
     }
 
     @Test
