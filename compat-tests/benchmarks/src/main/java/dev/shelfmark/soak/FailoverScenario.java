@@ -73,8 +73,9 @@ final class FailoverScenario implements Scenario {
         this.random = new Random(seed);
     }
 
-    /** Has the one setting that docs/guides/postgresql.md advises. */
+    /** Has the one setting that docs/guides/postgresql.md advises, and gives the role the limit that roles.sql would. */
     private static PgBouncer startPooler(LocalPostgres server) {
+        server.execute(JdbcCatalogue.DATABASE, "alter role broker set statement_timeout = '20s'");
         return new PgBouncer(
                 server, PgBouncer.Mode.TRANSACTION, Map.of("broker", server.password()), "query_wait_timeout = 20");
     }

@@ -102,9 +102,9 @@ class DamagedTopicBrokerTest {
                                     bucket(),
                                     "--aiven-custom-metadata",
                                     "REMOTE_SIZE,OBJECT_KEY")
-                            .exits(0)
+                            .exits(1)
                             .output())
-                    .contains("is ready");
+                    .contains("is ready", "the cutover marker could not be examined", "#replace-the-topic");
             tierMore();
         }
 

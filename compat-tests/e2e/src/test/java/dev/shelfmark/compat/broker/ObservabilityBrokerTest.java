@@ -1,5 +1,7 @@
 package dev.shelfmark.compat.broker;
 
+import java.util.stream.Stream;
+import java.util.function.Predicate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -212,11 +214,9 @@ final class ObservabilityBrokerTest {
                                 Events.added(UUID.randomUUID(), 0, 9, LONG_AGO)));
         writeGap(single);
         Path file = directory.resolve("shelfmark.prom");
-        ShelfmarkCommand.in(
-                        directory,
-                        single.catalogue().auditorSettings(),
-                        single.cluster().bootstrapServers())
-                .ask("check", "--metrics", file.toString())
+        ShelfmarkCommand command = ShelfmarkCommand.in(
+                directory, single.catalogue().auditorSettings(), single.cluster().bootstrapServers());
+        command.ask("check", "--metrics", file.toString())
                 .exits(1);
         String written = Files.readString(file);
         assertThat(written)
@@ -224,6 +224,17 @@ final class ObservabilityBrokerTest {
                         + "\",kind=\"STALLED_UPLOAD\",severity=\"error\"} 1\n")
                 .contains("shelfmark_oldest_finding_timestamp_seconds{cluster=\"" + cluster
                         + "\",kind=\"STALLED_UPLOAD\",severity=\"error\"} " + LONG_AGO / 1000 + "\n");
-        return written;
+        return withLeftovers(written, command);
+    }
+
+    /** Adds the finding that only a check with brokers has: they know neither of the made-up topics, whose segments have leaked. */
+    private String withLeftovers(String metrics, ShelfmarkCommand command) throws IOException {
+        Path file = directory.resolve("with-brokers.prom");
+        command.run("check", "--metrics", file.toString()).exits(1);
+        Predicate<String> isLeftover = line -> line.contains("kind=\"LEFTOVER_SEGMENT\"");
+        return Stream.concat(
+                        metrics.lines().filter(isLeftover.negate()),
+                        Files.readAllLines(file).stream().filter(isLeftover))
+                .collect(Collectors.joining("\n", "", "\n"));
     }
 }
