@@ -22,6 +22,7 @@ import dev.shelfmark.tool.repair.RepairCommand;
 import dev.shelfmark.tool.restore.BackupCommand;
 import dev.shelfmark.tool.restore.RestoreCommand;
 import dev.shelfmark.tool.support.cli.ConfigOption;
+import dev.shelfmark.tool.support.cli.OperatingSystemUser;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cli.TopicCopy;
 import dev.shelfmark.tool.support.console.Durations;
@@ -160,7 +161,7 @@ public final class Shelfmark implements Callable<Integer>, ToolContext.Root, Top
                 connection -> new KafkaBrokers(connection, new EscapingWriter(err)::println),
                 Clock.systemUTC(),
                 System.getenv(),
-                System.getProperty("user.name", "unknown"),
+                OperatingSystemUser.name(),
                 Boolean.getBoolean("shelfmark.terminal"),
                 stop,
                 keyboard());

@@ -222,7 +222,7 @@ record Failure(Kind kind, String code) {
         if (mayBeApplied && kind != Kind.INVALID) {
             return new StoreException.OutcomeUnknown(
                     call.table().withAddress() + ": no clear answer (" + code + " for the " + call.about() + ") after "
-                            + attempts + " attempts; the outcome is unknown",
+                            + count(attempts) + "; the outcome is unknown",
                     cause);
         }
         String message = call.table().withAddress() + ": " + explain(call, attempts, cause);
@@ -239,9 +239,13 @@ record Failure(Kind kind, String code) {
         };
     }
 
+    private static String count(int attempts) {
+        return attempts + (attempts == 1 ? " attempt" : " attempts");
+    }
+
     private String explain(Call call, int attempts, Throwable cause) {
         String what = code + " for the " + call.about();
-        String tried = what + ") after " + attempts + " attempts";
+        String tried = what + ") after " + count(attempts);
         return switch (kind) {
             case BUSY -> "busy (" + tried + "; if it persists, check the table's throttling metrics and limits";
             case NOT_READY -> "not ready (" + tried + "; run the command again to continue";

@@ -129,12 +129,14 @@ public final class CheckCommand extends ToolCommand {
                     .forEach(note -> err().println("note: " + checker.sources().clusterId() + ": " + note));
         }
         if (!options.bucket.given()) {
-            err().println("note: did not look for missing or orphaned objects, because no bucket is"
-                    + " configured (--bucket)");
+            err().println("note: did not look for missing or orphaned objects, because "
+                    + (options.bucket.isNone() ? "the bucket is set to 'none'" : "no bucket is configured")
+                    + " (--bucket)");
         }
         if (options.brokers.connection().isEmpty()) {
-            err().println("note: did not compare the rows with the brokers' logs, because no brokers are"
-                    + " configured (--bootstrap-server)"
+            err().println("note: did not compare the rows with the brokers' logs, because "
+                    + (options.brokers.isNone() ? "the brokers are set to 'none'" : "no brokers are configured")
+                    + " (--bootstrap-server)"
                     + (options.bucket.given()
                             ? ". Objects before a partition's first row are assumed to have expired"
                             : ""));

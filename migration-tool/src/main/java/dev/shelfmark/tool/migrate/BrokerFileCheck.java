@@ -106,7 +106,8 @@ final class BrokerFileCheck {
                 .map(topic -> Integer.toString(topic.partitions().size()))
                 .filter(actual -> !actual.equals(expected))
                 .ifPresent(actual -> wrong(
-                        "Kafka's own manager expects " + expected + " partitions in " + MetadataTopic.NAME
+                        "Kafka's own manager expects " + expected
+                                + (expected.equals("1") ? " partition in " : " partitions in ") + MetadataTopic.NAME
                                 + ", which has " + actual,
                         "Set " + file.prefix() + PARTITIONS + "=" + actual));
         boolean hasAddress = file.prefixed().keySet().stream().anyMatch(key -> key.endsWith(".bootstrap.servers"));

@@ -11,14 +11,17 @@ import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
 import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.support.cluster.DeletionMarks;
+import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicIdPartition;
@@ -35,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * everything up to that cutover marker. So Kafka's own manager never reads a part of an export, nor what an earlier one left.
  */
 final class Rollback implements Switchover.Work {
-    private static final int MOST_PASSES = 4;
+    private static final int MOST_EXPORTS = 4;
 
     /** How long a permission to write counts, so that a process that was suspended asks again. */
     private static final Duration PERMISSION = Duration.ofMillis(200);
@@ -45,7 +48,10 @@ final class Rollback implements Switchover.Work {
     private final Map<Integer, Long> afterFence;
     private Map<Integer, Long> compared = Map.of();
     private Deadline permitted = Deadline.in(Duration.ZERO);
-    private boolean complete;
+
+    /** The partitions that the latest export had to write, or that changed during it. They are compared the next time. */
+    private final Set<TopicIdPartition> uncompared = new HashSet<>();
+
     private boolean lifted;
 
     Rollback(Migration run, Map<Integer, Long> afterFence) {
@@ -58,10 +64,10 @@ final class Rollback implements Switchover.Work {
         Rollback work = new Rollback(run, run.topic.putMarkers());
         run.progress.line("writing the catalogue to the topic");
         work.exportAndCompare(work.verification());
-        // The second pass writes what came during the first, and shows differences early.
+        // The second export adds what brokers wrote during the first, and shows differences early.
         Verification verification = work.verification();
         work.exportAndCompare(verification);
-        work.report("compared while brokers are still writing: ", verification);
+        work.reportEarlyComparison(verification);
         return work;
     }
 
@@ -78,7 +84,7 @@ final class Rollback implements Switchover.Work {
 
     @Override
     public void finish() {
-        for (int pass = 1; pass <= MOST_PASSES; pass++) {
+        for (int export = 1; export <= MOST_EXPORTS; export++) {
             Verification verification = verification();
             if (exportAndCompare(verification)) {
                 report("verified: ", verification);
@@ -139,7 +145,7 @@ final class Rollback implements Switchover.Work {
                     .computeIfAbsent(topic.partitionOf(partition), unused -> new ArrayList<>())
                     .add(partition);
         }
-        complete = true;
+        uncompared.clear();
         permitted = Deadline.in(Duration.ZERO);
         run.kafka.write(writer -> verification.replay(topic, (caches, target) -> {
             List<TopicIdPartition> changed =
@@ -150,11 +156,11 @@ final class Rollback implements Switchover.Work {
                                 target,
                                 missing(partition, catalogue, exists, caches.remove(partition), verification));
                     });
-            complete &= changed.isEmpty();
+            uncompared.addAll(changed);
             // Records that wait could be sent long after the state was last checked.
             writer.flush();
         }));
-        return complete;
+        return uncompared.isEmpty();
     }
 
     /** The topic has no such mark, and no broker writes to the catalogue while a rollback drains. */
@@ -165,7 +171,7 @@ final class Rollback implements Switchover.Work {
             if (run.state.record().state() == ClusterState.DRAINING_TO_BRIDGED) {
                 throw e;
             }
-            // Until the drain, a broker may be writing the same rows. No pass is complete while the mark is there.
+            // Until the drain, a broker may be writing the same rows. No export is complete while the mark is there.
             run.progress.line(
                     "partition " + partition.key() + " is being deleted, and will be handled later: " + e.getMessage());
         }
@@ -184,8 +190,8 @@ final class Rollback implements Switchover.Work {
             Verification verification) {
         PartitionHead head = catalogue.head();
         if (DeletionMark.isOn(head)) {
-            // The next pass lifts it.
-            complete = false;
+            // The next export lifts the mark.
+            uncompared.add(partition);
             return List.of();
         }
         if (cache == null && head.liveSegments() == 0 && !exists) {
@@ -197,7 +203,7 @@ final class Rollback implements Switchover.Work {
         if (cache != null && missing.isEmpty()) {
             verification.compare(cache, partition, catalogue);
         } else if (!missing.isEmpty() || head.liveSegments() > 0) {
-            complete = false;
+            uncompared.add(partition);
         }
         return missing;
     }
@@ -212,6 +218,17 @@ final class Rollback implements Switchover.Work {
                 run.state.requireUnchangedRecord();
             }
             writer.accept(target, serde.serialize(event));
+        }
+    }
+
+    /** On a busy cluster, every partition may have changed since the first export. {@link #finish} compares them all. */
+    private void reportEarlyComparison(Verification verification) {
+        if (verification.hasCompared() || uncompared.isEmpty()) {
+            report("compared while brokers are still writing: ", verification);
+        }
+        if (!uncompared.isEmpty()) {
+            run.progress.line(Formats.count(uncompared.size(), "partition")
+                    + " changed during the export, and will be compared when uploads pause");
         }
     }
 

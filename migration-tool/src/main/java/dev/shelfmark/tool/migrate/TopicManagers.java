@@ -5,6 +5,7 @@ import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerHeartbeat.Mode;
 import dev.shelfmark.store.cluster.TopicManagerStatus;
 import dev.shelfmark.tool.support.cluster.Heartbeats;
+import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.time.Duration;
@@ -65,7 +66,8 @@ final class TopicManagers {
             case NOT_ENOUGH_HEAP -> "Increase the broker's heap to the size given in its log" + restart;
             case NO_TOPIC -> "If the cluster is ready, create the topic with --create-topic PARTITIONS";
             case WRONG_PARTITION_COUNT ->
-                "The topic has " + run.topic.describe().partitions().size() + " partitions. Set " + SETTINGS
+                "The topic has "
+                        + Formats.count(run.topic.describe().partitions().size(), "partition") + ". Set " + SETTINGS
                         + "topic.num.partitions (50 by default) to that number" + restart;
         };
     }

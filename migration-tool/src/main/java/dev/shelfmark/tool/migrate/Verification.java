@@ -5,6 +5,7 @@ import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.MetadataReader;
 import dev.shelfmark.tool.support.kafka.MetadataRecord;
@@ -15,7 +16,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the catalogue with Kafka's own cache, which it rebuilds from the metadata topic, one metadata partition at a
- * time. It changes nothing, and collects the results of one pass over the topic.
+ * time. It changes nothing, and collects the results of one reading of the topic.
  */
 final class Verification {
     private final Migration run;
@@ -118,7 +118,10 @@ final class Verification {
     }
 
     private void recordWithoutEvents(PartitionKey key, String topicName, long segments) {
-        different.put(key, topicName + "-" + key.partition() + ", which has " + segments + " segments but no events");
+        different.put(
+                key,
+                topicName + "-" + key.partition() + ", which has " + Formats.count(segments, "segment")
+                        + " but no events");
     }
 
     /** Reads the topic, and passes on Kafka's caches of each metadata partition with that partition's number. */
@@ -183,19 +186,24 @@ final class Verification {
     String result(String nextStep) {
         if (!different.isEmpty()) {
             throw CommandException.refused(
-                    "the catalogue differs from Kafka's cache in " + different.size() + " partitions, for example "
-                            + different.values().iterator().next() + ". " + nextStep);
+                    "the catalogue differs from Kafka's cache in " + Formats.count(different.size(), "partition")
+                            + ", for example " + different.values().iterator().next() + ". " + nextStep);
         }
-        String result =
-                String.format(Locale.ROOT, "%,d partitions match (%,d lookups compared)", partitions, questions);
+        String result = Formats.count(partitions, "partition") + (partitions == 1 ? " matches (" : " match (")
+                + Formats.count(questions, "lookup") + " compared)";
         return misplaced.isEmpty()
                 ? result
                 : result + ", except for " + misplaced.size()
                         + " with events in metadata partitions that Kafka does not read";
     }
 
+    /** Whether at least one partition has been compared. */
+    boolean hasCompared() {
+        return partitions > 0;
+    }
+
     /** Describes the lookups that only the catalogue answers, if there are any. */
     Optional<String> readHoles() {
-        return Optional.ofNullable(lastHole).map(hole -> holes + " lookups, for example " + hole);
+        return Optional.ofNullable(lastHole).map(hole -> Formats.count(holes, "lookup") + ", for example " + hole);
     }
 }

@@ -126,9 +126,7 @@ public final class RestoreFinishCommand extends ToolCommand {
         for (RetentionChange change : limiting) {
             RetentionChange.Expiry expiry = catalogue.forecast(plan.clusterId(), change);
             report(change.topic().name() + ": "
-                    + Planner.listSome(change.toSet().entrySet()) + " deletes at least "
-                    + Formats.count(expiry.segments()) + " of " + Formats.count(expiry.totalSegments(), "segment")
-                    + " (" + Formats.bytes(expiry.bytes()) + ") at once");
+                    + Planner.listSome(change.toSet().entrySet()) + " " + expiry.describe());
         }
         if (resumeRetention) {
             cluster.resumeRetention(changes);

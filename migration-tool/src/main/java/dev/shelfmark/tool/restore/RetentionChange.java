@@ -2,6 +2,7 @@ package dev.shelfmark.tool.restore;
 
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.support.cluster.RetentionLimits;
+import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -43,6 +44,18 @@ record RetentionChange(
 
     /** How much of some logs expires at once. It is a lower bound: Kafka also counts the bytes that are not tiered. */
     record Expiry(long segments, long bytes, long totalSegments) {
+        /** Completes a sentence that begins with the limits, such as "retention.ms=1000". */
+        String describe() {
+            if (totalSegments == 0) {
+                return "has no tiered segments to delete";
+            }
+
+            return segments == 0
+                    ? "is not exceeded yet by the " + Formats.count(totalSegments, "segment") + " in remote storage"
+                    : "deletes at least " + Formats.count(segments) + " of " + Formats.count(totalSegments, "segment")
+                            + " (" + Formats.bytes(bytes) + ") at once";
+        }
+
         static final Expiry NONE = new Expiry(0, 0, 0);
 
         Expiry plus(Expiry other) {

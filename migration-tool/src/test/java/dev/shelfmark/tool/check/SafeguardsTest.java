@@ -226,6 +226,11 @@ final class SafeguardsTest extends TieredCluster {
         assertThat(check().exits(0).err()).doesNotContain("note");
         assertThat(shell.runConfigured("check" + BROKERS).exits(0).err()).contains("no bucket is configured");
         assertThat(offline("check").exits(0).err()).contains("no brokers are configured");
+        assertThat(shell.runConfigured("check --bucket none --bootstrap-server none")
+                        .exits(0)
+                        .err())
+                .contains("the bucket is set to 'none'", "the brokers are set to 'none'")
+                .doesNotContain("configured");
     }
 
     @Test

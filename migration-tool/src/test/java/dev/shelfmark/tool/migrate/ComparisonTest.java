@@ -115,7 +115,7 @@ final class ComparisonTest {
             });
 
             assertThatThrownBy(catalogue::verify)
-                    .hasMessageContaining("in 1 partitions, for example orders-1, a segment");
+                    .hasMessageContaining("in 1 partition, for example orders-1, a segment");
             assertThatThrownBy(() -> rollbackPass(catalogue)).hasMessageContaining("other offsets, epochs or sizes");
         }
 
@@ -197,7 +197,7 @@ final class ComparisonTest {
             ofFirstPartition.compareAll(topic.upTo(2));
 
             assertThatThrownBy(() -> ofFirstPartition.result(""))
-                    .hasMessageContaining("in 1 partitions, for example orders-1, which has 0 segments but no events");
+                    .hasMessageContaining("in 1 partition, for example orders-1, which has 0 segments but no events");
         }
     }
 

@@ -276,7 +276,7 @@ class MigrateCommandTest extends MigratingCluster {
                 Shell.CLUSTER,
                 new TopicIdPartition(Uuid.randomUuid(), new TopicPartition("stranger", 4)));
 
-        assertThat(migrate().exits(1).err()).contains("stranger-4", "1 segments");
+        assertThat(migrate().exits(1).err()).contains("stranger-4", "1 segment but");
         assertUntouched();
     }
 

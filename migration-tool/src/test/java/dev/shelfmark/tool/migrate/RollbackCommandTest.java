@@ -8,6 +8,7 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.Refusal;
 import dev.shelfmark.store.cluster.TopicManagerStatus;
 import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.Tampering;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import java.io.IOException;
@@ -60,6 +61,20 @@ class RollbackCommandTest extends MigratingCluster {
         history.write(30);
         migrate().exits(0);
         assertThat(fenced()).hasSize(3);
+    }
+
+    @Test
+    void partitionsThatKeepChangingAreComparedOnceUploadsPause() {
+        shell.brokers.onPoll = () -> {
+            if (now().state() == ClusterState.READY) {
+                history.partitions()
+                        .forEach(partition -> Tampering.withSegment(shell.provider.database, Shell.CLUSTER, partition));
+            }
+        };
+
+        assertThat(rollback().exits(0).err())
+                .contains("4 partitions changed during the export", "verified: 4 partitions match")
+                .doesNotContain("0 partitions");
     }
 
     @Test

@@ -64,7 +64,7 @@ class RollbackTest {
         Verification proof = catalogue.verification(topic);
         assertThat(pass(catalogue, topic, proof)).isTrue();
 
-        assertThat(proof.result("")).startsWith("1 partitions match");
+        assertThat(proof.result("")).startsWith("1 partition matches");
         assertThat(catalogue.store.listing().segments(key, CatalogueListing.Kept.LIVE))
                 .extracting(SegmentRecord::state)
                 .containsExactly(SegmentState.DELETE_SEGMENT_STARTED, SegmentState.DELETE_SEGMENT_STARTED);

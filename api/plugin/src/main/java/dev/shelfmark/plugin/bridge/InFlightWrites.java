@@ -98,7 +98,9 @@ final class InFlightWrites {
                 .filter(entry -> entry.getKey() < changes)
                 .mapToLong(Map.Entry::getValue)
                 .sum();
-        String waitingFor = earlier > 0 ? earlier + " writes that are under way" : obstacle;
+        String waitingFor = earlier == 0
+                ? obstacle
+                : earlier + (earlier == 1 ? " write that is" : " writes that are") + " under way";
         ClusterState state = snapshot.state();
         if (state != null && waitingFor.isEmpty()) {
             acknowledged = new Acknowledgement(state, snapshot.revision(), "");

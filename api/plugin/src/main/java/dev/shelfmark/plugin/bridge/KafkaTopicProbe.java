@@ -123,7 +123,8 @@ public final class KafkaTopicProbe implements TopicProbe {
             return new Result(
                     TopicManagerStatus.WRONG_PARTITION_COUNT,
                     TOPIC + " has " + topic.partitions().size()
-                            + " partitions, but remote.log.metadata.topic.num.partitions is " + configuredPartitions);
+                            + (topic.partitions().size() == 1 ? " partition" : " partitions")
+                            + ", but remote.log.metadata.topic.num.partitions is " + configuredPartitions);
         }
         Set<AclOperation> allowed = topic.authorizedOperations();
         if (allowed != null && !allowed.containsAll(needed)) {

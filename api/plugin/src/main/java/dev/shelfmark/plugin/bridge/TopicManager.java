@@ -316,7 +316,7 @@ final class TopicManager {
             } catch (NoSuchMethodException before42) {
                 LOG.debug("Brokers before 4.2 start their manager when they configure it", before42);
             }
-            LOG.info("Kafka's own metadata manager has started for {} partitions", assigned.size());
+            LOG.info("Kafka's own metadata manager has started (assigned partitions: {})", assigned.size());
             inUse = true;
         } finally {
             if (!inUse) {

@@ -183,9 +183,9 @@ public final class Failover {
         String name = assignments.isAssigned(first)
                 ? assignments.topicNameOf(first) + "-" + first.partition()
                 : first.toString();
-        return Optional.of(
-                "the replay of commits that the database has lost in " + behind.size() + " partitions, such as " + name
-                        + ". The broker replays a partition once it is the leader and the cluster is ready");
+        String where = behind.size() == 1 ? name : behind.size() + " partitions, such as " + name;
+        return Optional.of("the replay of commits that the database has lost in " + where
+                + ". The broker replays a partition once it is the leader and the cluster is ready");
     }
 
     private List<PartitionKey> partitionsBehind() {

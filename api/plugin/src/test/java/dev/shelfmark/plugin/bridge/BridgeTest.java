@@ -360,7 +360,7 @@ final class BridgeTest {
         CompletableFuture<Void> write = broker.addRemoteLogSegmentMetadata(segment);
         soon(() -> assertThat(inTopic(segment)).isPresent());
         move(ClusterState.DRAINING_TO_READY);
-        soon(() -> assertThat(beat().map(BrokerHeartbeat::waitingFor)).contains("1 writes that are under way"));
+        soon(() -> assertThat(beat().map(BrokerHeartbeat::waitingFor)).contains("1 write that is under way"));
         assertThat(beat().map(BrokerHeartbeat::acknowledgedRevision)).contains(revision - 1);
         topic.acknowledgement.countDown();
         awaitAcknowledged();
@@ -382,8 +382,7 @@ final class BridgeTest {
 
         move(ClusterState.DRAINING_TO_BRIDGED);
 
-        soon(() ->
-                assertThat(beat().orElseThrow().waitingFor()).contains("has lost in 1 partitions, such as orders-0"));
+        soon(() -> assertThat(beat().orElseThrow().waitingFor()).contains("has lost in orders-0."));
         assertThat(beat().orElseThrow().acknowledgedRevision()).isEqualTo(revision - 1);
         moveAndAwait(ClusterState.READY);
         soon(() -> assertThat(broker.isReady(partition)).isTrue());
@@ -403,7 +402,7 @@ final class BridgeTest {
         try (CatalogueRemoteLogMetadataManager restarted = Plugins.probing(() -> probed)) {
             restarted.configure(settings("log.dir", logs.toString()));
 
-            soon(() -> assertThat(beat().orElseThrow().waitingFor()).contains("has lost in 1 partitions"));
+            soon(() -> assertThat(beat().orElseThrow().waitingFor()).contains("has lost in "));
             assertThat(beat().orElseThrow().acknowledgedRevision()).isLessThan(revision);
         }
     }
@@ -824,7 +823,7 @@ final class BridgeTest {
 
         prepareRollback();
 
-        soon(() -> assertThat(beat().map(BrokerHeartbeat::waitingFor)).contains("1 writes that are under way"));
+        soon(() -> assertThat(beat().map(BrokerHeartbeat::waitingFor)).contains("1 write that is under way"));
         assertThat(beat().map(BrokerHeartbeat::acknowledgedRevision)).contains(revision - 1);
         server.sleep.countDown();
         done(frozen);

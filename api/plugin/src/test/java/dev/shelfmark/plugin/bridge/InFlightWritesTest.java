@@ -46,7 +46,7 @@ final class InFlightWritesTest {
         poll(IMPORTING, 3, "");
         Permit permit = writes.begin().orElseThrow();
 
-        assertThat(poll(DRAINING_TO_READY, 2, "").waitingFor()).isEqualTo("1 writes that are under way");
+        assertThat(poll(DRAINING_TO_READY, 2, "").waitingFor()).isEqualTo("1 write that is under way");
         assertThat(poll(DRAINING_TO_READY, 3, "").state()).isNull();
         writes.end(permit);
         assertThat(poll(DRAINING_TO_READY, 3, "").state()).isEqualTo(DRAINING_TO_READY);

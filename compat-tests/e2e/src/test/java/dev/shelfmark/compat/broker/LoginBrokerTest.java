@@ -68,7 +68,7 @@ class LoginBrokerTest {
             assertThat(tool.run("migrate", "--import-only", "--command-config", login(PASSWORD))
                             .exits(0)
                             .output())
-                    .contains("1 partitions match")
+                    .contains("1 partition matches")
                     .doesNotContain(PASSWORD);
         }
     }
@@ -105,7 +105,7 @@ class LoginBrokerTest {
             assertPrinted(unasked, 4, "brokers", "--command-config");
 
             Result imported = tool.run("migrate", "--import-only", "--command-config", tls(PASSWORD, certificate));
-            assertPrinted(imported, 0, "1 partitions match");
+            assertPrinted(imported, 0, "1 partition matches");
         }
     }
 
@@ -141,7 +141,7 @@ class LoginBrokerTest {
                             "may not describe every topic");
             grant(cluster, "__remote_log_metadata", AclOperation.DESCRIBE_CONFIGS);
             grant(cluster, "__remote_log_metadata", AclOperation.READ);
-            assertPrinted(tool.run("migrate", "--import-only", "--command-config", login), 0, "1 partitions match");
+            assertPrinted(tool.run("migrate", "--import-only", "--command-config", login), 0, "1 partition matches");
 
             assertThat(mayCreateMetadataTopic(cluster, login)).isFalse();
             grant(cluster, "__remote_log_metadata", AclOperation.CREATE);

@@ -91,10 +91,10 @@ public final class DeleteClusterCommand extends ToolCommand {
         target().clusters()
                 .move(cluster, ClusterState.RESTORING, "deleted in part; 'shelfmark state delete' finishes it");
         target().administration().deleteCluster(clusterId, partitions -> {
-            progress().showStatus(() -> "deleted " + partitions + " partitions");
+            progress().showStatus(() -> "deleted " + Formats.count(partitions, "partition"));
             if (context().stopped().getAsBoolean()) {
-                throw CommandException.refused(
-                        "stopped after " + partitions + " partitions; run this again to delete the rest");
+                throw CommandException.refused("stopped after " + Formats.count(partitions, "partition")
+                        + "; run this again to delete the rest");
             }
         });
         progress().end();

@@ -11,6 +11,7 @@ import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.cluster.SchemaUpgrade;
 import dev.shelfmark.tool.support.cluster.StateMeaning;
+import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
@@ -185,14 +186,14 @@ public final class InitCommand extends ToolCommand {
         String howChecked = "checked: there is no " + name;
         String objection = tiered.isEmpty() ? null : "its brokers have tiered records: " + Coverage.describe(tiered);
         if (topic != null) {
-            String holds = name + " holds " + topic.records() + " records in "
-                    + topic.partitions().size() + " partitions";
+            String holds = name + " holds " + Formats.count(topic.records(), "record") + " in "
+                    + Formats.count(topic.partitions().size(), "partition");
             howChecked = "checked: the " + holds;
             if (topic.records() > 0) {
                 objection = "its " + holds;
             } else if (topic.removed() > 0) {
-                objection = "its " + name + " used to contain " + topic.removed()
-                        + " records, which have since been deleted";
+                objection = "its " + name + " used to contain " + Formats.count(topic.removed(), "record")
+                        + ", but is empty now";
             }
         }
         return new NewCluster(kafka.clusterId(), howChecked, objection);

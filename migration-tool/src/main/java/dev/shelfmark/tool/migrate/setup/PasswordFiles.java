@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.migrate.setup;
 
+import dev.shelfmark.tool.support.cli.OperatingSystemUser;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.FileErrors;
@@ -29,9 +30,6 @@ record PasswordFiles(Path directory, String user) {
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
     private static final Set<PosixFilePermission> WRITE_BY_OTHERS = PosixFilePermissions.fromString("----w--w-");
 
-    /** Java's name for a user id without an account, as in containers. Unlike root, it can read only its own private files. */
-    private static final String NAMELESS_USER = "?";
-
     Path of(String role) {
         return directory.resolve(role + ".password");
     }
@@ -57,7 +55,8 @@ record PasswordFiles(Path directory, String user) {
     /** Refuses a file that another user could have read, or put there in order to know a role's password. */
     private void requirePrivate(Path file) throws IOException {
         String owner = Files.getOwner(file).getName();
-        if (!owner.equals(user) && !user.equals(NAMELESS_USER)) {
+        // A user without an account has no name to compare. Unlike root, it can only read private files that it owns.
+        if (!owner.equals(user) && !user.equals(OperatingSystemUser.NAMELESS)) {
             throw failure(
                     file + " belongs to " + owner + " instead of " + user + "; remove it, or name another directory");
         }

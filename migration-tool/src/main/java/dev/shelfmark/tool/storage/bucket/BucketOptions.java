@@ -138,6 +138,11 @@ public final class BucketOptions {
         return described.bucket() != null && !described.bucket().equals(CommandKeys.NONE);
     }
 
+    /** Whether the operator has chosen {@code none} as the bucket. */
+    public boolean isNone() {
+        return CommandKeys.NONE.equals(description().bucket());
+    }
+
     private Description description() {
         return new Description(
                 orFile(bucket, CommandKeys.BUCKET),

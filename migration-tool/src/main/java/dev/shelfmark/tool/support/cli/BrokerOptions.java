@@ -49,10 +49,17 @@ public final class BrokerOptions {
                 && !address().equals(addressInFile());
     }
 
+    /** Whether the operator has chosen {@code none} as the brokers. */
+    public boolean isNone() {
+        return configuredAddress().equals(Optional.of(CommandKeys.NONE));
+    }
+
     private Optional<String> address() {
-        return Optional.ofNullable(bootstrapServer)
-                .or(this::addressInFile)
-                .filter(address -> !address.equals(CommandKeys.NONE));
+        return isNone() ? Optional.empty() : configuredAddress();
+    }
+
+    private Optional<String> configuredAddress() {
+        return Optional.ofNullable(bootstrapServer).or(this::addressInFile);
     }
 
     private Optional<String> addressInFile() {

@@ -194,8 +194,8 @@ public final class UploadProgress {
         boolean running = last.state() == SegmentState.COPY_SEGMENT_STARTED;
         if (last.eventTimestampMs() > dueMs) {
             long failures = running ? attempts.size() - 1 : attempts.size();
-            String detail = upload + " has failed at least " + Formats.count(failures)
-                    + " times, most recently on broker " + broker;
+            String detail = upload + " has failed at least " + Formats.count(failures, "time")
+                    + ", most recently on broker " + broker;
             String advice =
                     "Search the log of broker " + broker + " for 'Error occurred while copying' and 'Copy failed'.";
             // A restart or a leader change leaves one unfinished attempt.

@@ -35,7 +35,7 @@ public final class ProgressDisplay {
 
     /** Begins a bar for this many records. */
     public void startBar(long records) {
-        startBar(records, "reading " + Formats.count(records) + " records");
+        startBar(records, "reading " + Formats.count(records, "record"));
     }
 
     /** Begins a bar for this many records, below a line of the caller's. */

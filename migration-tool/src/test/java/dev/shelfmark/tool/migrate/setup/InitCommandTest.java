@@ -119,7 +119,8 @@ class InitCommandTest {
 
         Result refused = shell.runConfigured(unconfirmed);
         assertThat(refused.exit()).isNotZero();
-        assertThat(refused.err()).contains("holds 1 records", "permanently", "--yes-lose-history-of " + Shell.CLUSTER);
+        assertThat(refused.err())
+                .contains("holds 1 record in", "permanently", "--yes-lose-history-of " + Shell.CLUSTER);
         assertThat(shell.provider.schemaVersion).isZero();
 
         String[] confirmed = Arrays.copyOf(unconfirmed, unconfirmed.length + 2);
@@ -130,8 +131,8 @@ class InitCommandTest {
 
         confirmed[unconfirmed.length + 1] = Shell.CLUSTER;
         assertThat(shell.runConfigured(confirmed).exits(0).out())
-                .contains(Shell.CLUSTER + " loses all of its tiered data", "holds 1 records");
-        assertThat(shell.provider.database.clusters().get(0).note()).contains("given up", "holds 1 records");
+                .contains(Shell.CLUSTER + " loses all of its tiered data", "holds 1 record in");
+        assertThat(shell.provider.database.clusters().get(0).note()).contains("given up", "holds 1 record in");
         assertThat(shell.provider.database.clusters().get(0).registeredAsNew())
                 .as("brokers with tiered logs would stay closed")
                 .isFalse();
