@@ -70,16 +70,11 @@ public final class CheckSession implements AutoCloseable {
     /** Returns a checker for each selected cluster. With a bucket, only one may be selected. */
     List<ConsistencyChecker> openClusters() {
         if (options.bucket.given()) {
-            return List.of(openCluster(BucketOwnership.KNOWN_TOPICS, options.depth()));
+            ConsistencyChecker checker = connectToCluster(BucketOwnership.KNOWN_TOPICS);
+            listBucket(checker, options.depth());
+            return List.of(checker);
         }
         return connect(BucketOwnership.KNOWN_TOPICS);
-    }
-
-    /** Returns the checker of the one selected cluster, and lists the bucket if the options name one. */
-    public ConsistencyChecker openCluster(BucketOwnership ownership, BucketIndex.Depth depth) {
-        ConsistencyChecker checker = connectToCluster(ownership);
-        listBucket(checker, depth);
-        return checker;
     }
 
     /** Returns the checker of the one selected cluster, without a bucket. */

@@ -11,7 +11,6 @@ import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.kafka.common.acl.AclOperation;
 
@@ -80,14 +79,9 @@ final class KafkaRules {
 
     /** Finds brokers that are too old for the plugin. They cannot say which offsets are tiered either. */
     static Optional<Obstacle> oldBrokers(Brokers kafka, ClusterLayout layout) {
-        Set<Integer> old = kafka.brokersBefore39(layout);
-        if (old.isEmpty()) {
-            return Optional.empty();
-        }
-        return Optional.of(Obstacle.error(
-                Kind.OLD_KAFKA,
-                "a migration needs Kafka 3.9 or newer, but broker " + Obstacles.some(old) + " runs an older release",
-                "Upgrade Kafka before you install the plugin on any broker"));
+        return kafka.whyTooOldFor("a migration", layout)
+                .map(why -> Obstacle.error(
+                        Kind.OLD_KAFKA, why, "Upgrade Kafka before you install the plugin on any broker"));
     }
 
     /** Returns the obstacle of a login that is asked to create the metadata topic, and may not. */

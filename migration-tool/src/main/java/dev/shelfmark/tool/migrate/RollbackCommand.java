@@ -41,6 +41,7 @@ public final class RollbackCommand extends ToolCommand {
         StoreAdministration administration = target().administration();
         CatalogueStore store = target().store();
         try (Brokers kafka = context().brokers().connect(options.brokers.required())) {
+            kafka.requireReleaseFor("'shelfmark rollback'");
             Migration run = new Migration(kafka, store, administration, options, progress(), context());
             if (options.check) {
                 exitWith(CheckResult.print(Preflight.check(run, Goal.ROLLBACK), run, out()));

@@ -2,6 +2,7 @@ package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.tool.check.BucketOwnership;
 import dev.shelfmark.tool.check.CheckSession;
+import dev.shelfmark.tool.check.ConsistencyChecker;
 import dev.shelfmark.tool.check.Finding;
 import dev.shelfmark.tool.check.FindingCause.Remedy;
 import dev.shelfmark.tool.check.FindingType;
@@ -12,6 +13,7 @@ import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import picocli.CommandLine.Command;
@@ -79,7 +81,10 @@ public final class CleanCommand extends ToolCommand {
     }
 
     private Cleanup openCleanup(CheckSession session) {
-        return new Cleanup(session, session.openCluster(BucketOwnership.KNOWN_TOPICS, options.depth()));
+        ConsistencyChecker checker = session.connectToCluster(BucketOwnership.KNOWN_TOPICS);
+        Objects.requireNonNull(checker.sources().brokers()).requireReleaseFor("'shelfmark clean'");
+        session.listBucket(checker, options.depth());
+        return new Cleanup(session, checker);
     }
 
     private void validate() {

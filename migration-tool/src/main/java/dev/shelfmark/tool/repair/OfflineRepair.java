@@ -182,9 +182,10 @@ record OfflineRepair(
             return;
         }
         if (brokers.hasMetadataTopic()) {
+            brokers.requireReleaseFor("'shelfmark repair'");
             throw staysPaused("not every broker uses this database, and some may still write to Kafka's metadata"
-                    + " topic. Restart them with the plugin, which needs Kafka 3.9 or newer. If the cluster was never migrated, set it to importing"
-                    + " and run 'shelfmark migrate'");
+                    + " topic. Restart those brokers with the plugin. If the cluster was never migrated, set its state"
+                    + " to importing and run 'shelfmark migrate'");
         }
         session.print("warning: not every broker has confirmed that it uses this database. If a broker refuses"
                 + " the catalogue later, run this again");

@@ -22,7 +22,9 @@ import java.util.stream.Stream;
 
 /** The Kafka installation that the new cluster runs. Its classes write the nodes' directories, in a process of their own. */
 final class KafkaHome {
-    private static final String SUPPORTED = "4.4";
+    /** The release that a restored cluster starts on. */
+    static final String SUPPORTED = "4.4";
+
     private static final Pattern JAR = Pattern.compile("kafka-metadata-(\\d.*)\\.jar");
     private static final Duration LIMIT = Duration.ofHours(1);
 

@@ -79,7 +79,8 @@ final class RestoredCluster {
                 "read the cluster's id", () -> admin.describeCluster().clusterId());
         if (!clusterId.equals(plan.clusterId())) {
             throw CommandException.refused("the brokers belong to cluster " + clusterId + ", not the restored cluster "
-                    + plan.clusterId() + "; correct --bootstrap-server or --from");
+                    + plan.clusterId() + ", whose nodes run Kafka " + KafkaHome.SUPPORTED
+                    + "; correct --bootstrap-server or --from");
         }
         Set<String> ids = callWithRetries(
                         "list the topics", () -> admin.listTopics().listings())

@@ -7,6 +7,7 @@ import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
 import dev.shelfmark.retry.Backoff;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -145,7 +147,44 @@ final class WithoutDatabaseBrokerTest {
                     .contains("Kafka 3.9");
             assertThat(ask(cluster, 1, "report", "--file=" + directory.resolve("report.html"), config))
                     .contains(unexamined);
+            ask(cluster, 0, "history", config);
+
+            String tooOld = "needs Kafka 3.9 or newer, but broker 1 runs an older release";
+            assertThat(ask(cluster, 1, "clean", "--plan=" + directory.resolve("plan.jsonl"), config, bucket))
+                    .contains(tooOld);
+            assertThat(ask(cluster, 1, "rollback", "--dry-run", config)).contains(tooOld);
+            assertThat(ask(cluster, 1, "rollback", "--yes", config)).contains(tooOld);
+            assertThat(ask(cluster, 1, "restore", "topic", "--topic=old", "--to=new", "--skip-missing", config, plugin))
+                    .contains(tooOld);
+            restoringTheClusterNamesItsRelease(cluster, version, config);
         }
+    }
+
+    private void restoringTheClusterNamesItsRelease(TestCluster cluster, String version, String config)
+            throws IOException {
+        Path home = directory.resolve("kafka");
+        Files.createFile(Files.createDirectories(home.resolve("libs")).resolve("kafka-metadata-" + version + ".jar"));
+        String restored = Uuid.randomUuid().toString();
+        String nodes = "--nodes=" + cluster.broker(1).propertiesFile();
+        assertThat(ask(
+                        cluster,
+                        2,
+                        "restore",
+                        "cluster",
+                        "--cluster=lost",
+                        "--kafka-home=" + home,
+                        nodes,
+                        "--to=" + directory.resolve("new"),
+                        config))
+                .contains("must start on Kafka 4.4");
+
+        run("init", "--cluster=" + restored, "--no-broker-check", config).exits(0);
+        Files.writeString(directory.resolve("plan.json"), """
+                {"version": 2, "lostClusterId": "lost", "clusterId": "%s", "firstProducerId": 0,
+                 "topics": [], "acls": [], "quotas": [], "groups": {}}
+                """.formatted(restored));
+        assertThat(ask(cluster, 1, "restore", "finish", "--from=" + directory, config))
+                .contains("whose nodes run Kafka 4.4");
     }
 
     /** Runs a command with the cluster's address, and returns its output without the line breaks. */

@@ -169,6 +169,7 @@ public final class RestoreTopicCommand extends InspectCommand {
     private List<DeletedLog> findDeleted(CatalogueReader catalogue) {
         List<DeletedLog> logs = new ArrayList<>();
         try (Brokers cluster = context().brokers().connect(brokers.required())) {
+            cluster.requireReleaseFor("'shelfmark restore topic'");
             PartitionFilter ofCluster = new PartitionFilter(
                     Objects.requireNonNullElseGet(filter().cluster(), cluster::clusterId),
                     filter().topic(),

@@ -1,8 +1,10 @@
 package dev.shelfmark.tool.support.kafka;
 
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.tool.support.failure.CommandException;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -61,6 +63,30 @@ public interface Brokers extends AutoCloseable {
      * brokers that do not answer, or that lead no partition of the layout.
      */
     Set<Integer> brokersBefore39(ClusterLayout layout);
+
+    /**
+     * Says which brokers are too old for the plugin; empty if none is known to be.
+     *
+     * @param task what needs the plugin, such as "a migration"
+     */
+    default Optional<String> whyTooOldFor(String task, ClusterLayout layout) {
+        List<String> old = brokersBefore39(layout).stream().map(String::valueOf).toList();
+        if (old.isEmpty()) {
+            return Optional.empty();
+        }
+        String who = old.size() == 1 ? "broker " + old.get(0) + " runs" : "brokers " + String.join(", ", old) + " run";
+        return Optional.of(task + " needs Kafka 3.9 or newer, but " + who + " an older release");
+    }
+
+    /**
+     * Fails if a broker is too old for the plugin. A command that needs the plugin calls this first, because its other
+     * refusals, such as "the cluster is not registered", would suggest steps that cannot work on such a cluster.
+     */
+    default void requireReleaseFor(String task) {
+        whyTooOldFor(task, layout()).ifPresent(why -> {
+            throw CommandException.refused(why);
+        });
+    }
 
     /** What the leaders of the wanted partitions in {@link #localStarts} expect the remote storage to hold. */
     default Map<TopicIdPartition, TieredOffsets> tieredOffsets(Predicate<TopicIdPartition> wanted) {
