@@ -157,7 +157,7 @@ record DynamoDbAdministration(
                 .filter(HighestItem::is)
                 .map(Item::sortKey)
                 .toList();
-        // The head and its registry item are deleted atomically, because either without the other looks like damage.
+        // The summary and its registry item are deleted atomically, because either without the other looks like damage.
         // Any commit since the reads has changed the version.
         List<Write> writes = new ArrayList<>(List.of(
                 Write.delete(Item.of(pk, ItemKeys.HEAD)).onlyIf("#currentVersion = ?", version),

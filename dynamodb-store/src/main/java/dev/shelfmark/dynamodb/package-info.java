@@ -1,5 +1,5 @@
 /**
- * The store that keeps the catalogue in one DynamoDB table, with an item for each record. A partition's head serialises
+ * The store that keeps the catalogue in one DynamoDB table, with an item for each record. A partition's summary serialises
  * its writers.
  *
  * <p>Brokers use it through {@link dev.shelfmark.store.CatalogueStore}, the {@code shelfmark} command also through

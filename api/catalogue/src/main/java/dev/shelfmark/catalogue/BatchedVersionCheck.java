@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  */
 final class BatchedVersionCheck {
 
-    /** With a lower staleness, a shared check would expire before a retention pass has used it for all partitions. */
+    /** With a lower staleness, a shared check would expire before a retention cycle has used it for all partitions. */
     private static final Duration MIN_STALENESS = Duration.ofSeconds(1);
 
     /** A store that is too slow for many partitions at once may still answer for each by itself. */

@@ -129,7 +129,7 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
     private PartitionIndex load(long idleTimeoutNanos) {
         long began = ticker.nanoTime();
         // Load into a new editor. After a load that failed halfway, the old editor could hold deleted segments in the
-        // place of missing ones, and still match the head's count.
+        // place of missing ones, and still match the summary's count.
         IndexEditor all = new IndexEditor();
         PartitionHead head = store.read(key, new Selection.All(), all::put, idleTimeoutNanos);
         return publishLoad(all, head, began);
@@ -184,7 +184,7 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
         return index.size() == head.liveSegments() ? publish(index, began) : load(idleTimeoutNanos);
     }
 
-    /** Whether the last commit that this broker has sent leads from one head to the other. */
+    /** Whether the last commit that this broker has sent leads from one summary to the other. */
     private boolean isOwnCommit(PartitionHead before, PartitionHead after) {
         PartitionCommit sent = lastSent;
         return sent != null
@@ -244,7 +244,7 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
      * Applies an acknowledged commit if the cached partition is at the state that the commit started from. Otherwise
      * the next reader checks the store.
      *
-     * @param head the head after the commit, with all highest offsets
+     * @param head the summary after the commit, with all highest offsets
      * @param sentAtNanos when the commit was sent. The store was still at the expected version then
      */
     void applyCommit(PartitionCommit commit, PartitionHead head, long sentAtNanos) {

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads in sets what the first poll of each followed partition needs: its head, and the segments that the guard will ask
+ * Reads in sets what the first poll of each followed partition needs: its summary, and the segments that the guard will ask
  * for. Both are kept only until that poll. Later polls are a matter of {@link FollowedPartitions}. Thread-safe.
  */
 final class FirstPolls implements SetReader.Purpose {
@@ -64,7 +64,7 @@ final class FirstPolls implements SetReader.Purpose {
     }
 
     /**
-     * Returns an index with the head for a partition's first poll. Empty for later polls, and if no set has the partition.
+     * Returns an index with the summary for a partition's first poll. Empty for later polls, and if no set has the partition.
      *
      * @throws StoreException if the store cannot be read
      */

@@ -53,7 +53,7 @@ final class FollowedPartitions {
      *
      * @param idleTimeout how long a shared check may take
      * @param check judges an answer that is repeated
-     * @param read reads the partition's head from the store
+     * @param read reads the partition's summary from the store
      */
     Map<Integer, Long> poll(
             PartitionKey key, Duration idleTimeout, PartitionGuard.Check check, Supplier<PartitionIndex> read) {
@@ -121,7 +121,7 @@ final class FollowedPartitions {
             this.checkedAtNanos = readAtNanos;
         }
 
-        /** Returns how many polls need no read after the next read has found this head. */
+        /** Returns how many polls need no read after the next read has found this summary. */
         int pollsToSkipAfter(PartitionHead next) {
             return next.lastCommit().matches(head.lastCommit()) ? Math.min(2 * skippedPolls + 1, MAX_SKIPPED_POLLS) : 0;
         }

@@ -8,13 +8,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * A partition's head and its latest finished segments, all of one version.
+ * A partition's summary and its latest finished segments, all of one version.
  *
  * @param firstOffset the index has every finished segment that ends at or after this offset
  */
 public record KnownSegments(PartitionIndex index, long firstOffset) {
 
-    /** Returns the head of that version. */
+    /** Returns the summary of that version. */
     public PartitionHead head() {
         return index.head();
     }
@@ -24,7 +24,7 @@ public record KnownSegments(PartitionIndex index, long firstOffset) {
         return firstOffset <= range.firstOffset();
     }
 
-    /** Passes on the segments of a range that it {@link #covers}, and returns the head, as a read of the store does. */
+    /** Passes on the segments of a range that it {@link #covers}, and returns the summary, as a read of the store does. */
     public PartitionHead read(Selection.Overlapping range, Consumer<SegmentRecord> segments) {
         index.list(Function.identity()).forEachRemaining(segment -> {
             if (range.selects(segment)) {

@@ -45,7 +45,7 @@ public interface PartitionGuard {
 
     /**
      * Returns the offset from which the guard will need a partition's finished segments if a follower's poll is answered
-     * from this head; empty if it will need none. This only saves a read: see {@link SegmentCatalogue#knownSegments}.
+     * from this summary; empty if it will need none. This only saves a read: see {@link SegmentCatalogue#knownSegments}.
      */
     default Optional<Long> firstOffsetNeededAfterPoll(PartitionKey key, PartitionHead head) {
         return Optional.empty();

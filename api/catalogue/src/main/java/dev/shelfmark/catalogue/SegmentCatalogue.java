@@ -142,7 +142,7 @@ public final class SegmentCatalogue {
         if (cached != null || !mayHaveBeenTiered(index.head(), epoch, offset)) {
             return found;
         }
-        // The segment was deleted, or its record is lost. A full load shows which: it fails if the head counts other
+        // The segment was deleted, or its record is lost. A full load shows which: it fails if the summary counts other
         // segments. Without this, consumers would skip the gap.
         return fullIndex(key).lookup(epoch, offset, mapper);
     }
@@ -212,7 +212,7 @@ public final class SegmentCatalogue {
     private PartitionIndex indexWithHighestOffsets(PartitionKey key, Supplier<PartitionIndex> head) {
         if (led.containsKey(key)) {
             // After too low an answer, a leader counts segments twice and deletes too many. So it does not rely on the
-            // head alone. Its first retention pass loads the partition anyway.
+            // summary alone. Its first retention cycle loads the partition anyway.
             return fullIndex(key);
         }
         PartitionGuard.Check check = guard.beforeRead(key);

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Makes the first read of many partitions in sets. Kafka announces them all at once, and then asks for one after the other,
  * in the same order. So the first caller reads its partition together with the next ones.
  *
- * <p>That takes two steps. The heads of a set show how large its partitions are. Then the segments are read, of as many
+ * <p>That takes two steps. The summaries of a set show how large its partitions are. Then the segments are read, of as many
  * partitions as make {@link #MAX_SEGMENTS}. Only one step runs at a time, which leaves the store's other connections to
  * lookups and commits.
  *
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SetReader {
 
-    /** How many segments one step reads at most, by the counts of their heads. */
+    /** How many segments one step reads at most, by the counts of their summaries. */
     static final int MAX_SEGMENTS = 10_000;
 
     /** A store that is too slow for a set may still answer for each partition alone. */
@@ -68,7 +68,7 @@ final class SetReader {
     /** What the partitions are read for. */
     interface Purpose {
 
-        /** Returns what to read of a partition with this head, or empty to leave the partition out. */
+        /** Returns what to read of a partition with this summary, or empty to leave the partition out. */
         Optional<Plan> plan(PartitionKey key, PartitionHead head);
 
         /** Returns how many more segments may be read. Partitions that exceed this are left out. */
@@ -88,7 +88,7 @@ final class SetReader {
     /** Takes what a set has read of one partition. */
     interface Receiver {
 
-        /** Takes the segments and the head of a read that began at the given time. */
+        /** Takes the segments and the summary of a read that began at the given time. */
         void accept(IndexEditor segments, PartitionHead head, long beganNanos);
     }
 

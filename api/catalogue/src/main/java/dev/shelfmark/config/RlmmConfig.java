@@ -62,7 +62,7 @@ public final class RlmmConfig {
     private static final String TOPIC_BASED_PREFIX = "remote.log.metadata.";
 
     /**
-     * The gate must not close because a poll of the cluster's record and the heartbeat after it take as long as the
+     * Tiered storage must not pause merely because a poll of the cluster's record and the heartbeat after it take as long as the
      * store's time limits allow.
      */
     private static final Duration MIN_LEASE = Duration.ofSeconds(30);

@@ -59,10 +59,10 @@ public interface CatalogueStore extends AutoCloseable {
     Optional<ClusterRecord> cluster(String clusterId);
 
     /**
-     * Reads a partition's head and some of its segments, all as of one version.
+     * Reads a partition's summary and some of its segments, all as of one version.
      *
      * <p>The read is strongly consistent: it sees every commit that any process had acknowledged before the call. A
-     * partition that was never written has the head {@link PartitionHead#NEW} and no segments.
+     * partition that was never written has the summary {@link PartitionHead#NEW} and no segments.
      *
      * <p>Segments are passed on one at a time while they are read, so that a large partition is not in memory twice. A
      * segment may be passed on more than once. The last time counts, and a DELETE_SEGMENT_FINISHED record withdraws an
@@ -71,7 +71,7 @@ public interface CatalogueStore extends AutoCloseable {
      * @param key the partition
      * @param selection which segments to read
      * @param segments receives the segments on the calling thread; must not call the store
-     * @return the head
+     * @return the summary
      * @throws StoreException.Corrupt if the stored data cannot be understood
      */
     PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments);
@@ -88,7 +88,7 @@ public interface CatalogueStore extends AutoCloseable {
      * @param selections what to read of each partition: at most {@link #MAX_SET_SIZE} partitions, all of one cluster. The
      *     caller selects few enough segments that a store may hold them in memory
      * @param segments receives the segments on the calling thread, in any order of partitions; must not call the store
-     * @return the head of each partition, which is {@link PartitionHead#NEW} if it was never written
+     * @return the summary of each partition, which is {@link PartitionHead#NEW} if it was never written
      */
     default Map<PartitionKey, PartitionHead> readSet(
             Map<PartitionKey, Selection.InSet> selections, BiConsumer<PartitionKey, SegmentRecord> segments) {
@@ -104,7 +104,7 @@ public interface CatalogueStore extends AutoCloseable {
     }
 
     /**
-     * Applies a change atomically: the head, the raised highest offsets, the segment records, and the history unless
+     * Applies a change atomically: the summary, the raised highest offsets, the segment records, and the history unless
      * {@link Retention#history()} is zero. The change is applied only if the partition is at the expected commit and
      * the store has no record of the segments that the change declares new.
      *
@@ -127,7 +127,7 @@ public interface CatalogueStore extends AutoCloseable {
 
     /**
      * Removes the records of segments that have been DELETE_SEGMENT_FINISHED for longer than
-     * {@link Retention#deletedSegments()}, by the store's clock. Versions, heads and live segments do not change.
+     * {@link Retention#deletedSegments()}, by the store's clock. Versions, summaries and live segments do not change.
      * Brokers may call this at the same time; they share the work. A store whose records expire by themselves returns
      * 0.
      *

@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
  *
  * @param expected the last commit of the state that the change was decided on. The change is applied only if it
  *     {@linkplain CommitId#matches matches} that of the partition
- * @param head the head after the change, but {@code storedOffsets} has only the epochs that changed. Its version is
+ * @param head the summary after the change, but {@code storedOffsets} has only the epochs that changed. Its version is
  *     above the expected one
  * @param segments the records to write, at most one per segment id. Each replaces the record with the same id.
  *     A repair may replace a deleted record by a live one, which must then not be purged

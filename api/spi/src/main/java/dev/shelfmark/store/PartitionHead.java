@@ -6,7 +6,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * A partition's record: everything that a store keeps of it except its segments.
+ * The partition summary: everything that a store keeps of a partition except its segments. This type and the names derived from
+ * it, such as {@code readHead}, date from before the term <em>partition summary</em>.
  *
  * @param version rises by one with each change, or jumps to begin one of the {@link Generations}; 0 if the partition
  *     was never written
@@ -35,7 +36,7 @@ public record PartitionHead(
      */
     public static final long WITHDRAWN = -2;
 
-    /** The head of a partition that was never written. */
+    /** The summary of a partition that was never written. */
     public static final PartitionHead NEW =
             new PartitionHead(0, "", 0, 0, PartitionDeletion.NONE, Collections.emptyNavigableMap());
 
@@ -49,7 +50,7 @@ public record PartitionHead(
         }
     }
 
-    /** Creates a head without a stamp. */
+    /** Creates a summary without a stamp. */
     public PartitionHead(
             long version,
             String topicName,
@@ -60,7 +61,7 @@ public record PartitionHead(
         this(version, topicName, liveSegments, maxOffsetSpan, deletion, storedOffsets, CommitId.NO_STAMP);
     }
 
-    /** Returns the id of the commit that made this head. */
+    /** Returns the id of the commit that made this summary. */
     public CommitId lastCommit() {
         return new CommitId(version, stamp);
     }
@@ -71,7 +72,7 @@ public record PartitionHead(
     }
 
     /**
-     * Fails if the head {@linkplain #isLost is lost}.
+     * Fails if the summary {@linkplain #isLost is lost}.
      *
      * @throws StoreException.Corrupt which names the partition
      */
@@ -82,7 +83,7 @@ public record PartitionHead(
         }
     }
 
-    /** Returns this head with another stamp. */
+    /** Returns this summary with another stamp. */
     public PartitionHead withStamp(long newStamp) {
         return new PartitionHead(version, topicName, liveSegments, maxOffsetSpan, deletion, storedOffsets, newStamp);
     }
@@ -97,14 +98,14 @@ public record PartitionHead(
         return Collections.unmodifiableNavigableMap(valid);
     }
 
-    /** Returns this head, completed with the previous head's highest offsets of the epochs that did not change. */
+    /** Returns this summary, completed with the previous highest offsets of the epochs that did not change. */
     public PartitionHead after(PartitionHead before) {
         NavigableMap<Integer, Long> highest = new TreeMap<>(before.storedOffsets);
         highest.putAll(storedOffsets);
         return with(version, highest);
     }
 
-    /** Returns this head with another version and other highest offsets. */
+    /** Returns this summary with another version and other highest offsets. */
     public PartitionHead with(long newVersion, NavigableMap<Integer, Long> highest) {
         return new PartitionHead(newVersion, topicName, liveSegments, maxOffsetSpan, deletion, highest, stamp);
     }

@@ -11,7 +11,7 @@ public sealed interface Selection {
     sealed interface InSet extends Selection {}
 
     /**
-     * No segments, only the head. A store may return it while some segments of its last commit cannot be read yet. To
+     * No segments, only the summary. A store may return it while some segments of its last commit cannot be read yet. To
      * decide a commit, use {@link ById}, if need be without ids.
      */
     record HeadOnly() implements InSet {}
@@ -20,7 +20,7 @@ public sealed interface Selection {
     record All() implements InSet {}
 
     /**
-     * All segments that changed after a version, including deleted ones that are not purged yet. The returned head may
+     * All segments that changed after a version, including deleted ones that are not purged yet. The returned summary may
      * have only those highest offsets that were raised after that version.
      *
      * @param version the version that the reader has

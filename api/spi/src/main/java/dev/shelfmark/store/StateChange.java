@@ -17,7 +17,7 @@ public sealed interface StateChange {
     int brokerId();
 
     /**
-     * Returns that broker's clock at the time of the report, in milliseconds since 1970; for display, never for
+     * Returns that broker's clock at the time of the update, in milliseconds since 1970; for display, never for
      * ordering.
      */
     long eventTimestampMs();
@@ -26,7 +26,7 @@ public sealed interface StateChange {
      * A change of a segment.
      *
      * @param segmentId the segment
-     * @param from the state before, or null if the segment was unknown. Equal to {@code to} if a repeated report
+     * @param from the state before, or null if the segment was unknown. Equal to {@code to} if a repeated update
      *     changed something else
      * @param to the state after
      * @param reason why the segment was deleted, or that the change was replayed; null for an ordinary upload, or if

@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * The item of a partition's head, with the <em>extent</em> of the commit that wrote it: which items, and how many, that
+ * The item of a partition's summary, with the <em>extent</em> of the commit that wrote it: which items, and how many, that
  * commit changed. DynamoDB shows the items of a transaction one by one while it is being applied. The extent lets a
- * reader that sees this head check whether it also sees the rest of the commit.
+ * reader that sees this summary check whether it also sees the rest of the commit.
  *
  * <pre>
  * pk                 "partition#lkc-1/AAAAAAAAAAAAAAAAAAAAAQ-7"
@@ -33,8 +33,8 @@ import java.util.UUID;
  * lastCommitDeleted  the ids of the segments that it deleted or removed, 16 bytes each; absent if there are none
  * </pre>
  *
- * @param head the head without its highest offsets, which are stored in items of their own
- * @param lastCommit the id of the commit that wrote this head
+ * @param head the summary without its highest offsets, which are stored in items of their own
+ * @param lastCommit the id of the commit that wrote this summary
  * @param from the version that the commit was decided on
  * @param live how many live segments the commit wrote
  * @param highest how many items of highest offsets the commit wrote, including the mark of removed records
@@ -42,7 +42,7 @@ import java.util.UUID;
  */
 public record HeadItem(PartitionHead head, String lastCommit, long from, int live, int highest, Set<UUID> deleted) {
 
-    /** The head of a partition that was never written. */
+    /** The summary of a partition that was never written. */
     public static final HeadItem NEW = new HeadItem(PartitionHead.NEW, "", 0, 0, 0, Set.of());
 
     private static final String CURRENT_VERSION = "currentVersion";
@@ -57,7 +57,7 @@ public record HeadItem(PartitionHead head, String lastCommit, long from, int liv
     private static final String HIGHEST = "lastCommitHighest";
     private static final String DELETED = "lastCommitDeleted";
 
-    /** Returns the head that a commit writes, with the commit's extent. */
+    /** Returns the summary that a commit writes, with the commit's extent. */
     public static HeadItem after(PartitionCommit commit, Set<UUID> removed, String commitId, int highestItems) {
         Set<UUID> live = new HashSet<>();
         Set<UUID> gone = new HashSet<>(removed);
@@ -77,7 +77,7 @@ public record HeadItem(PartitionHead head, String lastCommit, long from, int liv
         return head.version();
     }
 
-    /** Encodes the head under this partition key. */
+    /** Encodes the summary under this partition key. */
     public Item toItem(String partition) {
         return Item.of(partition, ItemKeys.HEAD)
                 .with(CURRENT_VERSION, head.version())
@@ -93,7 +93,7 @@ public record HeadItem(PartitionHead head, String lastCommit, long from, int liv
                 .with(DELETED, deleted.isEmpty() ? null : concatenated(deleted));
     }
 
-    /** Decodes a head. A malformed item is reported as corrupt. */
+    /** Decodes a summary. A malformed item is reported as corrupt. */
     public static HeadItem parse(Item item) {
         PartitionHead head = item.parse(() -> new PartitionHead(
                 item.number(CURRENT_VERSION),
@@ -112,12 +112,12 @@ public record HeadItem(PartitionHead head, String lastCommit, long from, int liv
                 item.bytes(DELETED).map(bytes -> split(item, bytes)).orElse(Set.of()));
     }
 
-    /** Returns this head as if its commit had written nothing else. */
+    /** Returns this summary as if its commit had written nothing else. */
     public HeadItem withoutExtent() {
         return new HeadItem(head, lastCommit, version(), 0, 0, Set.of());
     }
 
-    /** Returns the head with its highest offsets, which are stored in other items. */
+    /** Returns the summary with its highest offsets, which are stored in other items. */
     public PartitionHead toHead(NavigableMap<Integer, Long> highestOffsets) {
         return head.with(version(), highestOffsets);
     }

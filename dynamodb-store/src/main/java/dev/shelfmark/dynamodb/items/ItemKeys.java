@@ -117,7 +117,7 @@ public final class ItemKeys {
         return clusterId;
     }
 
-    /** Returns the partition key of a Kafka partition's head and segments. */
+    /** Returns the partition key of a Kafka partition's summary and segments. */
     public static String partition(PartitionKey key) {
         cluster(key.clusterId());
         return "partition#" + key;

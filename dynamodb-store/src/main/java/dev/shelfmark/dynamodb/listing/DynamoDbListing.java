@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /**
- * Listings on DynamoDB, without a scan of the table. Partitions come from the registry, and their heads are read in
+ * Listings on DynamoDB, without a scan of the table. Partitions come from the registry, and their summaries are read in
  * batches. Live segments come from the index that sorts them, deleted ones from the partition's own items, with the
  * live ones filtered out.
  *
@@ -45,8 +45,8 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 public final class DynamoDbListing implements CatalogueListing {
 
     /**
-     * A new partition's registry item and its head are written in one transaction, and appear within
-     * milliseconds of each other. So a missing head is read again.
+     * A new partition's registry item and its summary are written in one transaction, and appear within
+     * milliseconds of each other. So a missing summary is read again.
      */
     private static final int READS_OF_HEADS = 4;
 
@@ -88,7 +88,7 @@ public final class DynamoDbListing implements CatalogueListing {
         Map<String, Item> heads = headItems(call, keys);
         for (PartitionKey key : keys) {
             Item head = heads.get(ItemKeys.partition(key));
-            // A head that was removed since the registry was read is not a lost one.
+            // A summary that was removed since the registry was read is not a lost one.
             if (head != null || call.get(registry, ItemKeys.registered(key)).isPresent()) {
                 summaries.add(summary(key, head));
             }
@@ -96,7 +96,7 @@ public final class DynamoDbListing implements CatalogueListing {
         return new Page<>(summaries, query.next(ItemKeys.SK));
     }
 
-    /** Returns the heads that exist, by their partition key. */
+    /** Returns the summaries that exist, by their partition key. */
     private Map<String, Item> headItems(Call call, List<PartitionKey> partitions) {
         Map<String, Item> heads = new HashMap<>();
         int reads = 0;

@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /**
- * Discards what cannot be read of a partition. A registered partition that is left without a head gets an empty head,
+ * Discards what cannot be read of a partition. A registered partition that is left without a summary gets an empty one,
  * which the repair then recounts.
  */
 public record UnreadableItems(DynamoDbTable table, PartitionKey key) {

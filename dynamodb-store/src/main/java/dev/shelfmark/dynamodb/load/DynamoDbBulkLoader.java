@@ -48,7 +48,7 @@ import java.util.UUID;
 public final class DynamoDbBulkLoader implements BulkLoader {
 
     /**
-     * Leaves room in a transaction for the claim, the cluster's state, the head, the registry, the progress, the mark
+     * Leaves room in a transaction for the claim, the cluster's state, the summary, the registry, the progress, the mark
      * of removed records and four items of highest offsets.
      */
     private static final int MAX_SEGMENTS = 90;
@@ -148,7 +148,7 @@ public final class DynamoDbBulkLoader implements BulkLoader {
 
         private final String commitId = UUID.randomUUID().toString();
         private final List<Write> actions = claimAndStateChecks();
-        /** By the number of the action that puts their head. */
+        /** By the number of the action that puts their summary. */
         private final NavigableMap<Integer, PartitionLoad> loads = new TreeMap<>();
 
         private long bytes;
@@ -231,7 +231,7 @@ public final class DynamoDbBulkLoader implements BulkLoader {
         return new ArrayList<>(List.of(renewal, ClusterTable.inState(clusterId, during)));
     }
 
-    /** Besides the {@link #claimAndStateChecks}, only heads have conditions. */
+    /** Besides the {@link #claimAndStateChecks}, only summaries have conditions. */
     private static LoadResult reason(ConditionFailedException refusal) {
         if (refusal.failed(0)) {
             return LoadResult.CLAIM_LOST;

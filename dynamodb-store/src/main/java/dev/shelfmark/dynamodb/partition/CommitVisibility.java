@@ -14,8 +14,8 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * Compares the index of changes with a head that was read before it. They agree if the index shows everything that the
- * head's commit wrote, and nothing of a later commit. The index must be read from the version on which that commit was
+ * Compares the index of changes with a summary that was read before it. They agree if the index shows everything that the
+ * summary's commit wrote, and nothing of a later commit. The index must be read from the version on which that commit was
  * decided, or from an earlier version.
  */
 final class CommitVisibility {
@@ -32,7 +32,7 @@ final class CommitVisibility {
     private long removedAt;
 
     /**
-     * Begins a read that is compared with the given head.
+     * Begins a read that is compared with the given summary.
      *
      * @param segments receives each segment as it is read
      */
@@ -62,7 +62,7 @@ final class CommitVisibility {
         }
     }
 
-    /** The version of the head. */
+    /** The version of the summary. */
     long version() {
         return head.version();
     }

@@ -28,7 +28,7 @@ public final class FullyVisibleVersions {
         versions.merge(key, version, Math::max);
     }
 
-    /** Returns the head, without the extent of its commit if that is known to be fully visible. */
+    /** Returns the summary, without the extent of its commit if that is known to be fully visible. */
     synchronized HeadItem withoutVisibleExtent(PartitionKey key, HeadItem head) {
         Long version = versions.get(key);
         return version != null && version == head.version() ? head.withoutExtent() : head;

@@ -31,7 +31,7 @@ import java.util.function.Function;
 /**
  * Reads a partition as it was at one version, although its items are read one after another.
  *
- * <p>DynamoDB shows a transaction's items one by one while it is being applied: a reader may see the new head and an
+ * <p>DynamoDB shows a transaction's items one by one while it is being applied: a reader may see the new summary and an
  * old segment, or the reverse. So a read counts only after {@link CommitVisibility} has shown that all of the last
  * commit is visible, and nothing of a later one. Earlier commits are always fully visible. Each commit is decided on a
  * read that was checked in this way, or on the acknowledgement of the previous commit, so only the last one can still
@@ -67,7 +67,7 @@ public final class PartitionReader {
         this.deadline = deadline;
     }
 
-    /** Passes on the selected segments, and returns the partition's head. */
+    /** Passes on the selected segments, and returns the partition's summary. */
     public PartitionHead read(Selection selection, Consumer<SegmentRecord> segments) {
         if (selection instanceof Selection.ChangedSince changed) {
             return readChangedSince(changed.version(), segments);
@@ -115,7 +115,7 @@ public final class PartitionReader {
     private PartitionHead readAll(Consumer<SegmentRecord> segments) {
         HeadAndHighest start = readHeadAndHighest();
         if (start.head().version() == 0) {
-            // Highest offsets that have outlived their head tell the caller that the partition is not new.
+            // Highest offsets that have outlived their summary tell the caller that the partition is not new.
             return start.head().toHead(start.highest());
         }
         Set<UUID> staleSegments = new HashSet<>();
@@ -137,7 +137,7 @@ public final class PartitionReader {
     }
 
     /**
-     * Reads a head whose commit is fully visible. A later commit proves that too, so the read also succeeds on a
+     * Reads a summary whose commit is fully visible. A later commit proves that too, so the read also succeeds on a
      * partition that commits without a pause.
      */
     private PartitionHead fullyVisibleHead() {
@@ -162,7 +162,7 @@ public final class PartitionReader {
         throw stillBeingApplied();
     }
 
-    /** Passes segments on, and notes in {@code staleSegments} those whose deletion by the head's commit was not visible yet. */
+    /** Passes segments on, and notes in {@code staleSegments} those whose deletion by the summary's commit was not visible yet. */
     private static Consumer<SegmentRecord> trackingDeleted(
             Set<UUID> deleted, Set<UUID> staleSegments, Consumer<SegmentRecord> segments) {
         return segment -> {
@@ -205,7 +205,7 @@ public final class PartitionReader {
         throw stillBeingApplied();
     }
 
-    /** Reads the head and a small selection again until nothing changed in between. */
+    /** Reads the summary and a small selection again until nothing changed in between. */
     private PartitionHead readSelection(
             Selection selection, Function<HeadItem, List<Item>> select, Consumer<SegmentRecord> segments) {
         for (int reads = 0; reads < MAX_READS; reads++) {
@@ -310,11 +310,11 @@ public final class PartitionReader {
     }
 
     /**
-     * A head and all highest offsets. They were read by one query, which does not mean at one version.
+     * A summary and all highest offsets. They were read by one query, which does not mean at one version.
      *
-     * @param head the head; {@link HeadItem#NEW} if there is none
+     * @param head the summary; {@link HeadItem#NEW} if there is none
      * @param highest the highest offsets by epoch, in a map that may be changed
-     * @param fullyVisible whether the highest offsets are those at the head's version
+     * @param fullyVisible whether the highest offsets are those at the summary's version
      */
     private record HeadAndHighest(HeadItem head, NavigableMap<Integer, Long> highest, boolean fullyVisible) {}
 
@@ -323,7 +323,7 @@ public final class PartitionReader {
         NavigableMap<Integer, Long> highest = new TreeMap<>();
         int ofLastCommit = 0;
         boolean later = false;
-        // The head sorts first.
+        // The summary sorts first.
         for (Item item : call("read.head").list(new Query(partition).where("sk < ?", ItemKeys.SEGMENT_PREFIX))) {
             if (HighestItem.is(item)) {
                 long version = item.number(ItemKeys.VERSION);

@@ -29,13 +29,13 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Changes partitions, each commit in one transaction. Its first action puts the head, on the condition that the
+ * Changes partitions, each commit in one transaction. Its first action puts the summary, on the condition that the
  * partition is at the expected version, which fences all other writers. New segments are put on the condition that they
  * have no record; the other actions need no condition.
  */
 public final class PartitionWriter {
 
-    /** Leaves room in a transaction for the head, the registry, the history and one item of highest offsets. */
+    /** Leaves room in a transaction for the summary, the registry, the history and one item of highest offsets. */
     public static final int MAX_SEGMENTS = 96;
 
     private final DynamoDbTable table;
@@ -65,7 +65,7 @@ public final class PartitionWriter {
 
     /**
      * Whether an earlier attempt at a refused commit was applied. That happens if it got no answer, and the client token
-     * was not honoured. The head for which the condition failed decides:
+     * was not honoured. The summary for which the condition failed decides:
      *
      * <ul>
      *   <li>It names this commit: the commit was applied.
@@ -75,7 +75,7 @@ public final class PartitionWriter {
      *       or followed it, so this method throws {@link StoreException.OutcomeUnknown}.
      * </ul>
      *
-     * @param action the action that was to put the head {@code next}
+     * @param action the action that was to put the summary {@code next}
      */
     public static boolean appliedBefore(
             ConditionFailedException refusal, int action, PartitionKey key, PartitionHead next, String commitId) {
@@ -99,7 +99,7 @@ public final class PartitionWriter {
      *
      * @param removed segments whose records are deleted at once; only an import has any
      * @param commitId the id of the transaction
-     * @param maxActions how many actions are possible. There must be room for the segments, the head, the registry, the
+     * @param maxActions how many actions are possible. There must be room for the segments, the summary, the registry, the
      *     history and one item of highest offsets
      */
     public List<Write> writes(

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.jdbi.v3.core.statement.Query;
 
 /**
- * Reads the heads and segments of a set of small partitions with one statement. A partition that fills more than a page,
+ * Reads the summaries and segments of a set of small partitions with one statement. A partition that fills more than a page,
  * or has a row that cannot be understood, is left to the listing's pages. The pages report such rows.
  */
 final class PartitionPrefetch {
@@ -22,7 +22,7 @@ final class PartitionPrefetch {
     private static final int ROWS_OF_SET = 5 * MAX_PAGE;
 
     /**
-     * Selects a row for the head of each partition, and a row for each segment unless the head counts more than a page.
+     * Selects a row for the summary of each partition, and a row for each segment unless the summary counts more than a page.
      * Finished and unfinished segments have an index each. Only the partitions are in order, so the statement reads no
      * segments beyond its limit.
      */
@@ -58,7 +58,7 @@ final class PartitionPrefetch {
 
     private PartitionPrefetch() {}
 
-    /** Selects one row more than a page holds, to see whether the partition is large although its head counts few. */
+    /** Selects one row more than a page holds, to see whether the partition is large although its summary counts few. */
     private static String unionOfSegments(String condition) {
         return """
                 union all (

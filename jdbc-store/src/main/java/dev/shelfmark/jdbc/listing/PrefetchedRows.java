@@ -30,7 +30,7 @@ final class PrefetchedRows {
     private PartitionHead head = PartitionHead.NEW;
     private boolean hasUnreadableRow;
 
-    /** Takes the row of the head, or of a segment. */
+    /** Takes the row of the summary, or of a segment. */
     void add(ResultSet row) throws SQLException {
         try {
             if (row.getObject("head_version") != null) {

@@ -73,7 +73,7 @@ final class BulkStep {
     private final SchemaName schema;
     private final String clusterId;
 
-    /** The row ids of the partitions whose heads were written. */
+    /** The row ids of the partitions whose summaries were written. */
     private final Map<PartitionKey, Long> ids = new HashMap<>();
 
     BulkStep(Session session, SchemaName schema, String clusterId) {
@@ -83,7 +83,7 @@ final class BulkStep {
     }
 
     /**
-     * Writes all loads. After {@code VERSION_CONFLICT}, some heads may be written, and the caller must roll back.
+     * Writes all loads. After {@code VERSION_CONFLICT}, some summaries may be written, and the caller must roll back.
      *
      * @param checkpointed whether a checkpoint of the same transaction covers a load, which then needs no progress
      */

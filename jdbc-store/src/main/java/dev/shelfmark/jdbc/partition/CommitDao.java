@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Commits to a partition. A commit is a single statement in autocommit mode: one round trip, applied completely or not
  * at all.
  *
- * <p>The statement's first part updates the head if the partition is at the expected commit, and waits for the row
+ * <p>The statement's first part updates the summary if the partition is at the expected commit, and waits for the row
  * lock of a concurrent commit. The other parts use the id that the first one returns, so without it they do nothing.
  *
  * <p>At READ COMMITTED, the first part sees what the concurrent commit wrote, while the other parts see the snapshot

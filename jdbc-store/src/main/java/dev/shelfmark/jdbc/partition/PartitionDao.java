@@ -22,9 +22,9 @@ import org.jdbi.v3.core.statement.Query;
 
 /**
  * Reads partitions. Each read is a single statement: one round trip and, at PostgreSQL's default isolation level,
- * one snapshot. It returns the head, if there is one, and the selected segments.
+ * one snapshot. It returns the summary, if there is one, and the selected segments.
  *
- * <p>The head is materialised, so that its row is looked up once. It contains only highest offsets that were raised
+ * <p>The summary is materialised, so that its row is looked up once. It contains only highest offsets that were raised
  * after {@code :since}. If the partition has not changed since that version, the statement reads neither highest
  * offsets nor segments, and costs one index lookup.
  */
@@ -116,7 +116,7 @@ public final class PartitionDao {
             """;
 
     /**
-     * Selects for each partition of a set: its head, its finished segments in a range of offsets, and on request its
+     * Selects for each partition of a set: its summary, its finished segments in a range of offsets, and on request its
      * unfinished segments. {@code limit 1} and {@code offset 0} keep the planner from joining in another way than by a
      * probe for each partition.
      */
@@ -209,7 +209,7 @@ public final class PartitionDao {
         throw new IllegalArgumentException("unknown selection " + selection);
     }
 
-    /** Passes on the selected segments, and returns the head of the same snapshot. */
+    /** Passes on the selected segments, and returns the summary of the same snapshot. */
     public PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
         Select select = selectFor(selection);
         Request request = Request.read(select.operation(), key);
@@ -291,7 +291,7 @@ public final class PartitionDao {
         }
     }
 
-    /** Returns the last commits of those partitions that have a head. */
+    /** Returns the last commits of those partitions that have a summary. */
     public Map<PartitionKey, CommitId> versions(String clusterId, List<PartitionKey> keys) {
         return database.run(Request.read("read.versions", clusterId), session -> {
             Query query = session.query(VERSIONS).bind("clusterId", clusterId);

@@ -27,7 +27,7 @@ public final class Rows {
         return row.getObject(column, OffsetDateTime.class).toInstant();
     }
 
-    /** Converts a head with its highest offsets, which come as {@link BinaryArrays}. */
+    /** Converts a summary with its highest offsets, which come as {@link BinaryArrays}. */
     public static PartitionHead head(ResultSet row) throws SQLException {
         return new PartitionHead(
                 row.getLong("head_version"),

@@ -51,7 +51,7 @@ public final class StateCodes {
         return constant(BrokerHeartbeat.Mode.values(), StateCodes::word, "broker's mode", word);
     }
 
-    /** Decodes a heartbeat's report about Kafka's own metadata manager. */
+    /** Decodes the status of Kafka's own metadata manager in a heartbeat. */
     public static TopicManagerStatus topicManager(String word) {
         return constant(TopicManagerStatus.values(), StateCodes::word, "status of Kafka's manager", word);
     }

@@ -67,7 +67,7 @@ final class ClusterRules {
                             Finding.of(FindingCause.CLOSED_BROKER, place, why).withSince(cluster.changedAt())));
             BrokerProblems.read(store, cluster, refusals, running(brokers), now)
                     .forEach(problem -> found.accept(findingOf(problem), problem.text()));
-            BrokerSafeguards.read(store, id, now).forEach(report -> judge(report, found, notes));
+            BrokerSafeguards.read(store, id, now).forEach(notice -> judge(notice, found, notes));
             judge(MarkerStatus.read(store, cluster, brokers), found, notes);
         }
         topics.quarantineStatus()
@@ -110,11 +110,11 @@ final class ClusterRules {
     }
 
     private static void judge(
-            BrokerSafeguards.Report report, BiConsumer<FindingCause, String> found, Consumer<String> notes) {
-        switch (report.level()) {
-            case ERROR -> found.accept(FindingCause.UNPROTECTED_BROKER, report.text());
-            case WARNING -> found.accept(FindingCause.DEGRADED_BROKER, report.text());
-            case NOTE -> notes.accept(report.text());
+            BrokerSafeguards.Notice notice, BiConsumer<FindingCause, String> found, Consumer<String> notes) {
+        switch (notice.level()) {
+            case ERROR -> found.accept(FindingCause.UNPROTECTED_BROKER, notice.text());
+            case WARNING -> found.accept(FindingCause.DEGRADED_BROKER, notice.text());
+            case NOTE -> notes.accept(notice.text());
         }
     }
 

@@ -234,8 +234,8 @@ public final class ConsistencyChecker {
         progress.end();
     }
 
-    private CheckSummary run(CheckRun pass, Consumer<List<Finding>> found) {
-        CheckSummary summary = pass.run(found);
+    private CheckSummary run(CheckRun check, Consumer<List<Finding>> found) {
+        CheckSummary summary = check.run(found);
         progress.end();
         return summary;
     }

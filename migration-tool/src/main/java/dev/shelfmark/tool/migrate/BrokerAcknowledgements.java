@@ -172,7 +172,7 @@ final class BrokerAcknowledgements {
                 : "";
     }
 
-    /** Whether a broker's report about Kafka's own manager is not good enough for the step that leaves a state. */
+    /** Whether the status of Kafka's own manager on a broker is not good enough for the step that leaves a state. */
     private boolean blocks(TopicManagerStatus status, ClusterState state) {
         return switch (state) {
             case IMPORTING -> status.isFailure();

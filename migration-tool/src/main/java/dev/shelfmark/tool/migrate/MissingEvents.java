@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>Segments that the catalogue has deleted are deleted.
- *   <li>Segments that the cache lacks are added and brought to their state. Segments that are behind are updated. All
+ *   <li>Segments that the cache lacks are added and brought to their state. Segments whose state in the topic is outdated are updated. All
  *       this happens in the order in which they were finished, because of two overlapping segments Kafka's cache keeps
  *       the later one.
  *   <li>A highest offset may be missing because its segment was added and deleted in the catalogue only. A marker

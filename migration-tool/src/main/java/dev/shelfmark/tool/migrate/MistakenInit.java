@@ -12,22 +12,21 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Makes a cluster importing that {@code init} has registered as new by mistake. A broker that has opened its catalogue
- * holds the long lease, and could commit to the catalogue after the topic has become the source of truth. So the cluster
+ * Makes a cluster importing that {@code init} has registered as new by mistake. A broker that has begun to use the catalogue holds the long lease, and could commit to the catalogue after the topic has become the source of truth. So the cluster
  * is paused first.
  */
 final class MistakenInit {
 
     private MistakenInit() {}
 
-    /** Closes the cluster, waits for its brokers, and makes it importing if the catalogue is still empty. Repeatable. */
+    /** Pauses tiered storage, waits for the brokers, and sets the cluster to importing if the catalogue is still empty. Repeatable. */
     static void undo(Migration run) {
         run.state.move(
                 ClusterState.RESTORING, CatalogueCondition.REGISTERED_AS_NEW, "shelfmark migrate: undoing 'init'");
         Deadline deadline = Deadline.in(run.options.deadline());
-        for (List<Integer> open = openBrokers(run); !open.isEmpty(); open = openBrokers(run)) {
+        for (List<Integer> active = brokersNotYetPaused(run); !active.isEmpty(); active = brokersNotYetPaused(run)) {
             if (deadline.passed()) {
-                throw CommandException.refused("broker " + Obstacles.some(open)
+                throw CommandException.refused("broker " + Obstacles.some(active)
                         + " may still write to the catalogue, so tiered storage remains paused. Start the broker"
                         + " with the plugin, or confirm with --absent that its last process with the plugin has"
                         + " ended. Then run 'shelfmark migrate' again");
@@ -43,11 +42,11 @@ final class MistakenInit {
     }
 
     /**
-     * Returns the brokers that have ever registered, and have not acknowledged the closing. One that counts as stopped may only
-     * be frozen. One that registers later reads the cluster's record again before it opens.
+     * Returns the brokers that have ever registered, and have not acknowledged the pause. One that counts as stopped may only
+     * be frozen. One that registers later reads the cluster's record again before it uses the catalogue.
      */
-    private static List<Integer> openBrokers(Migration run) {
-        Set<Integer> closed = run.administration.heartbeats(run.clusterId).stream()
+    private static List<Integer> brokersNotYetPaused(Migration run) {
+        Set<Integer> paused = run.administration.heartbeats(run.clusterId).stream()
                 .filter(beat ->
                         beat.acknowledgedRevision() == run.state.record().revision())
                 .map(BrokerHeartbeat::brokerId)
@@ -56,7 +55,7 @@ final class MistakenInit {
                 .flatMap(coordination -> coordination.brokers().stream())
                 .filter(broker -> broker.registration().state() != BrokerRegistration.State.NONE)
                 .map(BrokerRecord::brokerId)
-                .filter(id -> !closed.contains(id) && !run.options.absent.contains(id))
+                .filter(id -> !paused.contains(id) && !run.options.absent.contains(id))
                 .toList();
     }
 }

@@ -34,7 +34,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the metadata topic complete. It writes the whole catalogue behind a new cutover marker, and at the very end deletes
+ * Makes the metadata topic complete. It writes the whole catalogue after a new cutover marker, and at the very end deletes
  * everything up to that cutover marker. So Kafka's own manager never reads a part of an export, nor what an earlier one left.
  */
 final class Rollback implements Switchover.Work {

@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 final class TopicManagers {
 
     /** Such a broker writes several heartbeats in this time, and repeats a probe that has failed. */
-    private static final Duration FOR_NEW_REPORTS = Duration.ofSeconds(5);
+    private static final Duration FOR_NEW_HEARTBEATS = Duration.ofSeconds(5);
 
     /** A probe ends within this time. */
     private static final Duration FOR_A_PROBE = Duration.ofSeconds(15);
@@ -32,7 +32,7 @@ final class TopicManagers {
         this.run = run;
     }
 
-    /** Describes a broker's report, such as "broker 1 cannot start Kafka's own manager: its login fails". */
+    /** Describes a broker's status, such as "broker 1 cannot start Kafka's own manager: its login fails". */
     private static String describe(BrokerHeartbeat beat) {
         String cannot = "cannot start Kafka's own manager: ";
         return "broker " + beat.brokerId() + " "
@@ -54,7 +54,7 @@ final class TopicManagers {
                 };
     }
 
-    /** Returns what the operator does about a report. */
+    /** Returns what the operator does about a status. */
     private String cure(TopicManagerStatus status) {
         String restart = ", and restart the broker";
         return switch (status) {
@@ -72,12 +72,12 @@ final class TopicManagers {
         };
     }
 
-    /** Returns a report that is not good enough as an obstacle. */
+    /** Returns a status that is not good enough as an obstacle. */
     Obstacle obstacle(BrokerHeartbeat beat) {
         return Obstacle.error(Obstacle.Kind.MANAGER_CANNOT_START, describe(beat), cure(beat.topicManager()));
     }
 
-    /** Describes a report together with its cure. */
+    /** Describes a status together with its cure. */
     String explain(BrokerHeartbeat beat) {
         return obstacle(beat).text();
     }
@@ -143,14 +143,14 @@ final class TopicManagers {
     }
 
     /**
-     * Returns the heartbeats that still have such a report after a few seconds. A heartbeat that is not renewed in that
+     * Returns the heartbeats that still have such a status after a few seconds. A heartbeat that is not renewed in that
      * time does not count: its broker has stopped, or has left it behind when it restarted without the plugin.
      */
     private List<BrokerHeartbeat> lasting(Predicate<TopicManagerStatus> such) {
         Map<Integer, BrokerHeartbeat> first = new HashMap<>();
         List<BrokerHeartbeat> found = reporting(such);
         found.forEach(beat -> first.put(beat.brokerId(), beat));
-        Deadline renewed = Deadline.in(FOR_NEW_REPORTS);
+        Deadline renewed = Deadline.in(FOR_NEW_HEARTBEATS);
         while (!found.isEmpty() && !renewed.passed()) {
             run.cancellation.pause(Migration.POLL);
             found = reporting(such);

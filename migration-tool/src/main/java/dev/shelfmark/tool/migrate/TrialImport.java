@@ -86,7 +86,7 @@ public final class TrialImport implements AutoCloseable {
     private CommandException alreadyMigrated() {
         return CommandException.refused(
                 "cluster " + run.clusterId + " has already been migrated, so " + MetadataTopic.NAME
-                        + " is out of date. To read its catalogue, run 'shelfmark explain', 'shelfmark topics' or"
+                        + " is out of date. To read the catalogue instead, run 'shelfmark explain', 'shelfmark topics' or"
                         + " 'shelfmark check' with --config");
     }
 
@@ -162,7 +162,9 @@ public final class TrialImport implements AutoCloseable {
         return "note: working without a database, so the segments come from " + MetadataTopic.NAME + " ("
                 + Formats.count(topic.records(), "record") + ")"
                 + (topic.removed() > 0 ? ". Older records were deleted from that topic" : "")
-                + (topic.records() == 0 ? ". If the brokers run Shelfmark, name its store with --config" : "");
+                + (topic.records() == 0
+                        ? ". If the brokers already run Shelfmark, add --config to read its catalogue"
+                        : "");
     }
 
     /** Imports one metadata partition. If retention overtakes the reader, it continues at the partition's new start. */
@@ -212,8 +214,8 @@ public final class TrialImport implements AutoCloseable {
         return Optional.of(
                 overtaken
                         ? "records of " + MetadataTopic.NAME + " were deleted while this command was reading them"
-                        : MetadataTopic.NAME + " has lost its oldest records. Segments that were uploaded before"
-                                + " then may be unknown although they are still needed, so do not delete their objects");
+                        : MetadataTopic.NAME + " has lost its oldest records, so segments that are still needed may be"
+                                + " missing from it. Do not delete objects just because this command finds no segment for them");
     }
 
     /** Returns the number of events that changed nothing, such as the deletion of an unknown segment. */
@@ -236,12 +238,12 @@ public final class TrialImport implements AutoCloseable {
         if (unreadable.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(
-                Obstacle.error(
-                        Obstacle.Kind.UNREADABLE_RECORDS,
-                        "records of " + MetadataTopic.NAME + " cannot be read (partition:offset): "
-                                + Obstacles.some(unreadable),
-                        "If a newer Kafka wrote them, use a newer Shelfmark. Otherwise give 'shelfmark migrate' --skip-record for each"));
+        return Optional.of(Obstacle.error(
+                Obstacle.Kind.UNREADABLE_RECORDS,
+                "some records of " + MetadataTopic.NAME + " cannot be read (partition:offset): "
+                        + Obstacles.some(unreadable),
+                "If a newer version of Kafka wrote them, upgrade Shelfmark. Otherwise, skip each of them"
+                        + " with 'shelfmark migrate --skip-record'"));
     }
 
     /** Returns an obstacle if some tiered offsets have no segment. Needs every tiered partition's leader, on Kafka 3.9 or newer. */
@@ -250,7 +252,7 @@ public final class TrialImport implements AutoCloseable {
                 .map(found -> Obstacle.error(
                         found.kind(),
                         found.problem(),
-                        "Keep their objects, because a migration can recover the segments from the bucket"
+                        "Do not delete the objects of these offsets, because a migration can recover the segments from the bucket"
                                 + " (docs/guides/migration.md#metadata-is-missing)"));
     }
 

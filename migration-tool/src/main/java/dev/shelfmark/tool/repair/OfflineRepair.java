@@ -31,9 +31,9 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * Recovers a catalogue that has lost something: closes it, repairs it, proves that it covers the logs, and opens it. A
- * partition without a leader cannot be proved complete, so it stays locked for repair until a {@link PartitionRepair}
- * opens it.
+ * Recovers a catalogue that has lost rows. The repair pauses tiered storage in the whole cluster, restores the rows, verifies
+ * that they cover the brokers' logs, and resumes tiered storage. A partition without a leader cannot be verified, so it stays
+ * locked until a later {@link PartitionRepair} unlocks it.
  *
  * @param brokerWait waits for the brokers to see that tiered storage is paused
  * @param reason why a recovery is needed
@@ -68,22 +68,22 @@ record OfflineRepair(
             recoverAndStayPaused();
             return ExitCode.OK;
         }
-        return recoverAndOpen(brokers);
+        return recoverAndResume(brokers);
     }
 
-    private ExitCode recoverAndOpen(Brokers brokers) {
+    private ExitCode recoverAndResume(Brokers brokers) {
         if (checker.state() == ClusterState.READY) {
-            requireCatalogueWouldReopen(brokers);
+            requireTieringWouldResume(brokers);
         }
         List<QuarantinedPartition> unproved;
-        try (Recovery recovery = closeCatalogue()) {
+        try (Recovery recovery = pauseTiering()) {
             awaitBrokers(recovery, brokers);
             Set<PartitionKey> leaderless = leaderlessPartitions();
             repairRows(recovery, leaderless);
             recovery.writeBarrier();
             requireCoverage(brokers, leaderless);
             unproved = quarantinesOf(leaderless);
-            recovery.open(
+            recovery.resume(
                     checker.refusals(),
                     unproved,
                     new PartitionLocker(checker.sources().administration(), brokers, brokerWait));
@@ -93,7 +93,7 @@ record OfflineRepair(
     }
 
     private void recoverAndStayPaused() {
-        try (Recovery recovery = closeCatalogue()) {
+        try (Recovery recovery = pauseTiering()) {
             repairRows(recovery, Set.of());
             recovery.markReconciled();
         }
@@ -102,11 +102,11 @@ record OfflineRepair(
     }
 
     /**
-     * Refuses to close a ready catalogue that could not be opened again. Only a successful repair ends {@code restoring},
-     * whereas in a ready catalogue some brokers may still work, and the other brokers may recover once the cause is
+     * Refuses to pause tiered storage if the repair could not resume it afterwards. Only a successful repair ends
+     * {@code restoring}, whereas in a ready cluster some brokers may still work, and the other brokers may recover once the cause is
      * gone.
      */
-    private void requireCatalogueWouldReopen(Brokers brokers) {
+    private void requireTieringWouldResume(Brokers brokers) {
         Set<PartitionKey> leaderless = leaderlessPartitions();
         CheckScope scope = CheckScope.pausedExcept(leaderless);
         RepairPlan.Builder builder = new RepairPlan.Builder(policy);
@@ -115,8 +115,8 @@ record OfflineRepair(
                 hasGapOutsideSelection(brokers, leaderless) ? plan.withLoss(FindingCause.GAP) : plan;
         Optional<String> why = reasonToStayPaused(ofAllPartitions, leaderless);
         if (why.isPresent()) {
-            try (RepairRun pass = RepairRun.previewing(session, checker, policy)) {
-                pass.showUnrepaired(scope);
+            try (RepairRun run = RepairRun.previewing(session, checker, policy)) {
+                run.showUnrepaired(scope);
             }
             throw reason.toRefusal(
                     "The repair would have to pause tiered storage, and could not resume it afterwards: " + why.get()
@@ -158,7 +158,7 @@ record OfflineRepair(
         return unproved.isEmpty() ? ExitCode.OK : ExitCode.REFUSED;
     }
 
-    private Recovery closeCatalogue() {
+    private Recovery pauseTiering() {
         ClusterRecords clusters = session.store().clusters();
         Recovery recovery = new Recovery(
                 checker.sources().administration(),
@@ -188,7 +188,7 @@ record OfflineRepair(
                     + " to importing and run 'shelfmark migrate'");
         }
         session.print("warning: not every broker has confirmed that it uses this database. If a broker refuses"
-                + " the catalogue later, run this again");
+                + " the catalogue later, repeat the repair");
     }
 
     private boolean havePaused(Map<Integer, Boolean> brokers, Recovery recovery) {
@@ -209,9 +209,9 @@ record OfflineRepair(
 
     private Optional<String> reasonToStayPaused(RepairPlan plan, Set<PartitionKey> leaderless) {
         PartitionFilter filter = checker.sources().filter();
-        // Whatever closed the catalogue before this run may concern any topic.
+        // Whatever paused tiered storage before this run may concern any topic.
         if (filter.isPartial() && modeBefore == CatalogueMode.PAUSED) {
-            return Optional.of("only " + filter + " was checked; run this again for all topics");
+            return Optional.of("only " + filter + " was checked, so run this again for all topics");
         }
         if (leaderless.size() > QuarantineNotice.MAX_NAMED) {
             return Optional.of(Formats.count(leaderless.size()) + " partitions have no leader, and only "

@@ -41,7 +41,7 @@ import java.util.stream.Stream;
  *   <li>locks the partitions for repair, and waits for the brokers to acknowledge the lock;
  *   <li>repairs their rows;
  *   <li>checks again, to prove that the rows cover the leaders' logs;
- *   <li>opens each proved partition by beginning a new generation of its version, and unlocks it.
+ *   <li>resumes each proved partition by beginning a new generation of its version, and unlocks it.
  * </ol>
  *
  * <p>A partition that cannot be proved complete does not hold up the others.
@@ -58,7 +58,7 @@ final class PartitionRepair implements Repair {
 
     private final Set<PartitionKey> attempted = new HashSet<>();
     private final List<String> failures = new ArrayList<>();
-    private int opened;
+    private int resumed;
 
     /**
      * Prepares the repair.
@@ -86,18 +86,18 @@ final class PartitionRepair implements Repair {
     @Override
     public ExitCode preview() {
         RepairPlan planOfOthers;
-        try (RepairRun pass = RepairRun.previewing(session, checker, policy)) {
+        try (RepairRun run = RepairRun.previewing(session, checker, policy)) {
             for (List<PartitionKey> batch : Lists.partition(List.copyOf(damaged), QuarantineNotice.MAX_NAMED)) {
-                List<CheckedPartition> provable = selectProvable(batch, pass);
-                pass.run(CheckScope.locked(keysOf(provable)));
-                provable.forEach(partition -> showQuarantine(partition, Outcome.WOULD_REPAIR, pass));
-                opened += provable.size();
+                List<CheckedPartition> provable = selectProvable(batch, run);
+                run.run(CheckScope.locked(keysOf(provable)));
+                provable.forEach(partition -> showQuarantine(partition, Outcome.WOULD_REPAIR, run));
+                resumed += provable.size();
             }
-            planOfOthers = pass.run(CheckScope.inUseExcept(damaged));
-            pass.complete();
+            planOfOthers = run.run(CheckScope.inUseExcept(damaged));
+            run.complete();
         }
-        if (opened > 0) {
-            session.print("with --yes, the command locks " + Formats.count(opened, "partition")
+        if (resumed > 0) {
+            session.print("with --yes, the command locks " + Formats.count(resumed, "partition")
                     + " for the repair; other partitions are not affected");
         }
         return finish(planOfOthers);
@@ -108,19 +108,19 @@ final class PartitionRepair implements Repair {
         RepairPlan planOfOthers;
         try (RenewedClaim claim = claim()) {
             RepairExecutor executor = new RepairExecutor(session.store().store(), claim::check);
-            try (RepairRun pass = RepairRun.applying(session, checker, policy, executor)) {
-                unlockOpenPartitions();
+            try (RepairRun run = RepairRun.applying(session, checker, policy, executor)) {
+                unlockResumedPartitions();
                 for (List<PartitionKey> batch = nextBatch(); !batch.isEmpty(); batch = nextBatch()) {
                     attempted.addAll(batch);
-                    repair(batch, pass, executor);
+                    repair(batch, run, executor);
                 }
                 checker.reloadTopics();
-                planOfOthers = pass.run(CheckScope.inUseExcept(attempted));
-                pass.complete();
+                planOfOthers = run.run(CheckScope.inUseExcept(attempted));
+                run.complete();
             }
         }
-        if (opened > 0) {
-            session.print("verified " + Formats.count(opened, "partition")
+        if (resumed > 0) {
+            session.print("verified " + Formats.count(resumed, "partition")
                     + ": tiered storage will resume there within seconds");
         }
         return finish(planOfOthers);
@@ -136,8 +136,8 @@ final class PartitionRepair implements Repair {
                 RenewedClaim.RENEWAL);
     }
 
-    /** An earlier run may have been killed after it had opened a partition, and before it had unlocked it. */
-    private void unlockOpenPartitions() {
+    /** An earlier run may have been killed between resuming a partition and unlocking it. */
+    private void unlockResumedPartitions() {
         QuarantineStatus status = readStatus();
         locker.remove(locker.partitions().stream()
                 .map(QuarantinedPartition::key)
@@ -185,32 +185,32 @@ final class PartitionRepair implements Repair {
                 .toList();
     }
 
-    private void repair(List<PartitionKey> batch, RepairRun pass, RepairExecutor executor) {
+    private void repair(List<PartitionKey> batch, RepairRun run, RepairExecutor executor) {
         checker.reloadTopics();
-        List<CheckedPartition> provable = selectProvable(batch, pass);
+        List<CheckedPartition> provable = selectProvable(batch, run);
         if (provable.isEmpty()) {
             return;
         }
         Topics before = checker.topics();
         lock(provable);
         checker.reloadTopics();
-        pass.run(CheckScope.locked(keysOf(provable)));
+        run.run(CheckScope.locked(keysOf(provable)));
 
-        Set<PartitionKey> proved = proveAndOpen(keysOf(provable), executor);
+        Set<PartitionKey> proved = proveAndResume(keysOf(provable), executor);
         locker.remove(proved);
-        opened += proved.size();
+        resumed += proved.size();
         for (CheckedPartition partition : provable) {
             PartitionKey key = partition.place().key();
             Outcome outcome = proved.contains(key) ? Outcome.REPAIRED : Outcome.LEFT;
-            pass.showQuarantines(partition.place(), before.quarantinesOf(key), outcome);
+            run.showQuarantines(partition.place(), before.quarantinesOf(key), outcome);
         }
     }
 
     /**
-     * Leaves out the partitions that could not be opened again: brokers may still be serving them, and a lock would
+     * Leaves out the partitions that could not be resumed afterwards: brokers may still be serving them, and a lock would
      * stop that for good.
      */
-    private List<CheckedPartition> selectProvable(List<PartitionKey> batch, RepairRun pass) {
+    private List<CheckedPartition> selectProvable(List<PartitionKey> batch, RepairRun run) {
         List<CheckedPartition> provable = new ArrayList<>();
         checker.checkEach(CheckScope.locked(batch), partition -> {
             Optional<String> obstacle = obstacleAfterRepair(partition);
@@ -225,8 +225,8 @@ final class PartitionRepair implements Repair {
                             ? "stays quarantined"
                             : "is left as it is, because tiered storage could not resume there after the repair",
                     obstacle.get());
-            pass.showUnrepaired(partition.findings());
-            showQuarantine(partition, Outcome.LEFT, pass);
+            run.showUnrepaired(partition.findings());
+            showQuarantine(partition, Outcome.LEFT, run);
         });
         return provable;
     }
@@ -241,14 +241,13 @@ final class PartitionRepair implements Repair {
         if (!silent.isEmpty()) {
             // It is safe to continue: a commit of these brokers changes the version, and a proof holds for one version
             // only.
-            session.print("warning: the brokers " + silent
-                    + " have not acknowledged the repair lock. If they write to a locked partition, it will"
-                    + " stay quarantined");
+            session.print("warning: some brokers have not acknowledged the repair lock: " + silent
+                    + ". If they write to a locked partition, the partition will stay quarantined");
         }
     }
 
-    /** Opens the partitions that are proved complete, and returns them. */
-    private Set<PartitionKey> proveAndOpen(List<PartitionKey> keys, RepairExecutor executor) {
+    /** Resumes the partitions that are proved complete, and returns them. */
+    private Set<PartitionKey> proveAndResume(List<PartitionKey> keys, RepairExecutor executor) {
         // The new generation carries this time. Brokers keep relying on later changes, which the proof may not cover.
         Instant proofBegan = checker.now();
         // The summaries are read first, so a commit during the proof is a conflict afterwards.
@@ -268,7 +267,7 @@ final class PartitionRepair implements Repair {
         for (Finding.Place place : complete) {
             PartitionHead head = heads.get(place.key());
             if (head != null
-                    && executor.beginGeneration(place, head, openingVersion(status, place.key(), head, proofBegan))) {
+                    && executor.beginGeneration(place, head, resumingVersion(status, place.key(), head, proofBegan))) {
                 proved.add(place.key());
             } else {
                 addFailure(
@@ -280,12 +279,12 @@ final class PartitionRepair implements Repair {
         return proved;
     }
 
-    /** Says why a partition could not be opened once its findings are repaired; empty if it could. */
+    /** Says why a partition could not be resumed once its findings are repaired; empty if it could. */
     private Optional<String> obstacleAfterRepair(CheckedPartition partition) {
         return obstacle(partition, policy, 0);
     }
 
-    /** Says why a partition cannot be opened as it is; empty if its findings prove it complete. */
+    /** Says why a partition cannot be resumed as it is; empty if its findings prove it complete. */
     private Optional<String> obstacleNow(CheckedPartition partition) {
         long unrepaired = partition.findings().stream()
                 .filter(finding -> finding.needsRecovery() || policy.retires(finding))
@@ -315,7 +314,7 @@ final class PartitionRepair implements Repair {
     }
 
     /** Returns the version that ends all quarantines of a partition, also those that brokers have not listed. */
-    private static long openingVersion(
+    private static long resumingVersion(
             QuarantineStatus status, PartitionKey key, PartitionHead head, Instant proofBegan) {
         long version = Generations.begin(head.version(), proofBegan);
         for (Quarantine quarantine : status.quarantinesAt(key, head.version())) {
@@ -337,8 +336,8 @@ final class PartitionRepair implements Repair {
         return checker.topics().quarantinesOf(partition.place().key());
     }
 
-    private void showQuarantine(CheckedPartition partition, Outcome outcome, RepairRun pass) {
-        pass.showQuarantines(partition.place(), quarantinesOf(partition), outcome);
+    private void showQuarantine(CheckedPartition partition, Outcome outcome, RepairRun run) {
+        run.showQuarantines(partition.place(), quarantinesOf(partition), outcome);
     }
 
     private void addFailure(Finding.Place place, String what, String why) {

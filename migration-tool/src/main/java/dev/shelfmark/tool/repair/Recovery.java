@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Pauses tiered storage for a whole cluster while {@code repair} rewrites its catalogue, until {@link #open} is called. If the
+ * Pauses tiered storage for a whole cluster while {@code repair} rewrites its catalogue, until {@link #resume} is called. If the
  * repair fails or is killed, tiered storage stays paused, and the cluster's record says that the repair has not finished.
  */
 final class Recovery implements AutoCloseable {
@@ -27,7 +27,7 @@ final class Recovery implements AutoCloseable {
     private final CatalogueIdentity identity;
     private ClusterRecord cluster;
 
-    /** Closes a cluster's catalogue. Registers the cluster if it is unknown. */
+    /** Pauses tiered storage in a cluster. Registers the cluster if it is unknown. */
     Recovery(
             StoreAdministration administration,
             ClusterRecords records,
@@ -72,19 +72,19 @@ final class Recovery implements AutoCloseable {
         identity.requireSameServer();
     }
 
-    /** Records that the catalogue agrees with the bucket, and leaves it closed. */
+    /** Records that the catalogue agrees with the bucket, and leaves tiered storage paused. */
     void markReconciled() {
         writeBarrier();
         cluster = records.move(cluster, ClusterState.RESTORING, CatalogueCondition.RECONCILED, RECONCILED_NOTE);
     }
 
     /**
-     * Gives the catalogue a new id, and opens it to brokers. The new id makes brokers forget what they have seen of the old
+     * Gives the catalogue a new id, and lets the brokers resume tiered storage. The new id makes brokers forget what they have seen of the old
      * catalogue. It also clears the repair lock and all quarantines that brokers have reported.
      *
      * @param unproved the partitions that stay quarantined. They are locked for repair under the new id
      */
-    void open(Refusals refusals, List<QuarantinedPartition> unproved, PartitionLocker locker) {
+    void resume(Refusals refusals, List<QuarantinedPartition> unproved, PartitionLocker locker) {
         writeBarrier();
         if (!identity.replaceId(refusals.seenIds())) {
             throw claim.takenOver();

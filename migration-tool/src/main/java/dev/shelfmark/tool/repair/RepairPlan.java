@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What follows from the findings of one run: whether the catalogue must be paused to repair them, what is left
- * afterwards, and whether the catalogue may then be opened.
+ * What follows from the findings of one run: whether tiered storage must be paused to repair them, what is left
+ * afterwards, and whether tiered storage may then resume.
  *
  * @param reasonToRecover the first finding that can be repaired only while tiered storage is paused, or null
  * @param topicsToRetire the topics with rows that wait for {@code --retire}
@@ -41,7 +41,7 @@ record RepairPlan(
                 && (losses.isEmpty() || policy.permits(Permission.LOSE_HISTORY));
     }
 
-    /** Says why a paused catalogue or partition must not open after the repair; empty if it may. */
+    /** Says why tiered storage must remain paused after the repair; empty if it may resume. */
     Optional<String> reasonToStayPaused(String clusterId) {
         String omissions = String.join("; ", summary.warnings());
         if (losses.stream().anyMatch(cause -> cause.remedy() == Remedy.RETIRE)) {

@@ -75,7 +75,8 @@ record RepairPlanner(CheckSession session, ConsistencyChecker checker, RepairPol
         session.requireRightBucket(checker, ofCatalogue);
         ConsistencyChecker.Sources sources = checker.sources();
         Brokers brokers = sources.brokers();
-        // Without brokers a recovery cannot open the catalogue, so the operator must expect it to stay paused.
+        // Without brokers a recovery cannot verify the catalogue, so the operator must expect tiered storage to stay
+        // paused.
         boolean mayStayPaused =
                 sources.bucketOwnership() == BucketOwnership.ALL_TOPICS || checker.state() == ClusterState.RESTORING;
         boolean lacksBrokers = brokers == null && !mayStayPaused;

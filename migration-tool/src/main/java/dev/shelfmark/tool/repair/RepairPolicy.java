@@ -20,7 +20,7 @@ record RepairPolicy(List<String> retirableTopics, Set<Permission> permissions) {
     enum Permission {
         /** Overwrite rows that are unreadable or contradict their objects: {@code --rewrite}. */
         REWRITE_ROWS,
-        /** Open a catalogue that lacks records: {@code --yes-lose-history-of}. */
+        /** Resume tiered storage although the catalogue lacks records: {@code --yes-lose-history-of}. */
         LOSE_HISTORY,
         /** Recover without listing the bucket: {@code --no-bucket-check}. */
         SKIP_BUCKET

@@ -76,7 +76,7 @@ final class ClusterRestore {
     }
 
     /**
-     * Writes the nodes' directories, closes the lost cluster, and copies its rows to the new one. The directories are
+     * Writes the nodes' directories, pauses tiered storage in the lost cluster, and copies its rows to the new one. The directories are
      * moved into place last, so that nobody starts a cluster from a restore that failed.
      */
     void execute(ToolContext context, ProgressDisplay progress) {

@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code shelfmark restore finish}: checks the cluster that has started, and opens its catalogue. */
+/** {@code shelfmark restore finish}: checks the cluster that has started, and resumes its tiered storage. */
 @Command(
         name = "finish",
         description = {
@@ -65,23 +65,23 @@ public final class RestoreFinishCommand extends ToolCommand {
         RowTransfer catalogue = new RowTransfer(target(), context(), progress());
         Plan plan = JsonFile.read(from.resolve(Plan.FILE), Plan.class, "restore cluster");
         requireKnownTopics(plan);
-        boolean open = catalogue.newCluster(plan).state() == ClusterState.READY;
-        if (!open) {
+        boolean isReady = catalogue.newCluster(plan).state() == ClusterState.READY;
+        if (!isReady) {
             catalogue.requireCopied(plan);
         }
         try (KafkaClients kafka = new KafkaClients(brokers.required(), progress()::line)) {
             RestoredCluster cluster = new RestoredCluster(
                     kafka, plan, timeout, progress(), context().stopped());
-            if (open) {
+            if (isReady) {
                 cluster = withoutDeletedTopics(cluster);
             } else {
                 cluster.requireAllTopics();
             }
             cluster.awaitLeaders();
             catalogue.requireSoleOwner(plan, plan.clusterId());
-            if (!open) {
+            if (!isReady) {
                 prepareForClients(cluster);
-                catalogue.open(plan);
+                catalogue.makeReady(plan);
             } else if (!resumeRetention) {
                 // Retention may be resumed days later. Offsets that someone has deleted by then must stay deleted.
                 report("groups whose offsets were committed: " + cluster.commitMissingOffsets());
@@ -93,7 +93,7 @@ public final class RestoreFinishCommand extends ToolCommand {
         }
     }
 
-    /** An open cluster had all its topics when it was opened. Users may have deleted some since. */
+    /** A ready cluster had all its topics when it became ready. Users may have deleted some since. */
     private RestoredCluster withoutDeletedTopics(RestoredCluster cluster) {
         Set<String> deleted = cluster.findMissingTopics();
         if (!deleted.isEmpty()) {

@@ -201,8 +201,7 @@ final class RestoredCluster {
     }
 
     /**
-     * Fails unless each leader has its restored log. A leader with any other log would delete the tiered segments as
-     * soon as the catalogue opens.
+     * Fails unless each leader has its restored log. A leader with any other log would delete the tiered segments as soon as tiered storage resumes.
      */
     void requireRestoredLogs() {
         var starts = offsets(OffsetSpec.earliest());

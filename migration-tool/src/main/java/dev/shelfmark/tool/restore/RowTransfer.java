@@ -48,7 +48,7 @@ import java.util.stream.Collectors;
 
 /**
  * Copies the rows of the lost cluster to the new cluster's id. The lost cluster stays paused, so an old broker that comes
- * back can neither join the new cluster, nor change the new cluster's rows, nor close its catalogue.
+ * back can neither join the new cluster, nor change the new cluster's rows, nor pause its tiered storage.
  */
 final class RowTransfer {
 
@@ -155,10 +155,10 @@ final class RowTransfer {
         Set<UUID> topics =
                 plan.topics().stream().map(topic -> TextualId.parse(topic.id())).collect(Collectors.toSet());
         for (ClusterRecord other : administration.clusters()) {
-            boolean neverOpenedOrReplaced = other.state() == ClusterState.RESTORING
+            boolean neverReadyOrReplaced = other.state() == ClusterState.RESTORING
                     && (other.condition() == CatalogueCondition.RESTORE_UNFINISHED
                             || other.condition() == CatalogueCondition.REPLACED);
-            if (other.clusterId().equals(owner) || neverOpenedOrReplaced) {
+            if (other.clusterId().equals(owner) || neverReadyOrReplaced) {
                 continue;
             }
             for (PartitionSummary partition : store.listing().partitions(other.clusterId())) {
@@ -250,7 +250,7 @@ final class RowTransfer {
         return new TieredLog(head, new Lineage(rows.values(), planner.logStart(key)));
     }
 
-    /** Returns the copies that earlier restores of a cluster have made, and that were never opened. */
+    /** Returns the copies that earlier restores of a cluster have made, and that never became ready. */
     List<ClusterRecord> unfinishedCopies(String lostClusterId) {
         return administration.clusters().stream()
                 .filter(other -> other.state() == ClusterState.RESTORING
@@ -268,7 +268,7 @@ final class RowTransfer {
         return topics;
     }
 
-    /** Removes an unfinished copy. Fails, and removes nothing, if {@code restore finish} has opened it meanwhile. */
+    /** Removes an unfinished copy. Fails, and removes nothing, if {@code restore finish} has made it ready meanwhile. */
     void discard(ClusterRecord copy) {
         // The new revision makes a concurrent 'restore finish' fail.
         records.move(copy, ClusterState.RESTORING, copy.condition(), "deleted in part by a later restore");
@@ -280,8 +280,8 @@ final class RowTransfer {
     }
 
     /**
-     * Closes the lost cluster, and registers the new one with the planned segments. The new cluster stays paused until
-     * {@link #open}.
+     * Pauses tiered storage in the lost cluster, and registers the new one with the planned segments. The new cluster stays paused until
+     * {@link #makeReady}.
      */
     void handOver(ClusterRecord lost, Plan plan, Planner planner) {
         put(
@@ -351,7 +351,7 @@ final class RowTransfer {
     }
 
     /** Lets the new cluster's brokers use the catalogue. */
-    void open(Plan plan) {
+    void makeReady(Plan plan) {
         put(
                 plan.clusterId(),
                 ClusterState.READY,

@@ -126,7 +126,7 @@ final class ExplainWithoutStoreTest {
 
         shell.brokers = new MemoryBrokers(Shell.CLUSTER, 3);
         log(200, MIB);
-        assertThat(run().exits(1).err()).contains("name the store with --config", "replication.factor");
+        assertThat(run().exits(1).err()).contains("add --config to read its catalogue", "replication.factor");
 
         log(0, MIB, "remote.storage.enable=false");
         assertThat(explain()).contains("OFF: remote.storage.enable is false", "remote.log.storage.system.enable=true");

@@ -237,7 +237,7 @@ final class PartitionRepairTest extends TieredCluster {
         shell.store().putRegistration(Shell.CLUSTER, 2, BrokerRegistration.running("2@dead", ""));
         shell.brokers.registered.put(2, false);
 
-        assertThat(repair(" --yes").exits(0).err()).doesNotContain("the brokers [");
+        assertThat(repair(" --yes").exits(0).err()).doesNotContain("have not acknowledged");
         assertThat(Generations.of(version(orders.key())))
                 .as("a generation is numbered by the clock")
                 .isEqualTo(Shell.NOW.getEpochSecond());

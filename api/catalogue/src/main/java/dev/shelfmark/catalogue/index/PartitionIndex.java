@@ -14,7 +14,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A partition's head and live segments at one version, with the lookups on them. The contents never change, so readers
+ * A partition's summary and live segments at one version, with the lookups on them. The contents never change, so readers
  * need no lock, and an iterator continues over the state that it started with.
  */
 public final class PartitionIndex {
@@ -40,12 +40,12 @@ public final class PartitionIndex {
         }
     }
 
-    /** Returns the head as the store has it. */
+    /** Returns the summary as the store has it. */
     public PartitionHead head() {
         return head;
     }
 
-    /** Returns the head's highest offsets by epoch, raised to the end of any finished segment that exceeds them. */
+    /** Returns the summary's highest offsets by epoch, raised to the end of any finished segment that exceeds them. */
     public Map<Integer, Long> highestOffsets() {
         Map<Integer, Long> known = highestOffsets;
         if (known == null) {
@@ -65,7 +65,7 @@ public final class PartitionIndex {
     }
 
     /**
-     * Fails unless the index has as many segments as its head counts.
+     * Fails unless the index has as many segments as its summary counts.
      *
      * @throws StoreException.Corrupt which names the partition
      */

@@ -31,14 +31,14 @@ public final class DeletionMark {
         return head.deletion() == PartitionDeletion.ALL_SEGMENTS_IN_DELETION;
     }
 
-    /** Returns a segment as it counts under its partition's head: in deletion since the mark, if there is one. */
+    /** Returns a segment as it counts under its partition's summary: in deletion since the mark, if there is one. */
     public static SegmentRecord applyTo(SegmentRecord segment, PartitionHead head) {
         return isOn(head) ? covered(segment, head.version()) : segment;
     }
 
     /** Returns a segment as it counts in a partition that was marked at this version. */
     public static SegmentRecord covered(SegmentRecord segment, long markedVersion) {
-        // A record that was read after the head may be of an upload that came after the mark was lifted.
+        // A record that was read after the summary may be of an upload that came after the mark was lifted.
         if (segment.state().inDeletion() || segment.version() > markedVersion) {
             return segment;
         }
@@ -53,11 +53,11 @@ public final class DeletionMark {
      * Writes DELETE_SEGMENT_STARTED into the records that the mark covers, and removes the mark with the last of them. It can
      * be interrupted and repeated at any point.
      *
-     * @param segments all live segments of the partition, as of the marked head
+     * @param segments all live segments of the partition, as of the marked summary
      * @param brokerId who writes, for the records and the history
      * @param maxCommits after so many commits it returns, also if the partition is still marked
-     * @param commit commits an update and returns the head after it; throws if the partition has changed
-     * @return the head after the last commit
+     * @param commit commits an update and returns the summary after it; throws if the partition has changed
+     * @return the summary after the last commit
      */
     public static PartitionHead lift(
             PartitionHead marked,

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** A broker's report about a partition. */
+/** A change to a partition's metadata, as a broker sends it. */
 public sealed interface MetadataEvent {
 
     /**

@@ -49,8 +49,8 @@ public final class PartitionUpdate {
     /**
      * Starts from a partition's current state.
      *
-     * @param head the head, with all highest offsets
-     * @param stored returns a segment's record at the head's version, or null. It may return null for a deleted segment
+     * @param head the summary, with all highest offsets
+     * @param stored returns a segment's record at the summary's version, or null. It may return null for a deleted segment
      *     whose record the store still has; the store then rejects the commit
      */
     public PartitionUpdate(PartitionHead head, Function<UUID, @Nullable SegmentRecord> stored) {
@@ -119,7 +119,7 @@ public final class PartitionUpdate {
     private WriteOutcome update(UpdateSegment event) {
         if (deletion == PartitionDeletion.ALL_SEGMENTS_IN_DELETION
                 && event.state() == SegmentState.DELETE_SEGMENT_FINISHED) {
-            // The mark stands for the first report, which the record may not have yet.
+            // The mark stands for the first update, which the record may not have yet.
             SegmentRecord segment = current(event.segmentId());
             if (segment != null && !segment.state().inDeletion()) {
                 put(
@@ -237,7 +237,7 @@ public final class PartitionUpdate {
 
     /**
      * Drops the record that the events have made for a segment, so that later events start from the stored records again.
-     * The head keeps its version, count and highest offsets. This is for a bulk load, which keeps no deleted segments and
+     * The summary keeps its version, count and highest offsets. This is for a bulk load, which keeps no deleted segments and
      * writes {@link #head} and {@link #segments}. Do not {@link #commit} afterwards.
      *
      * @return the record; null if no event has changed the segment
@@ -251,17 +251,17 @@ public final class PartitionUpdate {
         return overlay != null ? overlay : stored.apply(segmentId);
     }
 
-    /** Returns the head that the update started from. */
+    /** Returns the summary that the update started from. */
     public PartitionHead base() {
         return base;
     }
 
-    /** Returns the segments whose finished upload the events have reported, in order, including repeated reports. */
+    /** Returns the segments whose finished upload the events have reported, in order, including repeated updates. */
     public List<SegmentRecord> finishedUploads() {
         return List.copyOf(finishedUploads);
     }
 
-    /** Returns the segments whose deletion with their whole partition the events have reported, including repeated reports. */
+    /** Returns the segments whose deletion with their whole partition the events have reported, including repeated updates. */
     public List<SegmentRecord> partitionDeletions() {
         return List.copyOf(partitionDeletions);
     }
@@ -276,7 +276,7 @@ public final class PartitionUpdate {
         return List.copyOf(changed.values());
     }
 
-    /** Returns the head after the events, with all highest offsets. */
+    /** Returns the summary after the events, with all highest offsets. */
     public PartitionHead head() {
         NavigableMap<Integer, Long> all = new TreeMap<>(base.storedOffsets());
         all.putAll(raised.byEpoch());

@@ -6,13 +6,13 @@ import dev.shelfmark.store.SegmentRecord;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** The highest offsets of leader epochs that one commit raises above those of a partition's head. Not thread-safe. */
+/** The highest offsets of leader epochs that one commit raises above those of a partition's summary. Not thread-safe. */
 final class RaisedOffsets {
 
     private final PartitionHead base;
     private final NavigableMap<Integer, Long> raised = new TreeMap<>();
 
-    /** Starts from a head with all its highest offsets. */
+    /** Starts from a summary with all its highest offsets. */
     RaisedOffsets(PartitionHead base) {
         this.base = base;
     }

@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  * <p>The transitions are those of Kafka's {@code RemoteLogSegmentState.isValidTransition}. Kafka's own manager drops an
  * illegal change and reports success. Here the outcome depends on what RemoteLogManager does next:
  * <table>
- * <caption>Reports of illegal changes</caption>
- * <tr><th>report</th><th>state of the segment</th><th>outcome</th><th>reason</th></tr>
+ * <caption>Illegal updates</caption>
+ * <tr><th>update</th><th>state of the segment</th><th>outcome</th><th>reason</th></tr>
  * <tr><td>add</td><td>COPY_SEGMENT_FINISHED or later</td><td>refused</td><td>nothing is uploaded yet, and the next
  *     attempt uses another id</td></tr>
  * <tr><td>COPY_SEGMENT_FINISHED</td><td>unknown, in deletion or deleted</td><td>refused</td><td>after a success the
  *     broker counts the offsets as tiered and deletes its local copy</td></tr>
  * <tr><td>DELETE_*</td><td>unknown or deleted</td><td>ignored</td><td>a segment with several epochs is deleted once per
- *     epoch, and a failure would end the partition's retention pass</td></tr>
+ *     epoch, and a failure would end the partition's retention cycle</td></tr>
  * <tr><td>DELETE_SEGMENT_FINISHED</td><td>not in deletion</td><td>refused</td><td>the segment must stay listed until
  *     its deletion is repeated in order</td></tr>
  * </table>
@@ -88,7 +88,7 @@ public final class SegmentLifecycle {
     }
 
     /**
-     * Decides on an added segment. A repeated report before the upload has finished replaces every field.
+     * Decides on an added segment. A repeated update before the upload has finished replaces every field.
      *
      * @param current the segment's record, or null if it is unknown
      * @param version the version that a change gets

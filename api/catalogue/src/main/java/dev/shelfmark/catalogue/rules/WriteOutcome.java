@@ -6,12 +6,12 @@ public sealed interface WriteOutcome {
     /**
      * The catalogue durably has what was reported.
      *
-     * @param changed false if an earlier identical report had already changed it
+     * @param changed false if an earlier identical update had already changed it
      */
     record Done(boolean changed) implements WriteOutcome {}
 
     /**
-     * Nothing changed, and nothing needs to: the segment of a late report is already deleted or unknown. The broker may
+     * Nothing changed, and nothing needs to: the segment of a late update is already deleted or unknown. The broker may
      * continue.
      *
      * @param reason names both states, for the log

@@ -97,7 +97,7 @@ public final class InMemoryCatalogueStore implements CatalogueStore, CatalogueLi
             }
         }
 
-        /** Removes a partition's head and leaves its segments, as a restore that ended half way does. */
+        /** Removes a partition's summary and leaves its segments, as a restore that ended half way does. */
         public void loseHead(PartitionKey key) {
             synchronized (of(key.clusterId())) {
                 of(key.clusterId()).partition(key).head = PartitionHead.NEW;

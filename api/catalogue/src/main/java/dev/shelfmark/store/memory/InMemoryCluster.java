@@ -89,7 +89,7 @@ final class InMemoryCluster {
         return lastListed.computeIfAbsent(key, unused -> sort.get());
     }
 
-    /** Writes a head and segments if the partition is at the expected commit, and returns whether it was. */
+    /** Writes a summary and segments if the partition is at the expected commit, and returns whether it was. */
     boolean write(PartitionKey key, CommitId expected, PartitionHead head, List<SegmentRecord> segments) {
         Partition partition = partition(key);
         if (!partition.head.lastCommit().matches(expected)) {

@@ -157,7 +157,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
     @Override
     public Acknowledgement acknowledgement() {
         ClusterSnapshot snapshot = permits.snapshot();
-        // A broker that is closed must not look like one that works.
+        // A broker whose tiered storage is paused must not look like one that works.
         Acknowledgement acknowledged = snapshot.state() == null
                 ? Acknowledgement.NOTHING.withWaitingFor("tiered storage to resume: " + snapshot.reason())
                 : permits.acknowledgement(obstacle(snapshot).orElse(""));
@@ -182,29 +182,29 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
         };
     }
 
-    /** Writes a report to the source of truth. Throws nothing; the future completes by a deadline. */
-    public CompletableFuture<Void> write(WriteRequest report) {
-        if (isClosed(permits.snapshot())) {
-            return catalogue.writes().reject(report);
+    /** Writes an update to the source of truth. Throws nothing; the future completes by a deadline. */
+    public CompletableFuture<Void> write(WriteRequest update) {
+        if (isPaused(permits.snapshot())) {
+            return catalogue.writes().reject(update);
         }
         return permits.beginIfSettled()
-                .map(permit -> writeDirectly(report, permit))
-                .orElseGet(() -> writeAndConfirm(report));
+                .map(permit -> writeDirectly(update, permit))
+                .orElseGet(() -> writeAndConfirm(update));
     }
 
     /** Whether calls fail at once. During a migration they wait for a poll instead. */
-    private static boolean isClosed(ClusterSnapshot snapshot) {
+    private static boolean isPaused(ClusterSnapshot snapshot) {
         return !snapshot.settled() && !snapshot.migrating();
     }
 
     /** No rollback can proceed while the permit is out, so the write needs no confirmation. */
-    private CompletableFuture<Void> writeDirectly(WriteRequest report, Permit permit) {
+    private CompletableFuture<Void> writeDirectly(WriteRequest update, Permit permit) {
         try {
             return catalogue
                     .writes()
-                    .write(report)
+                    .write(update)
                     .whenComplete((done, failure) -> permits.end(permit))
-                    .thenCompose(done -> repeatIfRolledBack(report));
+                    .thenCompose(done -> repeatIfRolledBack(update));
         } catch (RuntimeException | Error e) {
             // A permit that is never returned would block the next rollback or recovery.
             permits.end(permit);
@@ -213,16 +213,16 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
     }
 
     /** A last defence, for a broker that was frozen and that an operator has wrongly declared absent. */
-    private CompletableFuture<Void> repeatIfRolledBack(WriteRequest report) {
+    private CompletableFuture<Void> repeatIfRolledBack(WriteRequest update) {
         return permits.snapshot().source() == SourceOfTruth.TOPIC
-                ? confirmedWrites.submit(report, confirmedWriteTimeout)
+                ? confirmedWrites.submit(update, confirmedWriteTimeout)
                 : CompletableFuture.completedFuture(null);
     }
 
-    private CompletableFuture<Void> writeAndConfirm(WriteRequest report) {
-        return report.deletesPartition()
-                ? catalogue.deletions().submit(report, confirmedWriteTimeout, confirmedWrites::submit)
-                : confirmedWrites.submit(report, confirmedWriteTimeout);
+    private CompletableFuture<Void> writeAndConfirm(WriteRequest update) {
+        return update.deletesPartition()
+                ? catalogue.deletions().submit(update, confirmedWriteTimeout, confirmedWrites::submit)
+                : confirmedWrites.submit(update, confirmedWriteTimeout);
     }
 
     /**

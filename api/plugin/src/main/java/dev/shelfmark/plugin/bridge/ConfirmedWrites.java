@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The writes of a migrating cluster. A report is acknowledged only after a poll of the cluster's record that
- * began after the write and still names the same source of truth. If the source of truth has changed, the report is
+ * The writes of a migrating cluster. An update is acknowledged only after a poll of the cluster's record that
+ * began after the write and still names the same source of truth. If the source of truth has changed, the update is
  * also written to the new one and confirmed in the same way. So it does not matter how long a thread was paused between
  * its permit and its write.
  *
@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * the catalogue, which may have been imported without that upload. So the broker writes the upload to the catalogue as well, and
  * only then acknowledges it to Kafka.
  *
- * <p>One thread sends the reports, in the order of the calls, and handles the answers. Reports that cannot be sent yet
+ * <p>One thread sends the updates, in the order of the calls, and handles the answers. Updates that cannot be sent yet
  * wait until their deadline.
  */
 final class ConfirmedWrites {
@@ -55,10 +55,10 @@ final class ConfirmedWrites {
     private final ScheduledExecutorService thread;
     private final PendingWrites pendingWrites;
 
-    /** Reports that are not sent yet. This and the following fields are used by {@link #thread} only. */
+    /** Updates that are not sent yet. This and the following fields are used by {@link #thread} only. */
     private final Deque<Write> held = new ArrayDeque<>();
 
-    /** Reports that are written but not confirmed by a poll. */
+    /** Updates that are written but not confirmed by a poll. */
     private final List<Written> unconfirmed = new ArrayList<>();
 
     private boolean retrying;
@@ -83,11 +83,11 @@ final class ConfirmedWrites {
     private record Written(Write write, SourceOfTruth where) {}
 
     /**
-     * Queues a report. The future completes when the source of truth has the report, and fails if the report is refused
+     * Queues an update. The future completes when the source of truth has the update, and fails if the update is refused
      * or its deadline passes.
      */
-    CompletableFuture<Void> submit(WriteRequest report, Duration limit) {
-        return pendingWrites.submit(report, limit, write -> thread.execute(() -> enqueue(write)));
+    CompletableFuture<Void> submit(WriteRequest update, Duration limit) {
+        return pendingWrites.submit(update, limit, write -> thread.execute(() -> enqueue(write)));
     }
 
     private void enqueue(Write write) {
@@ -105,12 +105,12 @@ final class ConfirmedWrites {
         return "during a migration: " + why;
     }
 
-    /** Returns the number of reports that are not done. */
+    /** Returns the number of updates that are not done. */
     int waiting() {
         return pendingWrites.size();
     }
 
-    /** Handles a poll: confirms reports and sends those that were waiting. */
+    /** Handles a poll: confirms updates and sends those that were waiting. */
     void onPoll(ClusterSnapshot snapshot) {
         if (pendingWrites.size() == 0) {
             // A broker whose cluster never migrates does not even start the thread.
@@ -126,7 +126,7 @@ final class ConfirmedWrites {
     }
 
     /**
-     * Sends the reports that may be sent now. A partition's reports keep their order. A report that must wait delays
+     * Sends the updates that may be sent now. A partition's updates keep their order. An update that must wait delays
      * only its own partition.
      */
     private void send() {
@@ -148,12 +148,12 @@ final class ConfirmedWrites {
         }
     }
 
-    /** Returns true if the report was sent or has failed, false if it must be tried again. */
+    /** Returns true if the update was sent or has failed, false if it must be tried again. */
     private boolean send(Write pending, Permit permit) {
         CompletableFuture<Void> answer;
         try {
             if (permit.source() == SourceOfTruth.TOPIC) {
-                // A manager that has not read the partition yet would write the report, but then fail because it cannot
+                // A manager that has not read the partition yet would write the update, but then fail because it cannot
                 // read it back.
                 Optional<RemoteLogMetadataManager> manager = topic.readyFor(pending.request.partition());
                 if (manager.isEmpty()) {
@@ -193,7 +193,7 @@ final class ConfirmedWrites {
                         TimeUnit.MILLISECONDS);
                 retrying = true;
             } catch (RuntimeException | Error e) {
-                // No memory. The next poll sends the report too.
+                // No memory. The next poll sends the update too.
             }
         }
         return false;
@@ -218,7 +218,7 @@ final class ConfirmedWrites {
     }
 
     /**
-     * Decides on a written report, given a poll that began after the write: confirms it, keeps it, or writes it again.
+     * Decides on a written update, given a poll that began after the write: confirms it, keeps it, or writes it again.
      */
     private void confirmOrRepeat(Written written, ClusterSnapshot snapshot) {
         Write pending = written.write();
@@ -244,7 +244,7 @@ final class ConfirmedWrites {
         }
     }
 
-    /** Accepts no more reports, waits for those under way until a deadline, and fails the rest. */
+    /** Accepts no more updates, waits for those under way until a deadline, and fails the rest. */
     void close(Deadline deadline) {
         pendingWrites.close(deadline, thread);
     }

@@ -12,6 +12,10 @@ import java.util.TreeMap;
 /**
  * Permits writes and counts those under way. One lock covers both, so that no write begins after this broker has
  * acknowledged that it has stopped writing.
+ *
+ * <p>For example, a write gets its permit at revision 4 of the cluster's record, and the next poll finds revision 5, which begins a
+ * cutover. From then on no permit is given out, but the broker acknowledges revision 5 only when that write has ended. So once all
+ * brokers have acknowledged, {@code shelfmark migrate} knows that no write is under way.
  */
 final class InFlightWrites {
 

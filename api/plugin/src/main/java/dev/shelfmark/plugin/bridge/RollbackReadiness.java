@@ -44,7 +44,7 @@ final class RollbackReadiness {
         long polled = snapshot.revision();
         if (polled != revision) {
             if (snapshot.state() == ClusterState.READY) {
-                // Not while the cluster drains: counting reads one head for each replica, and uploads are paused.
+                // Not while the cluster drains: counting reads one summary for each replica, and uploads are paused.
                 thread.execute(heap::forgetCounts);
             }
             revision = polled;

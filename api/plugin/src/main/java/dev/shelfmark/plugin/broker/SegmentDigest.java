@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  * A checksum of a partition's segment ids. It leaves out the segments with the highest start offset, so that neither
  * new uploads nor repeated upload attempts change it.
  *
+ * <p>For example, the digest of segments that start at offsets 0, 100 and 200 covers the first two. A later list still matches if it
+ * also has a segment at offset 300, but not if the segment at offset 0 is gone.
+ *
  * @param below the highest start offset
  * @param sum the sum of the hashed ids of the segments that start below it
  */

@@ -101,7 +101,7 @@ public final class CatalogueReads {
                 key -> metrics.led().trackSize(partition, catalogue.list(key, toKafka(partition))));
     }
 
-    /** Returns the list with which Kafka begins to delete a partition, and prepares for the reports that follow. */
+    /** Returns the list with which Kafka begins to delete a partition, and prepares for the updates that follow. */
     Iterator<RemoteLogSegmentMetadata> listForDeletion(TopicIdPartition partition) throws RemoteStorageException {
         return answer(Read.LIST, partition, key -> {
             List<RemoteLogSegmentMetadata> listed = new ArrayList<>();

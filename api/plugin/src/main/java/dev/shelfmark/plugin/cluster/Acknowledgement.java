@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param state the state of that revision, or null if there is none
  * @param revision the revision, or 0
  * @param waitingFor what keeps the broker from a later revision, for display; may be empty
- * @param topicManager the report about Kafka's own metadata manager
+ * @param topicManager the status of Kafka's own metadata manager
  */
 public record Acknowledgement(
         @Nullable ClusterState state, long revision, String waitingFor, TopicManagerStatus topicManager) {
@@ -27,7 +27,7 @@ public record Acknowledgement(
         return new Acknowledgement(state, revision, obstacle, topicManager);
     }
 
-    /** Returns this acknowledgement with a report about Kafka's own metadata manager. */
+    /** Returns this acknowledgement with a status of Kafka's own metadata manager. */
     public Acknowledgement withTopicManager(TopicManagerStatus status) {
         return new Acknowledgement(state, revision, waitingFor, status);
     }

@@ -51,7 +51,7 @@ public final class CallGate {
 
     /** Returns why a read must fail now; empty if it may go ahead. */
     public Optional<String> readRefusal(long nowNanos) {
-        Optional<String> reason = cluster.closedBecause(nowNanos);
+        Optional<String> reason = cluster.pausedBecause(nowNanos);
         if (reason.isPresent() || trust.isGranted()) {
             return reason;
         }
@@ -65,7 +65,7 @@ public final class CallGate {
         return readRefusal(nowNanos).filter(reason -> !guard.awaitsExamination());
     }
 
-    /** Explains a call for which the last poll named no source of truth. The gate may have opened since then, and have no reason to give. */
+    /** Explains a call for which the last poll named no source of truth. Tiered storage may have resumed since then, so that the gate has no reason to give. */
     public String whyThereIsNoSource(long nowNanos) {
         return readRefusal(nowNanos).orElse("the cluster's state has just changed");
     }

@@ -24,7 +24,7 @@ public final class ClusterGate {
     private volatile boolean closed;
 
     /**
-     * Creates a closed gate.
+     * Creates a gate that refuses calls until a poll has succeeded.
      *
      * @param whenChanged runs when the revision of the cluster's record has changed, to drop what was read before
      */
@@ -33,8 +33,8 @@ public final class ClusterGate {
         this.whenChanged = whenChanged;
     }
 
-    /** Returns why the gate is closed, or empty if it is open. Never blocks or throws. */
-    public Optional<String> closedBecause(long nowNanos) {
+    /** Returns why tiered storage is paused, or empty if calls may go ahead. Never blocks or throws. */
+    public Optional<String> pausedBecause(long nowNanos) {
         ClusterSnapshot seen = snapshot;
         if (closed) {
             return Optional.of("the plugin is closed");
@@ -68,7 +68,7 @@ public final class ClusterGate {
         };
     }
 
-    /** Closes the gate permanently. */
+    /** Refuses all further calls, because the plugin is shutting down. */
     public void close() {
         closed = true;
     }
@@ -82,7 +82,7 @@ public final class ClusterGate {
         snapshot = next;
         if (next.state() == null) {
             // Failures whose reasons differ only in numbers count as the same.
-            failures.log(next.reason().replaceAll("[0-9]+", "#"), omitted -> warnClosed(next));
+            failures.log(next.reason().replaceAll("[0-9]+", "#"), omitted -> warnPaused(next));
         } else if (!next.hasSameRecordAs(before)) {
             failures.reset();
             logChange(before, next);
@@ -93,13 +93,13 @@ public final class ClusterGate {
         if (next.migrating()) {
             LOG.info("Cluster {}: {} (revision {}): {}", clusterId, next.state(), next.revision(), describe(next));
         } else if (!next.settled()) {
-            warnClosed(next);
+            warnPaused(next);
         } else if (!before.settled()) {
             LOG.info("Cluster {}: the catalogue is ready", clusterId);
         }
     }
 
-    private void warnClosed(ClusterSnapshot seen) {
+    private void warnPaused(ClusterSnapshot seen) {
         LOG.warn("Cluster {}: the catalogue is not ready: {}", clusterId, describe(seen));
     }
 }

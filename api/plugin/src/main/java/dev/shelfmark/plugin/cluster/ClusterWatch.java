@@ -36,7 +36,7 @@ public final class ClusterWatch implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterWatch.class);
 
-    /** The longest pause between polls while the broker is closed, or while a command may be waiting for it. */
+    /** The longest interval between polls while tiered storage is paused, or while a command may be waiting for it. */
     private static final Duration FAST_POLL = Duration.ofSeconds(1);
 
     private static final Duration LEAVING = Duration.ofSeconds(1);

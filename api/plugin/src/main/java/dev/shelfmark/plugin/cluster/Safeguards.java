@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 
 /**
  * Collects which of this broker's safeguards are off, for its heartbeat. The parts of the plugin are asked after every poll,
- * so a report ends by itself once its cause is gone. Thread-safe.
+ * so a warning ends by itself once its cause is gone. Thread-safe.
  */
 public final class Safeguards {
 

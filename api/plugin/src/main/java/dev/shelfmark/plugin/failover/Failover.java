@@ -157,7 +157,7 @@ public final class Failover {
         scheduler.clear();
     }
 
-    /** Takes in a poll that has left the broker open, before the database is used. Only the polling thread calls it. */
+    /** Takes in a poll that allows this broker to use the database, before the broker does so. Only the polling thread calls it. */
     public void onPoll(ClusterState state, RepairLock repairLock) {
         boolean beginsRollback = state == ClusterState.DRAINING_TO_BRIDGED && state != clusterState;
         clusterState = state;
@@ -175,21 +175,21 @@ public final class Failover {
         if (!scheduler.isIdle()) {
             return Optional.of("the comparison of its journal with the catalogue");
         }
-        List<PartitionKey> behind = partitionsBehind();
-        if (behind.isEmpty()) {
+        List<PartitionKey> affected = partitionsWithLostCommits();
+        if (affected.isEmpty()) {
             return Optional.empty();
         }
-        PartitionKey first = behind.get(0);
+        PartitionKey first = affected.get(0);
         String name = assignments.isAssigned(first)
                 ? assignments.topicNameOf(first) + "-" + first.partition()
                 : first.toString();
-        String where = behind.size() == 1 ? name : behind.size() + " partitions, such as " + name;
+        String where = affected.size() == 1 ? name : affected.size() + " partitions, such as " + name;
         return Optional.of("the replay of commits that the database has lost in " + where
                 + ". The broker replays a partition once it is the leader and the cluster is ready");
     }
 
-    private List<PartitionKey> partitionsBehind() {
-        return journal.partitionsBehind().stream()
+    private List<PartitionKey> partitionsWithLostCommits() {
+        return journal.partitionsWithLostCommits().stream()
                 .filter(key -> !assignments.isUnassigned(key))
                 .sorted(KEY_ORDER)
                 .toList();
@@ -259,7 +259,7 @@ public final class Failover {
         return assignments.hasBegun();
     }
 
-    /** Whether Kafka's tasks must leave a partition alone. Those of a follower go on while it is behind. */
+    /** Whether Kafka's tasks must leave a partition alone. A follower's polls go on even if the database has lost commits. */
     public boolean isQuarantined(PartitionKey key) {
         return (assignments.isLed(key) && scheduler.quarantines().containsKey(key)) || locks.isLocked(key);
     }
@@ -291,7 +291,7 @@ public final class Failover {
         metrics.gauge(
                 "partitions-behind",
                 "partitions of which the database has lost uploads",
-                () -> partitionsBehind().size());
+                () -> partitionsWithLostCommits().size());
         metrics.gauge("replayed-changes-total", "changes of segments that were replayed", replay::changesReplayed);
         metrics.gauge("journal-records", "entries of the journal", journal::size);
         metrics.gauge(

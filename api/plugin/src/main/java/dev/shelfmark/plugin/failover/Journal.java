@@ -70,8 +70,8 @@ final class Journal {
         /** When the catalogue was last seen to have reached the watermark. */
         private volatile long confirmedAtMs;
 
-        /** Whether the catalogue was behind the watermark at the last comparison. */
-        private volatile boolean isBehind;
+        /** Whether the last comparison with the watermark showed that the database has lost commits. */
+        private volatile boolean hasLostCommits;
 
         private @Nullable Future<?> lastWrite;
         private long changedAtMs;
@@ -119,7 +119,7 @@ final class Journal {
     private void leaveCatalogue(Partition partition) {
         removeLines(partition, line -> true);
         partition.watermark = Watermark.NONE;
-        partition.isBehind = false;
+        partition.hasLostCommits = false;
     }
 
     /**
@@ -219,7 +219,7 @@ final class Journal {
         removeLines(partition, line -> line.kind() == Kind.UPLOADS);
         partition.watermark =
                 partition.lines.isEmpty() ? Watermark.NONE : Watermark.atVersion(partition.watermark.minVersion());
-        partition.isBehind = false;
+        partition.hasLostCommits = false;
     }
 
     /** Drops a tenth at once, because finding the oldest lines visits all. */
@@ -249,29 +249,29 @@ final class Journal {
         Partition partition = partitions.get(key);
         if (partition != null) {
             partition.confirmedAtMs = clock.millis();
-            partition.isBehind = false;
+            partition.hasLostCommits = false;
         }
     }
 
-    /** Records that the catalogue is behind a partition's watermark. */
-    void onBehind(PartitionKey key) {
+    /** Records that the catalogue has not reached a partition's watermark, so the database has lost commits. */
+    void onLostCommits(PartitionKey key) {
         Partition partition = partitions.get(key);
         if (partition != null) {
-            partition.isBehind = true;
+            partition.hasLostCommits = true;
         }
     }
 
-    /** Returns the partitions that were behind when they were last read. */
-    List<PartitionKey> partitionsBehind() {
+    /** Returns the partitions whose last read showed lost commits. */
+    List<PartitionKey> partitionsWithLostCommits() {
         return partitions.entrySet().stream()
-                .filter(partition -> partition.getValue().isBehind)
+                .filter(partition -> partition.getValue().hasLostCommits)
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
     /**
      * Drops the entries that the catalogue was seen to have at an age beyond the {@link #HORIZON}, and the partitions that are
-     * gone. So no entry expires during an outage, or while the catalogue is behind.
+     * gone. So no entry expires during an outage, or before a lost commit has been replayed.
      */
     synchronized void expire(Predicate<PartitionKey> isUnassigned) {
         long now = clock.millis();

@@ -39,9 +39,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Writes those entries of the journal to the catalogue that it has lost. Every commit is conditional on the state that it was
- * decided on, so a replay can be interrupted and repeated at any point. Each method throws a {@link StoreException} if the
- * store fails or another writer comes first. Not thread-safe, except for {@link #changesReplayed}.
+ * Commits the journal's entries again after the database has lost them.
+ *
+ * <p>For example, the journal has the uploads of offsets 100 to 199 and 200 to 299. If the catalogue ends at offset 199, only the
+ * second upload is replayed. If the catalogue ends at offset 49, nothing is replayed, because the new rows would hide the fact
+ * that offsets 50 to 99 are missing.
+ *
+ * <p>Every commit is conditional on the state that it was decided on, so a replay can be interrupted and repeated at any point.
+ * Each method throws a {@link StoreException} if the store fails or another writer comes first. Not thread-safe, except for {@link #changesReplayed}.
  */
 final class JournalReplay {
 
@@ -82,7 +87,7 @@ final class JournalReplay {
         return trust.read(() -> store.read(key, selection, row -> into.put(row.segmentId(), row)));
     }
 
-    /** Replays uploads until the catalogue has reached the watermark, or no entry helps. Returns the head afterwards. */
+    /** Replays uploads until the catalogue has reached the watermark, or no entry helps. Returns the summary afterwards. */
     PartitionHead replayUploads(PartitionKey key, Watermark watermark, PartitionHead start) {
         List<JournalEntry.Uploads> entries = journal.uploads(key);
         PartitionHead head = start;
@@ -142,7 +147,7 @@ final class JournalReplay {
         Set<UUID> ids = batch.segments().stream().map(SegmentRecord::segmentId).collect(Collectors.toSet());
         Map<UUID, SegmentRecord> stored = new HashMap<>();
         read(key, new Selection.ById(ids), stored);
-        // If the partition has changed since its head was read, the commit fails on that head.
+        // If the partition has changed since its summary was read, the commit fails.
         PartitionUpdate update = new PartitionUpdate(head, stored::get);
         String topic = topicName(key, head);
         for (SegmentRecord segment : batch.segments()) {
@@ -171,14 +176,14 @@ final class JournalReplay {
     }
 
     /**
-     * Deletes again what this broker has deleted with a whole partition. Returns the head afterwards.
+     * Deletes again what this broker has deleted with a whole partition. Returns the summary afterwards.
      *
      * <p>It names the segments, because tiering may be on again and another leader may have uploaded since. In that case the
      * partition stays below the generation that the deletion had begun.
      */
     PartitionHead replayDeletions(PartitionKey key, PartitionHead start) {
         if (start.version() == 0 && !assignments.isAssigned(key)) {
-            // There is nothing to delete, and the head of a deleted topic must not come back after its removal.
+            // There is nothing to delete, and the summary of a deleted topic must not come back after its removal.
             return start;
         }
         // A later generation has made earlier deletions void.
@@ -211,7 +216,7 @@ final class JournalReplay {
                 .orElseThrow();
     }
 
-    /** Reads the live segments of a partition that must still have this head. */
+    /** Reads the live segments of a partition that must still have this summary. */
     private Map<UUID, SegmentRecord> readAll(PartitionKey key, PartitionHead expected) {
         Map<UUID, SegmentRecord> stored = new LinkedHashMap<>();
         if (!read(key, new Selection.All(), stored).lastCommit().matches(expected.lastCommit())) {
@@ -220,18 +225,18 @@ final class JournalReplay {
         return stored;
     }
 
-    /** Commits the reports of each segment together, and keeps {@code stored} current. Returns the head afterwards. */
+    /** Commits the events of each segment together, and keeps {@code stored} current. Returns the summary afterwards. */
     private PartitionHead commitInBatches(
             PartitionKey key,
             PartitionHead start,
             Map<UUID, SegmentRecord> stored,
-            List<List<MetadataEvent>> reportsBySegment) {
+            List<List<MetadataEvent>> eventsBySegment) {
         PartitionHead head = start;
-        for (int from = 0; from < reportsBySegment.size(); from += store.maxSegmentsPerCommit()) {
+        for (int from = 0; from < eventsBySegment.size(); from += store.maxSegmentsPerCommit()) {
             PartitionUpdate update = new PartitionUpdate(head, stored::get);
             String topic = topicName(key, head);
-            reportsBySegment
-                    .subList(from, Math.min(reportsBySegment.size(), from + store.maxSegmentsPerCommit()))
+            eventsBySegment
+                    .subList(from, Math.min(eventsBySegment.size(), from + store.maxSegmentsPerCommit()))
                     .forEach(events -> events.forEach(event -> update.apply(topic, event)));
             head = commitAgain(key, update);
             update.segments().forEach(row -> stored.put(row.segmentId(), row));
@@ -239,7 +244,7 @@ final class JournalReplay {
         return head;
     }
 
-    /** Returns, for each row whose deletion is lost, the reports that repeat it. */
+    /** Returns, for each row whose deletion is lost, the events that repeat it. */
     private List<List<MetadataEvent>> lostDeletions(
             List<JournalEntry.Deletions> entries, long firstOffset, Collection<SegmentRecord> rows) {
         Map<UUID, SegmentState> states = new HashMap<>();
@@ -277,7 +282,7 @@ final class JournalReplay {
         return assignments.isAssigned(key) ? assignments.topicNameOf(key) : head.topicName();
     }
 
-    /** Commits what the catalogue has lost. Returns the head after the commit. */
+    /** Commits what the catalogue has lost. Returns the summary after the commit. */
     private PartitionHead commitAgain(PartitionKey key, PartitionUpdate update) {
         PartitionHead head = commit(key, update);
         update.commit()
@@ -285,7 +290,7 @@ final class JournalReplay {
         return head;
     }
 
-    /** Returns the head after the commit. */
+    /** Returns the summary after the commit. */
     private PartitionHead commit(PartitionKey key, PartitionUpdate update) {
         Optional<PartitionCommit> change = update.commit();
         if (change.isEmpty()) {

@@ -67,7 +67,7 @@ final class JournalWriter {
         beforeAnswering(key, lastEpochOf(segment), segment.endOffset());
     }
 
-    /** Called before Kafka learns that its reports are recorded. */
+    /** Called before Kafka learns that its updates are recorded. */
     void beforeAcknowledging(PartitionKey key, PartitionUpdate update) {
         for (SegmentRecord upload : update.finishedUploads()) {
             journalUpload(key, upload, update.base());
@@ -114,7 +114,7 @@ final class JournalWriter {
         return previous.values().stream().findAny().orElse(-1L);
     }
 
-    /** Returns where the rows begin that the journal needs if Kafka learns the offset of a head's latest epoch; empty for none. */
+    /** Returns where the rows begin that the journal needs if Kafka learns the offset of a summary's latest epoch; empty for none. */
     Optional<Long> firstOffsetToJournal(PartitionKey key, PartitionHead head) {
         Watermark current = journal.watermark(key);
         return Optional.ofNullable(head.highestOffsets().lastEntry())

@@ -30,7 +30,7 @@ final class RepairLocks {
         return lock != null && !lock.equals(ended.get(key));
     }
 
-    /** Whether a partition is locked at a head that was just read. */
+    /** Whether a partition is locked at a summary that was just read. */
     boolean isLockedAt(PartitionKey key, PartitionHead head) {
         Quarantine lock = locks.get(key);
         if (lock == null) {

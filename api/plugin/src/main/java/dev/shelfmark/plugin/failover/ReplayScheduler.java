@@ -27,7 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides which partitions {@link JournalReplay} replays, runs it on one thread, and quarantines what stays behind.
+ * Decides which partitions {@link JournalReplay} replays, runs it on one thread, and quarantines a partition
+ * whose lost commits cannot be replayed.
  *
  * <ul>
  *   <li>Only the leader replays uploads. A follower would race with a leader that uploads the same offsets again, and
@@ -35,9 +36,13 @@ import org.slf4j.LoggerFactory;
  *   <li>The broker that has deleted a whole partition replays the deletion, because no other journal has it.
  *   <li>If Kafka's deletion was interrupted, its deletion mark is lifted by the broker that has set it, and by a leader that
  *       needs the partition again.
- *   <li>A leader that stays behind quarantines the partition, until a repair or a leader change. So does a
+ *   <li>A leader whose replay does not reach the watermark quarantines the partition, until a repair or a leader change. So does a
  *       follower that has seen a lost generation, because no upload brings a generation back.
  * </ul>
+ *
+ * <p>For example, broker 1 has uploaded offsets 100 to 199, and a failover loses that commit. If broker 1 still leads the
+ * partition, it replays the upload. If broker 2 has taken over and has never learned of the upload, broker 2 uploads these offsets
+ * again from its own disk, while broker 1 waits as a follower.
  *
  * <p>Thread-safe.
  */
@@ -73,7 +78,7 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
     enum Permission {
         /** The database is not trusted, or another process may be working as this broker. */
         NONE,
-        /** A rollback to Kafka's topic is under way, and nobody may commit. It must still learn what is behind. */
+        /** A rollback to Kafka's topic is under way, and nobody may commit. The rollback must still learn of lost commits. */
         READ,
         /** The cluster is ready. */
         COMMIT
@@ -101,9 +106,9 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
         this.ticker = ticker;
     }
 
-    /** Takes note of a partition that a read has found behind. Returns whether a replay follows. */
+    /** Takes note of a partition in which a read has found lost commits. Returns whether a replay follows. */
     @Override
-    public boolean onBehind(PartitionKey key, Watermark watermark, PartitionHead head) {
+    public boolean onLostCommits(PartitionKey key, Watermark watermark, PartitionHead head) {
         if (!isResponsible(key, watermark, head) || quarantines.containsKey(key)) {
             return false;
         }
@@ -120,7 +125,7 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
         }
     }
 
-    /** Whether this broker must replay or quarantine a partition that is behind. Other followers wait for the leader. */
+    /** Whether this broker must replay or quarantine a partition that has lost commits. Other followers wait for the leader. */
     private boolean isResponsible(PartitionKey key, Watermark watermark, PartitionHead head) {
         return assignments.isLed(key) || (assignments.isAssigned(key) && head.version() < watermark.minVersion());
     }
@@ -167,7 +172,7 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
     /** Examines a partition that is due. If that fails, the next poll tries again. */
     private void examineDue(PartitionKey key) {
         isExamining = true;
-        // Removed first: a read that finds the partition behind from now on may have seen a later loss.
+        // Removed first: a read that finds lost commits from now on may have seen a later loss.
         due.remove(key);
         boolean isDone = false;
         try {
@@ -246,12 +251,13 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
                     key.partition(),
                     key);
         }
-        // A broker without tiered partitions gets no announcement, so a removed head must not count as behind either.
+        // A broker without tiered partitions gets no announcement, so a removed summary must not count as a loss
+        // either.
         boolean isRemoved = head.version() == 0 && watermark.offsets().isEmpty() && !assignments.isAssigned(key);
         if (watermark.isReachedBy(head) || assignments.isUnassigned(key) || isRemoved) {
             journal.onReached(key);
         } else {
-            journal.onBehind(key);
+            journal.onLostCommits(key);
             if (isResponsible(key, watermark, head)) {
                 quarantine(
                         key,
@@ -279,7 +285,7 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
         }
     }
 
-    /** Returns the partitions that stay behind. */
+    /** Returns the partitions whose lost commits this broker cannot replay. */
     Map<PartitionKey, Quarantine> quarantines() {
         return Collections.unmodifiableMap(quarantines);
     }

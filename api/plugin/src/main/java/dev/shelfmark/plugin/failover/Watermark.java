@@ -102,14 +102,14 @@ record Watermark(long minVersion, NavigableMap<Integer, Long> offsets, long rais
     }
 
     /**
-     * Whether the catalogue has all that was acknowledged. Otherwise it is <em>behind</em>. Only the watermark's own epochs
+     * Whether the catalogue has all that was acknowledged. Otherwise the database has lost commits. Only the watermark's own epochs
      * count: after an unclean election, another epoch may have higher offsets that are not in this replica's log.
      */
     boolean isReachedBy(PartitionHead head) {
         return isVoidAt(head.version()) || (head.version() >= minVersion && reach(head.storedOffsets(), offsets));
     }
 
-    /** Says what a head that is behind lacks, as a sentence without a full stop. */
+    /** Says what a partition lacks to reach this watermark, as a sentence without a full stop. */
     String describeLoss(PartitionHead head) {
         if (head.version() < minVersion) {
             return "the partition is at version " + head.version() + ", but this broker has seen version " + minVersion;

@@ -9,8 +9,14 @@ import dev.shelfmark.store.StoreException;
 import java.util.Optional;
 
 /**
- * Compares each state of a partition that is about to be used with the partition's {@link Watermark}. While the catalogue is
- * behind, the guard refuses every answer that a missing row could make wrong. Thread-safe.
+ * Compares each state of a partition that is about to be used with the partition's {@link Watermark}. If the database has
+ * lost commits of the partition, the guard refuses every answer that a missing row could make wrong.
+ *
+ * <p>For example, the watermark is at offset 199, but after a failover the catalogue ends at offset 99. A lookup of offset 150
+ * would find no segment, and Kafka would tell the consumer that the offset is out of range. The guard makes that lookup fail
+ * with a retriable error instead, until the lost upload has been replayed.
+ *
+ * <p>Thread-safe.
  */
 final class WatermarkGuard implements PartitionGuard {
 
@@ -22,7 +28,7 @@ final class WatermarkGuard implements PartitionGuard {
     /** Learns of partitions that are refused. */
     interface Listener {
         /** Returns whether a replay follows, so that waiting helps. Never blocks. */
-        boolean onBehind(PartitionKey key, Watermark watermark, PartitionHead head);
+        boolean onLostCommits(PartitionKey key, Watermark watermark, PartitionHead head);
 
         /** Learns of a partition with the deletion mark. Never blocks. */
         void onDeletionMark(PartitionKey key);
@@ -43,7 +49,7 @@ final class WatermarkGuard implements PartitionGuard {
             @Override
             public void requireUnlocked(PartitionHead head) {
                 if (!compare(key, watermark, head)) {
-                    listener.onBehind(key, watermark, head);
+                    listener.onLostCommits(key, watermark, head);
                 }
             }
 
@@ -56,7 +62,7 @@ final class WatermarkGuard implements PartitionGuard {
         };
     }
 
-    /** Returns whether a head has reached a watermark. */
+    /** Returns whether a summary has reached a watermark. */
     private boolean compare(PartitionKey key, Watermark watermark, PartitionHead head) {
         if (locks.isLockedAt(key, head)) {
             throw new StoreException.Corrupt(
@@ -66,12 +72,12 @@ final class WatermarkGuard implements PartitionGuard {
         }
 
         if (Generations.of(head.version()) > watermark.generation()) {
-            // From now on, a catalogue that loses this generation is behind.
+            // From now on, this broker notices if the database loses this generation.
             journal.append(
                     key, new JournalEntry.Position(Watermark.atVersion(Generations.firstVersionOf(head.version()))));
         }
         if (!watermark.isReachedBy(head)) {
-            journal.onBehind(key);
+            journal.onLostCommits(key);
             return false;
         }
         journal.onReached(key);
@@ -80,7 +86,7 @@ final class WatermarkGuard implements PartitionGuard {
 
     private StoreException refusal(PartitionKey key, Watermark watermark, PartitionHead head) {
         String what = "the database has lost commits of partition " + key + ": " + watermark.describeLoss(head);
-        if (listener.onBehind(key, watermark, head)) {
+        if (listener.onLostCommits(key, watermark, head)) {
             return new StoreException.Unavailable(what + "; this broker is replaying them", null);
         }
         return new StoreException.Corrupt(

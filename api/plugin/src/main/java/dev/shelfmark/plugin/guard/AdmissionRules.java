@@ -61,9 +61,9 @@ final class AdmissionRules {
                     : new Admission.PauseCluster(contradiction.get());
         }
         for (BrokerRecord broker : coordination.brokers()) {
-            Optional<Refusal> closure = coordination.statusOf(broker.brokerId()).closedBecause();
-            if (closure.isPresent()) {
-                return follow(broker, closure.get());
+            Optional<Refusal> pause = coordination.statusOf(broker.brokerId()).closedBecause();
+            if (pause.isPresent()) {
+                return follow(broker, pause.get());
             }
         }
         return new Admission.Admit();

@@ -41,7 +41,7 @@ final class BrokerRecordWriter {
     }
 
     /** Pauses tiered storage in the whole cluster. */
-    void writeClosure(CoordinationState coordination, Refusal refusal) {
+    void writePause(CoordinationState coordination, Refusal refusal) {
         int id = broker.brokerId();
         write(
                 coordination,

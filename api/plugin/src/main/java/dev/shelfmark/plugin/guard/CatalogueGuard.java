@@ -200,19 +200,19 @@ public final class CatalogueGuard {
 
     private Verdict pauseCluster(Refusal refusal, Observation now) {
         if (now.coordination().statusOf(broker.brokerId()).closedBecause().isEmpty()) {
-            tryToPublish(() -> writeClosure(refusal, now));
+            tryToPublish(() -> writePause(refusal, now));
         }
         return new Verdict.Paused(refusal.reason());
     }
 
     /** Only the process that is registered as this broker may pause the whole cluster. */
-    private void writeClosure(Refusal refusal, Observation now) {
+    private void writePause(Refusal refusal, Observation now) {
         CoordinationState coordination = now.coordination();
         if (duplicates.register(checkpoints.directoryId()).isPresent()) {
             notices.publish(
                     new Refusal(Refusal.Kind.STRANGER, coordination.catalogueId(), Set.of(), refusal.reason()), now);
         } else if (duplicates.isRegistered()) {
-            writer.writeClosure(coordination, refusal);
+            writer.writePause(coordination, refusal);
         }
     }
 

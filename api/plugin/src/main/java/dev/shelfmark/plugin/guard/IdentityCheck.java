@@ -38,7 +38,7 @@ final class IdentityCheck {
     }
 
     /**
-     * Returns why this process must stay closed; empty if it may open. The disks come first, because the second check registers
+     * Returns why this process must keep tiered storage paused; empty if it may use the database. The disks come first, because the second check registers
      * the process as the broker.
      */
     Optional<Refusal> check(@Nullable CatalogueCheckpoint seen, Observation now) {

@@ -17,7 +17,7 @@ final class RefusalNotices {
     }
 
     /**
-     * Tells {@code shelfmark state} and {@code check} why this process stays closed. A heartbeat cannot say so, because it would overwrite the
+     * Tells {@code shelfmark state} and {@code check} why this process keeps tiered storage paused. A heartbeat cannot say so, because it would overwrite the
      * working process's heartbeat.
      */
     void publish(Refusal refusal, Observation now) {
@@ -44,8 +44,7 @@ final class RefusalNotices {
 
     /**
      * Withdraws this process's refusal, now that it uses the catalogue. If another process with its id refuses the
-     * catalogue, marks that refusal as coming from an unregistered process, so that the command does not close the
-     * cluster because of that refusal.
+     * catalogue, marks that refusal as coming from an unregistered process, so that the command does not pause tiered storage in the whole cluster because of that refusal.
      */
     void onAdmitted() {
         ProcessRefusal notice = registration.get().refusal();

@@ -9,7 +9,7 @@ import dev.shelfmark.store.SegmentState;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Takes Kafka's reports through the gate to the queues of the catalogue, and measures them. Thread-safe. */
+/** Takes Kafka's updates through the gate to the queues of the catalogue, and measures them. Thread-safe. */
 public final class CatalogueWrites {
 
     private final CallGate gate;
@@ -23,7 +23,7 @@ public final class CatalogueWrites {
     /**
      * Creates the path of a write.
      *
-     * @param timeout how long a report may take, from the call to its commit
+     * @param timeout how long an update may take, from the call to its commit
      */
     public CatalogueWrites(
             CallGate gate,
@@ -42,7 +42,7 @@ public final class CatalogueWrites {
         this.ticker = ticker;
     }
 
-    /** Writes a report to the catalogue. Throws nothing; the future completes by a deadline. */
+    /** Writes an update to the catalogue. Throws nothing; the future completes by a deadline. */
     public CompletableFuture<Void> write(WriteRequest request) {
         long began = ticker.nanoTime();
         if (request.event() instanceof MetadataEvent.AddSegment) {
@@ -62,7 +62,7 @@ public final class CatalogueWrites {
         if (!request.deletesPartition()) {
             return queue(request, timeout);
         }
-        // These reports may wait for each other, so the gate is asked again when each has its turn.
+        // These updates may wait for each other, so the gate is asked again when each has its turn.
         return gate.writeRefusal(ticker.nanoTime())
                 .map(reason -> fail(request, reason))
                 .orElseGet(() -> deletions.submit(request, timeout, this::queue));
@@ -88,7 +88,7 @@ public final class CatalogueWrites {
         return fail(request, gate.whyThereIsNoSource(ticker.nanoTime()));
     }
 
-    /** If the report is part of a deletion, this also tells the operator that Kafka has given that deletion up. */
+    /** If the update is part of a deletion, this also tells the operator that Kafka has given that deletion up. */
     private CompletableFuture<Void> fail(WriteRequest request, String reason) {
         return deletions.reject(request, "the catalogue is not accepting writes: " + reason);
     }

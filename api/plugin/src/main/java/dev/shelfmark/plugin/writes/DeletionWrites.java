@@ -20,12 +20,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the reports of a topic's deletion, and limits how long they block the broker's metadata thread. On that thread
+ * Writes the updates of a topic's deletion, and limits how long they block the broker's metadata thread. On that thread
  * Kafka reports all segments of a partition at once, waits for them without a limit, and creates no topic meanwhile.
- * {@link MarkedDeletions} turns the reports that begin the deletion into one write.
+ * {@link MarkedDeletions} turns the updates that begin the deletion into one write.
  *
- * <p>Only as many reports as fit into one commit are under way at a time, and the time limit of each begins when it is
- * sent. So a deletion of any size continues while the store makes progress, and ends soon after it stops. No report is
+ * <p>Only as many updates as fit into one commit are under way at a time, and the time limit of each begins when it is
+ * sent. So a deletion of any size continues while the store makes progress, and ends soon after it stops. No update is
  * acknowledged before it is durable, because Kafka deletes the objects next.
  *
  * <p>After a write without an answer, further ones fail at once until the store answers again. Kafka does not repeat a
@@ -46,7 +46,7 @@ public final class DeletionWrites {
     /**
      * Creates an instance without a deletion.
      *
-     * @param timer ends the wait for reports that Kafka does not send
+     * @param timer ends the wait for updates that Kafka does not send
      */
     public DeletionWrites(
             ClusterWatch watch,
@@ -59,7 +59,7 @@ public final class DeletionWrites {
         this.ticker = environment.ticker();
     }
 
-    /** Expects the reports of the segments that the metadata thread has just listed. */
+    /** Expects the updates of the segments that the metadata thread has just listed. */
     public void onListed(TopicIdPartition partition, List<RemoteLogSegmentMetadata> segments) {
         marked.onListed(
                 partition,
@@ -69,18 +69,18 @@ public final class DeletionWrites {
                         .toList());
     }
 
-    /** Expects no more reports, and writes those that still wait. */
+    /** Expects no more updates, and writes those that still wait. */
     public void onDeletionEnded() {
         marked.onDeletionEnded();
     }
 
-    /** Gathers no more reports, and passes on those that wait. */
+    /** Gathers no more updates, and passes on those that wait. */
     public void close() {
         marked.close();
     }
 
     /**
-     * Submits a report of the metadata thread, with less than the usual time.
+     * Submits an update of the metadata thread, with less than the usual time.
      *
      * @param submit starts a write, given how long it may take
      */
@@ -101,7 +101,7 @@ public final class DeletionWrites {
                     silentAtNanos = ticker.nanoTime();
                     silent = true;
                 }
-                // After a refused mark the deletion goes on, report by report.
+                // After a refused mark the deletion goes on, update by update.
                 if (!(KafkaExceptions.isRefusal(failure) && request.event() instanceof MetadataEvent.MarkSegments)) {
                     logAbandoned(request.partition(), failure);
                 }
@@ -109,7 +109,7 @@ public final class DeletionWrites {
         });
     }
 
-    /** Fails a report that was not sent, and so says nothing about the store. */
+    /** Fails an update that was not sent, and so says nothing about the store. */
     CompletableFuture<Void> reject(WriteRequest request, String why) {
         Exception failure = new RemoteStorageException(request + ": " + why);
         if (request.deletesPartition()) {

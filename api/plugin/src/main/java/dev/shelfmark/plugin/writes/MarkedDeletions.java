@@ -24,33 +24,33 @@ import org.jspecify.annotations.Nullable;
 /**
  * Begins the deletion of a whole partition with a single commit, so that no failure can leave it half begun.
  *
- * <p>Kafka's metadata thread lists all segments, reports each as DELETE_SEGMENT_STARTED, and waits only after the last report.
- * This class gathers those reports, and writes the partition's {@link DeletionMark} in their place. If the mark is refused, for
- * example because an upload has added a segment since the list, or if some reports never come, the reports are written one by
+ * <p>Kafka's metadata thread lists all segments, reports each as DELETE_SEGMENT_STARTED, and waits only after the last update.
+ * This class gathers those updates, and writes the partition's {@link DeletionMark} in their place. If the mark is refused, for
+ * example because an upload has added a segment since the list, or if some updates never come, the updates are written one by
  * one. Thread-safe.
  */
 final class MarkedDeletions {
     private final Clock clock;
     private final ScheduledExecutorService timer;
 
-    /** The reports that are being gathered. Kafka deletes one partition at a time. Guarded by this object's lock. */
+    /** The updates that are being gathered. Kafka deletes one partition at a time. Guarded by this object's lock. */
     private @Nullable Round round;
 
     private boolean isClosed;
 
-    /** A report that waits for the others of its round. */
+    /** An update that waits for the others of its round. */
     private record Held(
             WriteRequest request,
             Function<WriteRequest, CompletableFuture<Void>> write,
             CompletableFuture<Void> outcome) {}
 
-    /** The reports that are expected for the listed segments of a partition. */
+    /** The updates that are expected for the listed segments of a partition. */
     private record Round(TopicIdPartition partition, List<UUID> listed, Set<UUID> missing, List<Held> held) {
         Round(TopicIdPartition partition, List<UUID> listed) {
             this(partition, listed, new HashSet<>(listed), new ArrayList<>());
         }
 
-        /** Whether a report is one of those that are missing. If so, it no longer is. */
+        /** Whether an update is one of those that are missing. If so, it no longer is. */
         boolean takes(WriteRequest request) {
             return request.event() instanceof MetadataEvent.UpdateSegment update
                     && update.state() == SegmentState.DELETE_SEGMENT_STARTED
@@ -64,12 +64,12 @@ final class MarkedDeletions {
         this.timer = timer;
     }
 
-    /** Expects the reports of the segments that the metadata thread has just listed. */
+    /** Expects the updates of the segments that the metadata thread has just listed. */
     void onListed(TopicIdPartition partition, List<UUID> segmentIds) {
         begin(new Round(partition, segmentIds));
     }
 
-    /** Expects no more reports, and writes those that still wait. */
+    /** Expects no more updates, and writes those that still wait. */
     void onDeletionEnded() {
         begin(null);
     }
@@ -86,18 +86,18 @@ final class MarkedDeletions {
     }
 
     /**
-     * Returns the outcome of a report of the metadata thread.
+     * Returns the outcome of an update of the metadata thread.
      *
-     * @param write writes this report by itself, or the mark in its place. The future completes by a deadline
+     * @param write writes this update by itself, or the mark in its place. The future completes by a deadline
      */
     CompletableFuture<Void> submit(WriteRequest request, Function<WriteRequest, CompletableFuture<Void>> write) {
-        Held report = new Held(request, write, new CompletableFuture<>());
+        Held update = new Held(request, write, new CompletableFuture<>());
         Round joined;
         boolean isComplete = false;
         synchronized (this) {
             joined = round != null && round.takes(request) ? round : null;
             if (joined != null) {
-                hold(joined, report);
+                hold(joined, update);
                 isComplete = joined.missing().isEmpty();
                 round = isComplete ? null : joined;
             }
@@ -108,15 +108,15 @@ final class MarkedDeletions {
         if (isComplete) {
             writeTogether(joined);
         }
-        return report.outcome();
+        return update.outcome();
     }
 
-    private void hold(Round joined, Held report) {
+    private void hold(Round joined, Held update) {
         if (joined.held().isEmpty()) {
             Future<?> unused =
                     timer.schedule(() -> giveUp(joined), BrokerThread.METADATA_WAIT.toMillis(), TimeUnit.MILLISECONDS);
         }
-        joined.held().add(report);
+        joined.held().add(update);
     }
 
     @SuppressWarnings("ReferenceEquality")
@@ -135,7 +135,7 @@ final class MarkedDeletions {
             if (failure != null && KafkaExceptions.isRefusal(failure)) {
                 writeOneByOne(complete);
             } else {
-                complete.held().forEach(report -> end(report, failure));
+                complete.held().forEach(update -> end(update, failure));
             }
         });
     }
@@ -149,9 +149,9 @@ final class MarkedDeletions {
     }
 
     private static void writeOneByOne(Round round) {
-        for (Held report : round.held()) {
-            CompletableFuture<Void> unused = started(() -> report.write().apply(report.request()))
-                    .whenComplete((done, failure) -> end(report, failure));
+        for (Held update : round.held()) {
+            CompletableFuture<Void> unused = started(() -> update.write().apply(update.request()))
+                    .whenComplete((done, failure) -> end(update, failure));
         }
     }
 
@@ -164,15 +164,15 @@ final class MarkedDeletions {
         }
     }
 
-    private static void end(Held report, @Nullable Throwable failure) {
+    private static void end(Held update, @Nullable Throwable failure) {
         if (failure == null) {
-            report.outcome().complete(null);
+            update.outcome().complete(null);
         } else {
-            report.outcome().completeExceptionally(failure);
+            update.outcome().completeExceptionally(failure);
         }
     }
 
-    /** Gathers no more reports, and passes on those that wait. */
+    /** Gathers no more updates, and passes on those that wait. */
     void close() {
         synchronized (this) {
             isClosed = true;

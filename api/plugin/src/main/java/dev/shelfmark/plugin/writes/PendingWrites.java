@@ -45,7 +45,7 @@ public final class PendingWrites {
         this.pending = pending;
     }
 
-    /** A report and its outcome. */
+    /** An update and its outcome. */
     public static final class Write extends CompletableFuture<Void> {
         public final WriteRequest request;
         final Deadline deadline;

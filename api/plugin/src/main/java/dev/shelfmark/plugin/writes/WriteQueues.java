@@ -71,7 +71,7 @@ public final class WriteQueues {
         this.pendingWrites = new PendingWrites(deadlines, () -> LIMIT, environment.ticker());
     }
 
-    /** Queues a report. The future completes when it is durable, and fails if it is refused or the limit passes. */
+    /** Queues an update. The future completes when it is durable, and fails if it is refused or the limit passes. */
     public CompletableFuture<Void> submit(PartitionKey key, WriteRequest request, Duration limit) {
         return pendingWrites.submit(request, limit, write -> enqueue(key, write));
     }

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * A broker's report, which can be written to the catalogue, to Kafka's metadata topic, or to both. Idempotent.
+ * An update from Kafka, which can be written to the catalogue, to Kafka's metadata topic, or to both. Idempotent.
  *
  * @param call names the broker's call in metrics
  * @param event what the catalogue takes
@@ -17,7 +17,7 @@ import org.apache.kafka.common.TopicIdPartition;
 public record WriteRequest(
         String call, TopicIdPartition partition, MetadataEvent event, TopicCall<CompletableFuture<Void>> toTopic) {
 
-    /** Whether this report belongs to the deletion of all segments of a partition, for which Kafka's metadata thread waits. */
+    /** Whether this update belongs to the deletion of all segments of a partition, for which Kafka's metadata thread waits. */
     public boolean deletesPartition() {
         return event instanceof MetadataEvent.MarkSegments
                 || (event instanceof MetadataEvent.UpdateSegment update

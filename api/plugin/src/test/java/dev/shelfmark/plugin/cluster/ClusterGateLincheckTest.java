@@ -31,8 +31,8 @@ public class ClusterGateLincheckTest {
     }
 
     @Operation
-    public String closedBecause() {
-        return gate.closedBecause(System.nanoTime()).orElse("");
+    public String pausedBecause() {
+        return gate.pausedBecause(System.nanoTime()).orElse("");
     }
 
     @Test

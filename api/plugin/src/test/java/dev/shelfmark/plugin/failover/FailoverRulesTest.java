@@ -175,12 +175,12 @@ class FailoverRulesTest {
         PartitionGuard.Check check = guard.beforeRead(ORDERS);
 
         check.requireUnlocked(head(0, 4, 8));
-        assertThat(journal.partitionsBehind()).containsExactly(ORDERS);
+        assertThat(journal.partitionsWithLostCommits()).containsExactly(ORDERS);
         assertThat(scheduler.isIdle()).isFalse();
         assertThatThrownBy(() -> check.requireComplete(head(0, 4, 8))).isInstanceOf(StoreException.Unavailable.class);
 
         check.requireComplete(head(0, 4, 9));
-        assertThat(journal.partitionsBehind()).isEmpty();
+        assertThat(journal.partitionsWithLostCommits()).isEmpty();
     }
 
     @Test
@@ -231,14 +231,14 @@ class FailoverRulesTest {
 
         assertThat(storedStartOffsets()).containsExactly(0L);
         assertThat(stored().highestOffsets()).isEqualTo(Map.of(4, 9L));
-        assertThat(journal.partitionsBehind()).containsExactly(ORDERS);
+        assertThat(journal.partitionsWithLostCommits()).containsExactly(ORDERS);
         assertThat(scheduler.quarantines())
                 .isEqualTo(Map.of(ORDERS, Quarantine.rolledBack(Generations.firstVersion(SECOND + 1))));
 
         repairTo(Generations.firstVersion(SECOND + 1));
         poll();
         assertThat(scheduler.quarantines()).isEmpty();
-        assertThat(journal.partitionsBehind()).isEmpty();
+        assertThat(journal.partitionsWithLostCommits()).isEmpty();
     }
 
     @Test
@@ -364,6 +364,6 @@ class FailoverRulesTest {
         examine();
 
         assertThat(stored()).isEqualTo(PartitionHead.NEW);
-        assertThat(journal.partitionsBehind()).containsExactly(ORDERS);
+        assertThat(journal.partitionsWithLostCommits()).containsExactly(ORDERS);
     }
 }

@@ -89,7 +89,7 @@ class ReplaySchedulerTest {
 
     private void beforeCommit(PartitionKey key) {
         if (commits.isEmpty()) {
-            scheduler.onBehind(BEHIND, journal.watermark(BEHIND), PartitionHead.NEW);
+            scheduler.onLostCommits(BEHIND, journal.watermark(BEHIND), PartitionHead.NEW);
         }
         commits.add(key);
     }

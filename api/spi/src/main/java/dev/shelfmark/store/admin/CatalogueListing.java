@@ -111,7 +111,7 @@ public interface CatalogueListing extends AutoCloseable {
     /** Same as {@link CatalogueStore#read}: one partition at one version. */
     PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments);
 
-    /** Reads a partition's whole head, with the highest offsets. All segments of its version can be listed by then. */
+    /** Reads a partition's whole summary, with the highest offsets. All segments of its version can be listed by then. */
     default PartitionHead head(PartitionKey key) {
         return read(key, new Selection.ById(Set.of()), segment -> {});
     }

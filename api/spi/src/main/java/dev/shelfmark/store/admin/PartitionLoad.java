@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * @param key the partition
  * @param expectedVersion the version that the change was decided on. The change is applied only if the partition is
  *     still at it
- * @param head the head after the change, but {@code storedOffsets} has only the epochs that changed
+ * @param head the summary after the change, but {@code storedOffsets} has only the epochs that changed
  * @param added records of segments that the partition does not have yet
  * @param replaced new records of segments that the partition has
  * @param removed segments whose records are removed, without keeping them as deleted

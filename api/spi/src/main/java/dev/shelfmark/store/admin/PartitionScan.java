@@ -41,7 +41,7 @@ public final class PartitionScan {
         read(keys, Scope.ALL_SEGMENTS, each);
     }
 
-    /** Same as {@link #readSegments}, and reads each head ahead too. It is at least as new as the segments. */
+    /** Same as {@link #readSegments}, and reads each summary ahead too. It is at least as new as the segments. */
     public void readAll(List<PartitionKey> keys, Consumer<Partition> each) {
         read(keys, Scope.SEGMENTS_AND_HEAD, each);
     }
@@ -100,7 +100,7 @@ public final class PartitionScan {
             });
         }
 
-        /** Returns the head, and fails like {@link CatalogueListing#head}. */
+        /** Returns the summary, and fails like {@link CatalogueListing#head}. */
         public PartitionHead head() {
             PartitionHead head = prefetched.head();
             return head == null ? scan.listing.head(key) : head;

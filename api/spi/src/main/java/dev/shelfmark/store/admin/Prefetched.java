@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param live the first page of the live segments
  * @param deleted the first page of the deleted segments
- * @param head the head with all highest offsets
+ * @param head the summary with all highest offsets
  */
 public record Prefetched(
         @Nullable Page<SegmentRecord> live,
@@ -28,7 +28,7 @@ public record Prefetched(
         LIVE_SEGMENTS,
         /** The live segments, then the deleted ones. */
         ALL_SEGMENTS,
-        /** All segments, then the head. */
+        /** All segments, then the summary. */
         SEGMENTS_AND_HEAD
     }
 
@@ -42,7 +42,7 @@ public record Prefetched(
         return page != null && page.next() == null;
     }
 
-    /** Returns how many segments and heads were read. */
+    /** Returns how many segments and summaries were read. */
     public int rows() {
         return rowsOf(live) + rowsOf(deleted) + (head == null ? 0 : 1);
     }

@@ -121,8 +121,7 @@ public interface StoreAdministration extends AutoCloseable {
     List<BrokerHeartbeat> heartbeats(String clusterId);
 
     /**
-     * Removes a broker's heartbeat and clears its registration. Its counter stays: other brokers have seen it, and would take
-     * its absence for a database that was rolled back. Idempotent.
+     * Removes a broker's heartbeat and clears its registration. Its counter stays: other brokers have seen it, and would take its absence as a sign that the database has lost commits. Idempotent.
      */
     void forgetBroker(String clusterId, int brokerId);
 
@@ -135,7 +134,7 @@ public interface StoreAdministration extends AutoCloseable {
     void deleteCluster(String clusterId, LongConsumer deleted);
 
     /**
-     * Removes the head, the highest offsets and the history of a partition that has no record of a segment, live or deleted. The
+     * Removes the summary, the highest offsets and the history of a partition that has no record of a segment, live or deleted. The
      * partition is then no longer listed, and reads as one that was never written. A broker would take that for a loss, so the
      * caller must know that the topic is deleted. No listing shows the partition as damaged meanwhile.
      *
@@ -146,7 +145,7 @@ public interface StoreAdministration extends AutoCloseable {
 
     /**
      * Makes a partition readable: removes the records of segments and the highest offsets that cannot be understood, and
-     * resets what cannot be understood of its head. Changes nothing else, so the head may not fit the segments
+     * resets what cannot be understood of its summary. Changes nothing else, so the summary may not fit the segments
      * afterwards. Not atomic, but idempotent. The caller first sets a state in which no broker answers.
      */
     void discardUnreadable(PartitionKey key);

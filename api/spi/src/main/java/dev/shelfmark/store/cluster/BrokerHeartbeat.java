@@ -7,7 +7,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A broker's report about itself. Each broker has one such record per cluster, and only that broker writes it.
+ * A broker's status, as the broker itself describes it. Each broker has one such record per cluster, and only that broker writes it.
  *
  * @param clusterId Kafka's cluster id
  * @param brokerId Kafka's broker id

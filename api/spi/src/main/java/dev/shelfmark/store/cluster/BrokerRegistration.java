@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param process names the process and its host; empty unless the state is {@link State#RUNNING}
  * @param directoryId a random id of the directory in which the last process kept its checkpoints; empty if unknown
  * @param askedBy the process that asks; empty if there is no question
- * @param refusal why a process with this broker's id stays closed, or null
+ * @param refusal why a process with this broker's id keeps tiered storage paused, or null
  */
 public record BrokerRegistration(
         State state,
@@ -50,12 +50,12 @@ public record BrokerRegistration(
         return state == State.RUNNING;
     }
 
-    /** Whether a question is open. */
+    /** Whether a question is still unanswered. */
     public boolean isAsked() {
         return !askedBy.isEmpty();
     }
 
-    /** Returns why a process with this broker's id stays closed. */
+    /** Returns why a process with this broker's id keeps tiered storage paused. */
     public Optional<ProcessRefusal> refusedBecause() {
         return Optional.ofNullable(refusal);
     }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param catalogueId the catalogue that the status applies to. The status is ignored once the catalogue has another id
  * @param beat rises at least once a minute while the broker works
- * @param closure why the broker has closed the whole cluster, or null. It lasts until the catalogue has another id
+ * @param closure why the broker has paused tiered storage in the whole cluster, or null. It lasts until the catalogue has another id
  * @param quarantine the partitions that the broker refuses
  */
 public record BrokerStatus(
@@ -27,7 +27,7 @@ public record BrokerStatus(
         return id.equals(catalogueId) ? this : of(id);
     }
 
-    /** Returns why the broker has closed the whole cluster. */
+    /** Returns why the broker has paused tiered storage in the whole cluster. */
     public Optional<Refusal> closedBecause() {
         return Optional.ofNullable(closure);
     }
@@ -37,7 +37,7 @@ public record BrokerStatus(
         return new BrokerStatus(catalogueId, beat + 1, closure, quarantine);
     }
 
-    /** Returns this status with a reason to close the whole cluster. */
+    /** Returns this status with a reason to pause tiered storage in the whole cluster. */
     public BrokerStatus withClosure(Refusal next) {
         return new BrokerStatus(catalogueId, beat, next, quarantine);
     }

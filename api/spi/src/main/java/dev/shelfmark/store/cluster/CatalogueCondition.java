@@ -7,7 +7,7 @@ public enum CatalogueCondition {
 
     /**
      * The cluster was registered as ready without an import. Its record has not changed since, except that
-     * {@code shelfmark migrate} may have closed the cluster in order to import it after all.
+     * {@code shelfmark migrate} may have paused tiered storage in order to import the cluster after all.
      */
     REGISTERED_AS_NEW,
 

@@ -26,7 +26,7 @@ public enum ClusterState {
     DRAINING_TO_BRIDGED(SourceOfTruth.CATALOGUE),
     /** The topic is the source of truth again. The catalogue stays as it was at the rollback. */
     BRIDGED(SourceOfTruth.TOPIC),
-    /** The catalogue is closed for a recovery or a move, and may lack rows. No broker answers. */
+    /** Tiered storage is paused for a recovery or a move, and the catalogue may lack rows. No broker answers. */
     RESTORING(SourceOfTruth.NOWHERE);
 
     private final SourceOfTruth sourceOfTruth;

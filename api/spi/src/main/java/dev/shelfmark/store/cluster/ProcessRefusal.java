@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * The notice with which a process says why it stays closed. Unlike a {@link BrokerStatus#closure}, the notice stops no
+ * The notice with which a process says why it keeps tiered storage paused. Unlike a {@link BrokerStatus#closure}, the notice stops no
  * working broker.
  *
  * @param process the process, with its host; empty if the schema does not keep it
  * @param at when the process last renewed the notice, by the store's clock
- * @param refusal why the process stays closed
+ * @param refusal why the process keeps tiered storage paused
  */
 public record ProcessRefusal(String process, Instant at, Refusal refusal) {
 

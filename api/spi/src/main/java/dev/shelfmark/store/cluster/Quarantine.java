@@ -11,7 +11,7 @@ import dev.shelfmark.store.Generations;
  */
 public record Quarantine(Cause cause, long requiredVersion) {
 
-    /** The partition's rows cannot be read, or their number is not the one in its head. */
+    /** The partition's rows cannot be read, or their number is not the one in its summary. */
     public static final Quarantine DAMAGED = new Quarantine(Cause.DAMAGED, 0);
 
     /** Why a partition is refused. Stores keep the names. */
@@ -34,7 +34,7 @@ public record Quarantine(Cause cause, long requiredVersion) {
         DAMAGED
     }
 
-    /** Creates the quarantine of a partition that is behind, until a repair has brought it to this version or a later one. */
+    /** Creates the quarantine of a partition whose commits the database has lost, until a repair has brought the partition to this version or a later one. */
     public static Quarantine rolledBack(long requiredVersion) {
         return new Quarantine(Cause.ROLLED_BACK, requiredVersion);
     }

@@ -92,7 +92,7 @@ public final class MetadataTopicCopy implements TopicCopy {
         } else if (layout.topics().stream().anyMatch(ClusterLayout.Topic::tiered)) {
             throw CommandException.refused(
                     "the cluster has tiered topics, but no topic " + MetadataTopic.NAME
-                            + ". If its brokers run Shelfmark, name the store with --config. Otherwise nothing is tiered, because Kafka's"
+                            + ". If its brokers run Shelfmark, add --config to read its catalogue. Otherwise nothing is tiered, because Kafka's"
                             + " own manager could not create that topic: check remote.log.metadata.manager.listener.name, the login in"
                             + " rlmm.config.remote.log.metadata.common.client.*, and that"
                             + " rlmm.config.remote.log.metadata.topic.replication.factor (3 by default) does not exceed the number of brokers");

@@ -134,10 +134,10 @@ public final class StateCommand extends ToolCommand {
     }
 
     private void printSafeguards(StoreAdministration administration, String clusterId) {
-        for (BrokerSafeguards.Report report :
+        for (BrokerSafeguards.Notice notice :
                 BrokerSafeguards.read(administration, clusterId, context().now())) {
-            String label = report.level() == BrokerSafeguards.Level.NOTE ? "note     " : "warning  ";
-            err().println(label + clusterId + ": " + report.text());
+            String label = notice.level() == BrokerSafeguards.Level.NOTE ? "note     " : "warning  ";
+            err().println(label + clusterId + ": " + notice.text());
         }
     }
 

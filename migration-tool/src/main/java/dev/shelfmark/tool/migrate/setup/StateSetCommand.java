@@ -91,15 +91,15 @@ public final class StateSetCommand extends ToolCommand {
 
     private void requireSafe(ClusterRecord current) {
         String change = StateMeaning.name(current.state()) + " to " + StateMeaning.name(next);
-        boolean reopens = current.state() == ClusterState.RESTORING
+        boolean resumes = current.state() == ClusterState.RESTORING
                 && (next == ClusterState.READY || next == ClusterState.IMPORTING);
         // All other changes belong to a migration, and go with the cutover marker.
-        if (!reopens && next != ClusterState.RESTORING) {
+        if (!resumes && next != ClusterState.RESTORING) {
             throw CommandException.refused("cannot change the state from " + change
                     + " manually, because brokers would lose segments. Run 'shelfmark migrate' or 'shelfmark"
                     + " rollback' instead, which also continue an interrupted run");
         }
-        if (!yes && (reopens || current.state() == ClusterState.READY)) {
+        if (!yes && (resumes || current.state() == ClusterState.READY)) {
             throw CommandException.refused(
                     "changing the state from " + change + " is dangerous: " + risk() + ". Add --yes to continue");
         }

@@ -80,8 +80,8 @@ public abstract class ToolCommand implements Callable<Integer> {
         brokersOfCopy = brokers.connect(context(), null);
         if (brokersOfCopy == null) {
             throw CommandException.usage(
-                    "neither brokers nor a store are configured. Give --bootstrap-server HOST:PORT to read"
-                            + " Kafka's metadata topic. To read Shelfmark's catalogue, give --config FILE (or "
+                    "neither brokers nor a store are configured. To read Kafka's metadata topic, add"
+                            + " --bootstrap-server HOST:PORT. To read Shelfmark's catalogue, use --config FILE (or "
                             + ConfigOption.VARIABLE + ") with a file that sets 'store'");
         }
         TopicCopy.Opener opener = (TopicCopy.Opener) spec.root().userObject();

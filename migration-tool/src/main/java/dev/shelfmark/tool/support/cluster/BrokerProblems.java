@@ -27,7 +27,7 @@ public final class BrokerProblems {
     public enum Kind {
         /** The broker, or another process with its id, says why it does not work. */
         PAUSED,
-        /** The broker says nothing: it is closed, cut off, or runs another manager. */
+        /** The broker is silent, because it has paused tiered storage, is cut off, or runs another manager. */
         SILENT
     }
 

@@ -29,26 +29,26 @@ public final class BrokerSafeguards {
      *
      * @param text names the brokers, the cause and the cure, without a full stop
      */
-    public record Report(Level level, String text) {}
+    public record Notice(Level level, String text) {}
 
     private static final String NOT_REPORTED =
             "the plugin of release 0.3 does not report whether its safeguards are on";
 
     private BrokerSafeguards() {}
 
-    /** Returns the reports of the brokers that have a recent heartbeat and have not shut down. */
-    public static List<Report> read(StoreAdministration administration, String clusterId, Instant now) {
+    /** Returns the notices about the brokers that have a recent heartbeat and have not shut down. */
+    public static List<Notice> read(StoreAdministration administration, String clusterId, Instant now) {
         List<BrokerHeartbeat> running = Heartbeats.ofRunningBrokers(administration, clusterId, now);
-        List<Report> reports = new ArrayList<>();
+        List<Notice> notices = new ArrayList<>();
         for (Safeguard safeguard : Safeguard.values()) {
-            reports.addAll(group(
+            notices.addAll(group(
                     running, levelOf(safeguard), beat -> beat.safeguardsOff().get(safeguard)));
         }
-        reports.addAll(group(running, Level.NOTE, beat -> beat.version().startsWith("0.3.") ? NOT_REPORTED : null));
-        return reports;
+        notices.addAll(group(running, Level.NOTE, beat -> beat.version().startsWith("0.3.") ? NOT_REPORTED : null));
+        return notices;
     }
 
-    private static List<Report> group(
+    private static List<Notice> group(
             List<BrokerHeartbeat> beats, Level level, Function<BrokerHeartbeat, @Nullable String> reasonOf) {
         Map<String, List<String>> brokersByReason = new LinkedHashMap<>();
         for (BrokerHeartbeat beat : beats) {
@@ -59,10 +59,10 @@ public final class BrokerSafeguards {
                         .add(Integer.toString(beat.brokerId()));
             }
         }
-        List<Report> reports = new ArrayList<>();
-        brokersByReason.forEach((reason, ids) -> reports.add(new Report(
+        List<Notice> notices = new ArrayList<>();
+        brokersByReason.forEach((reason, ids) -> notices.add(new Notice(
                 level, (ids.size() == 1 ? "broker " : "brokers ") + String.join(", ", ids) + ": " + reason)));
-        return reports;
+        return notices;
     }
 
     private static Level levelOf(Safeguard safeguard) {

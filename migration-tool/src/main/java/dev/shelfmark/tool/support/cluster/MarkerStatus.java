@@ -104,7 +104,7 @@ public record MarkerStatus(Kind kind, String text) {
             return administration.checkpoints(clusterId).isEmpty() ? otherwise : ifImported;
         } catch (StoreException.AccessDenied e) {
             return notConfigured(
-                    "a broker's database login may not read whether the cluster was migrated; use an auditor's");
+                    "a broker's database login cannot see whether the cluster was migrated; use the auditor's login");
         }
     }
 

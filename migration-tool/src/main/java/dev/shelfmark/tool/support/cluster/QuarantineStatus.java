@@ -86,7 +86,7 @@ public final class QuarantineStatus {
                 && !coordination.server().differsFrom(other.coordination.server());
     }
 
-    /** Returns the partitions that brokers or the repair lock list, the locked ones first. Some may be open again. */
+    /** Returns the partitions that brokers or the repair lock list, the locked ones first. Tiered storage may already have resumed for some of them. */
     public Set<PartitionKey> namedPartitions() {
         return Collections.unmodifiableSet(named.keySet());
     }

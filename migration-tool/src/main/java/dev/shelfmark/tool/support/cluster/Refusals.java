@@ -42,10 +42,10 @@ public final class Refusals {
 
     private final List<String> ofCatalogue = new ArrayList<>();
 
-    /** The brokers that have closed the cluster, by reason. Usually all of them give the same one. */
-    private final Map<String, List<Integer>> closures = new LinkedHashMap<>();
+    /** The brokers that have paused tiered storage in the whole cluster, by reason. Usually all of them give the same one. */
+    private final Map<String, List<Integer>> pauses = new LinkedHashMap<>();
 
-    /** The processes that refuse the catalogue without closing the cluster, by reason. */
+    /** The processes that refuse the catalogue without pausing the other brokers, by reason. */
     private final Map<String, List<String>> refusingProcesses = new LinkedHashMap<>();
 
     private final Map<Integer, String> ofProcesses = new TreeMap<>();
@@ -73,7 +73,8 @@ public final class Refusals {
                     .ifPresent(coordination ->
                             refusals.addAll(coordination, Heartbeats.storeTime(administration, now), brokers));
         } catch (StoreException.Corrupt e) {
-            // Brokers close if they cannot parse the coordination state, which may have held a closure or a quarantine.
+            // Brokers pause if they cannot parse the coordination state, which may have demanded a pause or a
+            // quarantine.
             refusals.ofCatalogue.add("tiered storage is paused on all brokers, because " + e.getMessage());
         }
         return refusals;
@@ -90,29 +91,29 @@ public final class Refusals {
 
     private void addAll(CoordinationState coordination, Instant now, @Nullable Brokers brokers) {
         for (BrokerRecord broker : coordination.brokers()) {
-            addClosure(coordination, broker);
+            addPause(coordination, broker);
             broker.registration()
                     .refusedBecause()
                     .filter(notice -> notice.isCurrent(now))
                     .ifPresent(notice -> addNotice(coordination, broker, notice, now, brokers));
         }
-        closures.forEach((reason, ids) -> ofCatalogue.add("tiered storage is paused on all brokers, because "
+        pauses.forEach((reason, ids) -> ofCatalogue.add("tiered storage is paused on all brokers, because "
                 + (ids.size() == 1
                         ? "broker " + ids.get(0) + " reports: "
                         : "brokers " + Joiner.on(", ").join(ids) + " report: ")
                 + reason));
-        refusingProcesses.keySet().removeAll(closures.keySet());
+        refusingProcesses.keySet().removeAll(pauses.keySet());
         refusingProcesses.forEach((reason, processes) -> ofCatalogue.add(String.join(", ", processes)
                 + (processes.size() == 1 ? " refuses" : " refuse") + " the catalogue: " + reason));
     }
 
-    private void addClosure(CoordinationState coordination, BrokerRecord broker) {
+    private void addPause(CoordinationState coordination, BrokerRecord broker) {
         // A recovery that was stopped may have changed the id since, and the broker still expects what it has seen.
-        broker.status().closedBecause().ifPresent(closure -> seenIds.addAll(closure.seenIds()));
+        broker.status().closedBecause().ifPresent(pause -> seenIds.addAll(pause.seenIds()));
         coordination
                 .statusOf(broker.brokerId())
                 .closedBecause()
-                .ifPresent(closure -> closures.computeIfAbsent(closure.reason(), unused -> new ArrayList<>())
+                .ifPresent(pause -> pauses.computeIfAbsent(pause.reason(), unused -> new ArrayList<>())
                         .add(broker.brokerId()));
     }
 
@@ -193,7 +194,7 @@ public final class Refusals {
                 }
             }
         } catch (StoreException.Corrupt e) {
-            // A damaged row of one cluster must not keep an operator from closing another.
+            // A damaged row of one cluster must not keep an operator from pausing another cluster.
             err.println("warning  could not find out whether brokers refuse the catalogue: " + e.getMessage());
         }
     }

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The brokers that an upgrade of the schema would close, because their last heartbeat is from the previous release.
+ * The brokers on which an upgrade of the schema would pause tiered storage, because their last heartbeat is from the previous release.
  * Brokers that were forgotten have no heartbeat.
  *
  * @param running the brokers that still use the catalogue. The upgrade waits for them
@@ -40,8 +40,8 @@ public record SchemaUpgrade(List<BrokerHeartbeat> running, List<BrokerHeartbeat>
      */
     public static SchemaUpgrade read(StoreAdministration administration, Instant now) {
         SchemaStatus schema = administration.schema();
-        boolean closesThem = schema.current() == PREVIOUS_SCHEMA && schema.supported() > PREVIOUS_SCHEMA;
-        List<ClusterRecord> clusters = closesThem ? administration.clusters() : List.of();
+        boolean pausesThem = schema.current() == PREVIOUS_SCHEMA && schema.supported() > PREVIOUS_SCHEMA;
+        List<ClusterRecord> clusters = pausesThem ? administration.clusters() : List.of();
         List<BrokerHeartbeat> running = new ArrayList<>();
         List<BrokerHeartbeat> stopped = new ArrayList<>();
         for (ClusterRecord cluster : clusters) {

@@ -19,7 +19,7 @@ public final class SharedTopics {
     private SharedTopics() {}
 
     /**
-     * Fails if another cluster has one of this cluster's topics. Call it before a catalogue is opened.
+     * Fails if another cluster has one of this cluster's topics. Call it before a cluster is set to ready.
      *
      * @param ofBrokers the ids of the topics that its brokers have, because its rows may have been deleted
      */

@@ -1,4 +1,4 @@
-/** What commands must know of a cluster: its record, what its brokers report, and whether it may be opened. */
+/** What commands must know of a cluster: its record, what its brokers report, and whether its tiered storage may resume. */
 @NullMarked
 package dev.shelfmark.tool.support.cluster;
 

@@ -35,7 +35,7 @@ public final class MetadataReader implements AutoCloseable {
     }
 
     /**
-     * Reads a partition up to an end offset. It goes by the position, because the last offsets may have no records.
+     * Reads a partition up to an end offset. The consumer's position decides when the end is reached, because the last offsets may have no records.
      *
      * @param step receives the records that arrived, possibly none, and the next offset to read, at most the end
      * @throws CommandException if the brokers fail, or send nothing for too long
@@ -61,7 +61,7 @@ public final class MetadataReader implements AutoCloseable {
             } catch (OffsetOutOfRangeException e) {
                 throw CommandException.kafka(
                         "partition " + partition + " of " + MetadataTopic.NAME + " no longer has offset " + position
-                                + ": its records were deleted or truncated while this command was reading them",
+                                + ", because records were deleted or truncated while this command was reading them",
                         e);
             } catch (KafkaException e) {
                 throw BrokerErrors.translate(connection, "read " + MetadataTopic.NAME, e);
@@ -70,8 +70,8 @@ public final class MetadataReader implements AutoCloseable {
             if (waited > stall.toNanos()) {
                 throw CommandException.kafka(
                         "the brokers sent nothing for " + stall.toSeconds() + " s, although partition " + partition
-                                + " of " + MetadataTopic.NAME + " has records from offset " + position
-                                + " on; check that partition's leader, then run the same command again",
+                                + " of " + MetadataTopic.NAME + " still has records to read at offset " + position
+                                + ". Check that partition's leader, and then run the command again",
                         null);
             }
             step.accept(records, position);

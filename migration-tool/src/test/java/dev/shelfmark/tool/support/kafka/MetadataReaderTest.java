@@ -50,7 +50,7 @@ class MetadataReaderTest {
     void silentBrokersTimeOut() {
         assertThatThrownBy(() -> brokers.reader().read(0, 0, 4, (records, now) -> {}))
                 .isInstanceOf(CommandException.class)
-                .hasMessageContaining("has records from offset 3 on");
+                .hasMessageContaining("still has records to read at offset 3.");
         assertThat(empty).isGreaterThan(3);
     }
 }
