@@ -30,7 +30,6 @@ import java.util.function.ObjDoubleConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -249,13 +248,19 @@ public final class Bench implements Callable<Integer> {
         try (TopicFiller topic = new TopicFiller(kafka.bootstrapServers(), batching)) {
             topic.fill(layout);
         }
-        try (Stream<Path> files = Files.walk(kafka.broker(1).data())) {
-            long bytes = files.filter(file -> file.toString().contains(TopicFiller.TOPIC))
-                    .filter(file -> file.toString().endsWith(".log"))
-                    .mapToLong(file -> file.toFile().length())
-                    .sum();
-            into.kafka("disk per segment, bytes", (double) bytes / layout.liveSegments());
-        }
+        long bytes = metadataLogBytes(kafka.broker(1).data());
+        into.kafka("disk per segment, bytes", (double) bytes / layout.liveSegments());
+    }
+
+    /** Goes by names alone, because the running broker renames its temporary files while they are listed. */
+    private static long metadataLogBytes(Path logDirectory) {
+        return FileTrees.names(logDirectory).stream()
+                .filter(folder -> folder.startsWith(TopicFiller.TOPIC))
+                .map(logDirectory::resolve)
+                .flatMap(folder -> FileTrees.names(folder).stream().map(folder::resolve))
+                .filter(file -> file.toString().endsWith(".log"))
+                .mapToLong(file -> file.toFile().length())
+                .sum();
     }
 
     /** Runs {@code shelfmark migrate --import-only}, which also fills the catalogue for what follows. */
