@@ -122,7 +122,8 @@ public final class SqlErrors {
                         what
                                 + (request.owners()
                                         ? "; only the owner of the schema may do this: log in as the owner (--user). If the "
-                                                + "schema is missing, an administrator creates it with --create-roles or roles.sql"
+                                                + "schema is missing, an administrator creates it with roles.sql"
+                                                + " (docs/guides/postgresql.md#create-the-roles-yourself); 'init' and 'migrate' can also do so with --create-roles"
                                         : "; the owner grants what is missing with 'shelfmark upgrade-schema', if the role is named in "
                                                 + JdbcStoreConfig.GRANT_BROKER + " or, for read-only access, in "
                                                 + JdbcStoreConfig.GRANT_AUDITOR),

@@ -49,6 +49,7 @@ record PartitionNote(int partition, Situation situation, long sinceMs, String te
         String named =
                 partitions.stream().limit(NAMED_PARTITIONS).map(String::valueOf).collect(Collectors.joining(", "));
         int more = partitions.size() - NAMED_PARTITIONS;
-        return " The same applies to partition " + named + (more > 0 ? " and " + more + " more." : ".");
+        String noun = partitions.size() == 1 ? "partition " : "partitions ";
+        return " The same applies to " + noun + named + (more > 0 ? " and " + more + " more." : ".");
     }
 }

@@ -168,7 +168,8 @@ final class RollingRestart {
         }
         Set<Integer> waiting = with(Condition.WAITING, statuses);
         if (!waiting.isEmpty()) {
-            return "wait for broker " + list(waiting) + " before you restart another broker";
+            return "wait for " + (waiting.size() == 1 ? "broker " : "brokers ") + list(waiting)
+                    + " before you restart another broker";
         }
         if (!with(Condition.UNKNOWN, statuses).isEmpty()) {
             return "restart the next broker with the plugin only if all restarted brokers are healthy. To"

@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.check;
 
-import dev.shelfmark.tool.support.cluster.Heartbeats;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.admin.BulkLoader;
@@ -14,6 +13,7 @@ import dev.shelfmark.store.cluster.TopicManagerStatus;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
 import dev.shelfmark.tool.support.cluster.CutoverMarker;
+import dev.shelfmark.tool.support.cluster.Heartbeats;
 import dev.shelfmark.tool.support.cluster.MarkerStatus;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -319,11 +319,13 @@ final class SafeguardsTest extends TieredCluster {
     void aBrokerThatWasRemovedAfterARollbackIsNotForeign() {
         shell.cluster(new ClusterRecord(Shell.CLUSTER, ClusterState.BRIDGED, 3, MONTH_AGO, "bob", ""));
         report(9, Shell.NOW, Map.of());
-        assertThat(Heartbeats.foreignBrokers(shell.provider.administration(), shell.brokers, Shell.NOW)).containsExactly(9);
+        assertThat(Heartbeats.foreignBrokers(shell.provider.administration(), shell.brokers, Shell.NOW))
+                .containsExactly(9);
 
         shell.store().putRegistration(Shell.CLUSTER, 9, BrokerRegistration.stopped(""));
 
-        assertThat(Heartbeats.foreignBrokers(shell.provider.administration(), shell.brokers, Shell.NOW)).isEmpty();
+        assertThat(Heartbeats.foreignBrokers(shell.provider.administration(), shell.brokers, Shell.NOW))
+                .isEmpty();
     }
 
     @Test

@@ -1,13 +1,10 @@
 package dev.shelfmark.tool.repair;
 
-import org.apache.kafka.common.TopicPartition;
-import dev.shelfmark.tool.support.cluster.Actor;
-import dev.shelfmark.tool.support.kafka.MemoryBrokers;
-import dev.shelfmark.kafka.KafkaMapping;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
@@ -16,9 +13,11 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
-import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.check.FindingCause;
 import dev.shelfmark.tool.check.TieredCluster;
+import dev.shelfmark.tool.support.cluster.Actor;
+import dev.shelfmark.tool.support.kafka.LogRange;
+import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +25,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,7 +1,5 @@
 package dev.shelfmark.compat.broker;
 
-import java.util.stream.Stream;
-import java.util.function.Predicate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -23,9 +21,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -215,9 +215,10 @@ final class ObservabilityBrokerTest {
         writeGap(single);
         Path file = directory.resolve("shelfmark.prom");
         ShelfmarkCommand command = ShelfmarkCommand.in(
-                directory, single.catalogue().auditorSettings(), single.cluster().bootstrapServers());
-        command.ask("check", "--metrics", file.toString())
-                .exits(1);
+                directory,
+                single.catalogue().auditorSettings(),
+                single.cluster().bootstrapServers());
+        command.ask("check", "--metrics", file.toString()).exits(1);
         String written = Files.readString(file);
         assertThat(written)
                 .contains("shelfmark_findings{cluster=\"" + cluster
