@@ -52,6 +52,7 @@ public final class Bench implements Callable<Integer> {
     private static final Duration LIMIT = Duration.ofMinutes(20);
     private static final int MIN_SIZE = 10_000;
     private static final int QUICK_SIZE = 1_000;
+    private static final long SMALLEST_CACHE = 1000;
 
     /** How many deleted segments the aged shape has for each live one. */
     private static final List<Integer> AGES = List.of(0, 10, 100);
@@ -309,7 +310,7 @@ public final class Bench implements Callable<Integer> {
         // As in production; tests poll more often.
         manager.remove("cluster.state.poll.ms");
         manager.put("cluster.id", kafka.clusterId());
-        manager.put("cache.max.segments", Long.toString(2 * layout.liveSegments()));
+        manager.put("cache.max.segments", Long.toString(Math.max(SMALLEST_CACHE, 2 * layout.liveSegments())));
         Map<String, String> settings = managed(manager);
         settings.put(ManagerMeasurement.PLUGIN, database.pluginDirectory() + "/*");
         return settings;
