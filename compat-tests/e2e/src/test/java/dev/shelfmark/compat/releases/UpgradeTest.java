@@ -73,10 +73,13 @@ class UpgradeTest {
             catalogue.register(CLUSTER);
             try (RemoteLogMetadataManager broker =
                     broker(catalogue, Files.createDirectory(recording.resolve("broker")))) {
-                upload(broker, ORDERS, 0, COPY_SEGMENT_FINISHED, DELETE_SEGMENT_STARTED, DELETE_SEGMENT_FINISHED);
-                upload(broker, ORDERS, 1, COPY_SEGMENT_FINISHED, DELETE_SEGMENT_STARTED);
-                upload(broker, ORDERS, 2, COPY_SEGMENT_FINISHED);
-                upload(broker, ORDERS, 3, COPY_SEGMENT_FINISHED);
+                for (int number = 0; number < 4; number++) {
+                    upload(broker, ORDERS, number, COPY_SEGMENT_FINISHED);
+                }
+                // This thread has announced the partition, so deleting its only segment would end the tiering.
+                update(broker, segment(ORDERS, 0, DELETE_SEGMENT_STARTED));
+                update(broker, segment(ORDERS, 0, DELETE_SEGMENT_FINISHED));
+                update(broker, segment(ORDERS, 1, DELETE_SEGMENT_STARTED));
                 upload(broker, ORDERS, 4);
                 upload(broker, LOST, 0, COPY_SEGMENT_FINISHED);
                 await().atMost(LIMIT).until(() -> hasHeartbeat(catalogue));
