@@ -150,7 +150,7 @@ final class AuditViewsTest {
         assertThat(answers.get("How much was uploaded on each of the last days?"))
                 .singleElement()
                 .satisfies(row -> assertThat(row).containsEntry("segments", "1").containsEntry("bytes", "67108864"));
-        assertThat(answers.get("Which uploads and deletions have begun and not ended?"))
+        assertThat(answers.get("Which uploads and deletions have not finished?"))
                 .extracting(row -> row.get("state"))
                 .containsExactlyInAnyOrder("COPY_SEGMENT_STARTED", "DELETE_SEGMENT_STARTED");
         assertThat(answers.get("Which broker deleted segments of orders, and when?"))

@@ -118,6 +118,6 @@ class ReturningBrokerTest {
             System.setErr(before);
         }
 
-        assertThat(log.toString(StandardCharsets.UTF_8)).contains("the database knows broker 1", "log.dirs");
+        assertThat(log.toString(StandardCharsets.UTF_8)).contains("has used the catalogue before", "log.dirs");
     }
 }
