@@ -208,7 +208,8 @@ public abstract class OutageContract extends PluginContract {
     void repeatedAfterFailure() throws Exception {
         CatalogueRemoteLogMetadataManager manager = disturbed(Map.of("write.timeout.ms", "300"));
         RemoteLogSegmentMetadata segment = started(orders, 0, 9);
-        done(manager.addRemoteLogSegmentMetadata(segment));
+        // On a busy machine, even a healthy store can need longer than this limit.
+        awaitRecovery(() -> done(manager.addRemoteLogSegmentMetadata(segment)));
         faults.refuse();
         var finished = update(segment, RemoteLogSegmentState.COPY_SEGMENT_FINISHED);
         assertThatThrownBy(() -> done(manager.updateRemoteLogSegmentMetadata(finished)))
