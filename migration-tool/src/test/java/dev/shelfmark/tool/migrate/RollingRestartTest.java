@@ -80,7 +80,7 @@ final class RollingRestartTest {
 
         for (int look = 0; look < 3; look++) {
             assertThat(show(objections))
-                    .contains("broker 2 is still starting", "wait for broker 2")
+                    .contains("broker 2 is still starting", "wait for brokers 2, 3")
                     .doesNotContain("cannot start");
         }
 
