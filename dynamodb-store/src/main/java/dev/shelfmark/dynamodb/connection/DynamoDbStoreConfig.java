@@ -50,42 +50,44 @@ public final class DynamoDbStoreConfig {
                     ConfigDef.LambdaValidator.with(DynamoDbStoreConfig::checkRegion, () -> "a region's code"),
                     HIGH,
                     """
-                    The AWS region of the table, such as eu-central-1. It is never guessed from the machine: a broker moved to another \
-                    region would find no table, or another one. It is also needed with your own endpoint, because requests are \
-                    signed for a region.""")
+                    The AWS region of the table, such as eu-central-1. Shelfmark never takes the region from the machine, because a \
+                    broker that was moved to a different region would then find no table, or the wrong one. You need this setting even \
+                    with dynamodb.endpoint, because requests are signed for a region.""")
             .define(TABLE, ConfigDef.Type.STRING, "shelfmark", new ConfigDef.NonEmptyString(), HIGH, """
-                    The table's name, or its ARN when it is another account's. Several Kafka clusters may share a table.""")
+                    The table's name, or its ARN if it belongs to a different account. Several Kafka clusters may share a table.""")
             .define(ENDPOINT, ConfigDef.Type.STRING, "", MEDIUM, """
-                    The URL to call instead of the region's public endpoint: a private endpoint, or an emulator in tests. Empty for the \
-                    region's own.""")
+                    The URL to call instead of the region's public endpoint, such as a private endpoint or an emulator.""")
             .define(PROFILE, ConfigDef.Type.STRING, "", MEDIUM, """
-                    The profile of the AWS configuration files to take credentials from. Empty for the default chain of the AWS SDK: \
-                    environment, system properties, web identity, default profile, container, instance.""")
+                    The profile in the AWS configuration files from which to take credentials. If this is empty, the AWS SDK's default \
+                    chain tries environment variables, system properties, a web identity token, the default profile, and the container's \
+                    or instance's credentials.""")
             .define(ROLE_ARN, ConfigDef.Type.STRING, "", MEDIUM, """
-                    The ARN of a role to assume, with the credentials found otherwise or with a web identity token. Empty to use \
-                    those credentials themselves.""")
+                    The ARN of a role to assume. Shelfmark assumes the role with a web identity token, or with the credentials that it \
+                    would otherwise use directly.""")
             .define(ROLE_EXTERNAL_ID, ConfigDef.Type.STRING, "", LOW, """
-                    The external id that the assumed role requires. Empty for none.""")
+                    The external id to send when assuming the role, if the role requires one.""")
             .define(WEB_IDENTITY_TOKEN_FILE, ConfigDef.Type.STRING, "", LOW, """
-                    The file with the web identity token to assume the role with. Empty for none; the default chain finds the one that \
-                    Kubernetes service accounts are given by itself.""")
+                    The file that contains the web identity token with which to assume the role. You do not need this setting for the \
+                    token of a Kubernetes service account, which the default chain finds automatically.""")
             .define(ACCESS_KEY_ID, ConfigDef.Type.STRING, "", LOW, """
-                    An access key id, for emulators and tests. Prefer any other way: this one cannot be rotated without a restart.""")
+                    An access key id, intended for emulators and tests. In production, prefer any other source of credentials, because \
+                    this key cannot be rotated without a restart.""")
             .define(SECRET_ACCESS_KEY, ConfigDef.Type.PASSWORD, "", LOW, """
-                    The secret to dynamodb.credentials.access.key.id.""")
+                    The secret access key that belongs to dynamodb.credentials.access.key.id.""")
             .define(CONNECT_TIMEOUT, ConfigDef.Type.INT, 2_000, between(1, 60_000), LOW, """
                     How long to wait for a connection, in milliseconds.""")
             .define(REQUEST_TIMEOUT, ConfigDef.Type.INT, 3_000, between(1, 300_000), MEDIUM, """
-                    How long one request may take before it is given up and tried again, in milliseconds.""")
+                    How long one request may take before it is abandoned and retried, in milliseconds.""")
             .define(CALL_TIMEOUT, ConfigDef.Type.INT, 10_000, between(1, 300_000), MEDIUM, """
-                    How long a write or a small read may take with all its repeats, in milliseconds.""")
+                    How long a write or a small read may take, including retries, in milliseconds.""")
             .define(LOAD_TIMEOUT, ConfigDef.Type.INT, 60_000, between(1, 3_600_000), MEDIUM, """
-                    How long reading a whole partition may take, in milliseconds.""")
+                    How long it may take to read a whole partition, in milliseconds.""")
             .define(MAX_CONNECTIONS, ConfigDef.Type.INT, 32, between(1, 1_000), LOW, """
-                    How many connections to hold at most.""")
+                    The maximum number of open connections.""")
             .define(MAX_ATTEMPTS, ConfigDef.Type.INT, 8, between(1, 100), LOW, """
-                    How often to try a request that was throttled, conflicted with another or got no answer, within the time limits above. \
-                    Eight attempts take about 2 s. The command continues with a throttled or conflicting request until its time limit.""");
+                    The maximum number of attempts for a request that is throttled, conflicts with another request or gets no answer. \
+                    The timeouts still apply, and eight attempts take about 2 s. Unlike a broker, the command keeps retrying a throttled \
+                    or conflicting request until it times out.""");
 
     private final Map<String, Object> values;
 

@@ -66,64 +66,65 @@ public record JdbcStoreConfig(Map<String, Object> values, String statementTimeou
     public static ConfigDef definition() {
         return new ConfigDef()
                 .define(URL, ConfigDef.Type.STRING, ConfigDef.NO_DEFAULT_VALUE, VALID_URL, Importance.HIGH, """
-                        Where PostgreSQL is: jdbc:postgresql://host:port/database. Several hosts may be given; only a \
-                        primary is used. TLS is set up with pgjdbc's parameters, such as \
-                        ?sslmode=verify-full&sslrootcert=/path/ca.pem, and sslcert and sslkey for a client certificate; one \
-                        that pgjdbc does not know is refused. A user or password in the URL is refused: URLs are logged and listed in plain \
-                        text.""")
+                        The address of the database, as jdbc:postgresql://host:port/database. If you list several hosts, only the \
+                        primary is used. Set up TLS with pgjdbc's parameters, such as ?sslmode=verify-full&sslrootcert=/path/ca.pem, and \
+                        add sslcert and sslkey for a client certificate. Parameters that pgjdbc does not know are rejected. The URL must \
+                        not contain a user or a password, because URLs are logged in plain text.""")
                 .define(USER, ConfigDef.Type.STRING, null, Importance.HIGH, """
-                        The role to connect as. For brokers: one with a broker's privileges, not the owner.""")
+                        The role to connect as. Give brokers a role that has only a broker's privileges, rather than the owner's role.""")
                 .define(PASSWORD, ConfigDef.Type.PASSWORD, null, Importance.HIGH, """
-                        Its password, if it has one, read once at start-up. Overrides jdbc.password.file and \
+                        The role's password, which is read once at start-up. Overrides jdbc.password.file and \
                         jdbc.credentials.provider.class.""")
                 .define(PASSWORD_FILE, ConfigDef.Type.STRING, null, Importance.HIGH, """
-                        A file whose first line is the password. It is read for each new connection, so a rotated password \
-                        needs no restart; connections that are open stay open.""")
+                        A file whose first line is the password. The file is read again for each new connection, so you can rotate the \
+                        password without a restart. Existing connections stay open.""")
                 .define(PROVIDER_CLASS, ConfigDef.Type.STRING, null, Importance.LOW, """
-                        A class that gives each new connection its login, for short-lived tokens. It implements \
-                        dev.shelfmark.jdbc.connection.CredentialsProvider, and its jar lies in the plugin's directory.""")
+                        A class that supplies the credentials for each new connection, such as a short-lived token. The class must \
+                        implement dev.shelfmark.jdbc.connection.CredentialsProvider, and its jar must be in the plugin's directory.""")
                 .define(PROVIDER_CONFIG, ConfigDef.Type.PASSWORD, null, Importance.LOW, """
-                        A text that is passed to jdbc.credentials.provider.class.""")
+                        A configuration string that is passed to the class in jdbc.credentials.provider.class.""")
                 .define(SSL_PASSWORD, ConfigDef.Type.PASSWORD, null, Importance.LOW, """
-                        The password of the client key that the URL's sslkey names, if it has one.""")
+                        The password of the client key in the URL's sslkey parameter, if that key is encrypted.""")
                 .define(SCHEMA, ConfigDef.Type.STRING, DEFAULT_SCHEMA, VALID_SCHEMA, Importance.MEDIUM, """
                         The schema that holds the catalogue. Several Kafka clusters may share one.""")
                 .define(POOL_MAX_SIZE, ConfigDef.Type.INT, 10, Range.between(1, 1000), Importance.MEDIUM, """
-                        How many connections a broker opens at most. The server's max_connections must allow for all \
-                        brokers.""")
+                        The maximum number of connections that a broker opens. The server's max_connections must be high enough for all \
+                        brokers together.""")
                 .define(POOL_WAIT, ConfigDef.Type.LONG, 5_000L, millis(250), Importance.MEDIUM, """
-                        How long a request waits for a free connection, a new one included, before it fails as unavailable.""")
+                        How long a request waits for a connection, including the time to open a new one. After that, the request fails \
+                        with a retriable error.""")
                 .define(POOL_MAX_LIFETIME, ConfigDef.Type.LONG, 1_800_000L, millis(30_000), Importance.LOW, """
-                        A connection is replaced at this age, so that brokers notice changed addresses.""")
+                        The age at which a connection is replaced, so that brokers notice when the database's address changes.""")
                 .define(CONNECT_TIMEOUT, ConfigDef.Type.LONG, 5_000L, millis(1), Importance.MEDIUM, """
-                        How long opening a TCP connection to one host may take. Rounded up to whole seconds.""")
+                        How long it may take to open a TCP connection to one host. The value is rounded up to whole seconds.""")
                 .define(LOGIN_TIMEOUT, ConfigDef.Type.LONG, 10_000L, millis(1), Importance.MEDIUM, """
-                        How long connecting may take in all: every host, TLS and authentication. Rounded up to whole \
-                        seconds.""")
+                        The total time allowed for connecting, which includes trying every host, the TLS handshake and authentication. \
+                        The value is rounded up to whole seconds.""")
                 .define(SOCKET_TIMEOUT, ConfigDef.Type.LONG, 30_000L, millis(1), Importance.MEDIUM, """
-                        How long to wait for the server's next byte before the connection is closed. Rounded up to whole \
-                        seconds. Must be longer than jdbc.statement.timeout.ms: if the server gives up first, the outcome is \
-                        known.""")
+                        How long the server may be silent during a request before the connection is closed. The value is rounded up to \
+                        whole seconds. It must be longer than jdbc.statement.timeout.ms, so that the server cancels a slow statement \
+                        first and its outcome is known.""")
                 .define(STATEMENT_TIMEOUT, ConfigDef.Type.LONG, 20_000L, millis(0), Importance.MEDIUM, """
-                        The server ends a statement that runs longer (statement_timeout). 0 leaves it to the server's own \
-                        setting. Behind a pooler, the role's settings apply instead of this limit and the next two.""")
+                        How long a statement may run before the server cancels it (statement_timeout). With 0, the server's own setting \
+                        applies. Behind a pooler, the role's settings apply instead of this timeout, jdbc.lock.timeout.ms and \
+                        jdbc.idle.in.transaction.timeout.ms.""")
                 .define(LOCK_TIMEOUT, ConfigDef.Type.LONG, 10_000L, millis(0), Importance.MEDIUM, """
-                        The server ends a statement that waits longer for a lock (lock_timeout). 0 leaves it to the server's \
-                        own setting.""")
+                        How long a statement may wait for a lock before the server cancels it (lock_timeout). With 0, the server's own \
+                        setting applies.""")
                 .define(IDLE_IN_TRANSACTION_TIMEOUT, ConfigDef.Type.LONG, 60_000L, millis(0), Importance.LOW, """
-                        The server ends a session that holds a transaction open without working \
-                        (idle_in_transaction_session_timeout). 0 leaves it to the server's own setting.""")
+                        How long a session may be idle inside a transaction before the server ends it \
+                        (idle_in_transaction_session_timeout). With 0, the server's own setting applies.""")
                 .define(MIGRATION_TIMEOUT, ConfigDef.Type.LONG, 600_000L, millis(1_000), Importance.LOW, """
-                        How long one statement of a migration (`shelfmark init`, `upgrade-schema`) or of an import \
-                        (`migrate`) may run, and how long a migration waits for another one to end.""")
+                        How long one statement may run during a schema migration (`shelfmark init`, `upgrade-schema`) or an import \
+                        (`migrate`). This is also how long a schema migration waits for another one to finish.""")
                 .define(GRANT_BROKER, ConfigDef.Type.LIST, List.of(), ROLES, Importance.MEDIUM, """
-                        For `shelfmark init`, `migrate` and `upgrade-schema` only: roles of your own that are given a broker's \
-                        privileges (read and write the catalogue, no DDL). If neither this nor jdbc.grant.auditor is set, \
-                        shelfmark_broker and shelfmark_auditor get their privileges when a catalogue is created in a \
-                        schema of shelfmark_owner. A privilege that was revoked is granted again only to a role that is named here.""")
+                        The roles to which `shelfmark init`, `migrate` and `upgrade-schema` grant a broker's privileges, which allow \
+                        reading and writing the catalogue but no DDL. If neither this setting nor jdbc.grant.auditor is set, \
+                        shelfmark_broker and shelfmark_auditor get their privileges when a catalogue is created in a schema that \
+                        shelfmark_owner owns. A revoked privilege is granted again only to the roles listed here.""")
                 .define(GRANT_AUDITOR, ConfigDef.Type.LIST, List.of(), ROLES, Importance.LOW, """
-                        For `shelfmark init`, `migrate` and `upgrade-schema` only: roles of your own that are given an auditor's \
-                        privileges (read only).""");
+                        The roles to which `shelfmark init`, `migrate` and `upgrade-schema` grant an auditor's privileges, which allow \
+                        only reading.""");
     }
 
     /** At most a day: longer than any sensible limit, and short enough for APIs that take milliseconds as an int. */

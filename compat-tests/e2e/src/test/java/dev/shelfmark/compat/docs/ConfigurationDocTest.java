@@ -40,11 +40,11 @@ class ConfigurationDocTest {
         StringBuilder page = new StringBuilder("""
                 # Configuration
 
-                <!-- Made from the definitions in the code by ConfigurationDocTest; a change here is undone by the next build. -->
+                <!-- Made from the definitions in the code by ConfigurationDocTest; a change here makes that test fail. -->
 
                 In a broker's properties each key has the prefix `rlmm.config.` (or the value of
                 `remote.log.metadata.manager.impl.prefix`). The `shelfmark` command reads the same file, or
-                [one of its own](command.md#the-configuration-file).
+                [a separate one](command.md#the-configuration-file).
 
                 ## The settings that matter
 
@@ -64,11 +64,11 @@ class ConfigurationDocTest {
                         .toList());
         page.append("""
 
-                A broker refuses to start with a key that is not listed here, and names the nearest valid one. Kafka's own
-                `remote.log.metadata.*` settings may stay: Kafka's default manager needs them if you go back to it.
+                A broker refuses to start with a key that is not listed on this page, and suggests the closest valid key. Keep Kafka's own
+                `remote.log.metadata.*` settings, because the default manager needs them if you roll back.
 
                 Values can come from Kafka's config providers, such as `${file:/run/secrets/db:password}`. They are read once at
-                start-up. A placeholder is refused if the file does not define its provider (`config.providers`).
+                start-up. A placeholder causes an error if the file does not define its provider (`config.providers`).
 
                 ## Other settings of the plugin
 
