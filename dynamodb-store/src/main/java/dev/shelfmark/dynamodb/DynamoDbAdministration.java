@@ -145,7 +145,7 @@ record DynamoDbAdministration(
     }
 
     @Override
-    public boolean removeHead(PartitionKey key, long version) {
+    public boolean removeSummary(PartitionKey key, long version) {
         TableSchema.require(table);
         String pk = ItemKeys.partition(key);
         Call reading = table.reading("remove.list", "items of " + pk);
@@ -160,15 +160,15 @@ record DynamoDbAdministration(
         // The summary and its registry item are deleted atomically, because either without the other looks like damage.
         // Any commit since the reads has changed the version.
         List<Write> writes = new ArrayList<>(List.of(
-                Write.delete(Item.of(pk, ItemKeys.HEAD)).onlyIf("#currentVersion = ?", version),
+                Write.delete(Item.of(pk, ItemKeys.SUMMARY)).onlyIf("#currentVersion = ?", version),
                 Write.delete(Item.of(ItemKeys.registry(key.clusterId()), ItemKeys.registered(key)))));
-        int withHead = Math.min(highest.size(), Call.MAX_ACTIONS - writes.size());
-        highest.subList(0, withHead).forEach(sortKey -> writes.add(Write.delete(Item.of(pk, sortKey))));
+        int withSummary = Math.min(highest.size(), Call.MAX_ACTIONS - writes.size());
+        highest.subList(0, withSummary).forEach(sortKey -> writes.add(Write.delete(Item.of(pk, sortKey))));
         Call removal = table.changing("remove.head", "removal of the summary of " + key);
         if (removal.transaction(UUID.randomUUID().toString(), writes).isPresent()) {
             return false;
         }
-        removal.delete(pk, highest.subList(withHead, highest.size()));
+        removal.delete(pk, highest.subList(withSummary, highest.size()));
         deleteAll(ItemKeys.history(key), unused -> {});
         return true;
     }

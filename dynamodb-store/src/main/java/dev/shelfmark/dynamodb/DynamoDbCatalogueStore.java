@@ -15,8 +15,8 @@ import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
@@ -70,27 +70,27 @@ final class DynamoDbCatalogueStore implements CatalogueStore {
     }
 
     @Override
-    public PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
+    public PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
         boolean large = selection instanceof Selection.All || selection instanceof Selection.ChangedSince;
         Deadline deadline = table.deadline(large ? DynamoDbStoreConfig.LOAD_TIMEOUT : DynamoDbStoreConfig.CALL_TIMEOUT);
         return new PartitionReader(table, known, key, deadline).read(selection, segments);
     }
 
     @Override
-    public Map<PartitionKey, PartitionHead> readSet(
+    public Map<PartitionKey, PartitionSummary> readSet(
             Map<PartitionKey, Selection.InSet> selections, BiConsumer<PartitionKey, SegmentRecord> segments) {
-        Map<PartitionKey, PartitionHead> heads = new HashMap<>();
+        Map<PartitionKey, PartitionSummary> summaries = new HashMap<>();
         parallel.readEach(
                 List.copyOf(selections.keySet()),
                 key -> readUnlessDamaged(key, Objects.requireNonNull(selections.get(key))),
                 (key, result) -> result.ifPresent(found -> {
                     found.segments().forEach(segment -> segments.accept(key, segment));
-                    heads.put(key, found.head());
+                    summaries.put(key, found.summary());
                 }));
-        return heads;
+        return summaries;
     }
 
-    private record Partition(PartitionHead head, List<SegmentRecord> segments) {}
+    private record Partition(PartitionSummary summary, List<SegmentRecord> segments) {}
 
     private Optional<Partition> readUnlessDamaged(PartitionKey key, Selection selection) {
         List<SegmentRecord> segments = new ArrayList<>();
@@ -105,7 +105,7 @@ final class DynamoDbCatalogueStore implements CatalogueStore {
     public CommitResult commit(PartitionKey key, PartitionCommit commit) {
         CommitResult result = writer.commit(key, commit);
         if (result instanceof CommitResult.Committed) {
-            known.add(key, commit.head().version());
+            known.add(key, commit.summary().version());
         }
         return result;
     }

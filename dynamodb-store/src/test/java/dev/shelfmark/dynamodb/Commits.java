@@ -4,8 +4,8 @@ import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StateChange;
@@ -44,8 +44,8 @@ final class Commits {
 
     static PartitionCommit commit(long expected, long live, Map<Integer, Long> highest, SegmentRecord... segments) {
         long version = expected + Math.max(1, segments.length);
-        PartitionHead head =
-                new PartitionHead(version, "orders", live, 99, PartitionDeletion.NONE, new TreeMap<>(highest));
+        PartitionSummary summary =
+                new PartitionSummary(version, "orders", live, 99, PartitionDeletion.NONE, new TreeMap<>(highest));
         // Sets the versions as the catalogue does, overriding the test's.
         List<StateChange> changes = IntStream.range(0, segments.length)
                 .<StateChange>mapToObj(i -> new StateChange.OfSegment(
@@ -56,7 +56,7 @@ final class Commits {
                         segments[i].brokerId(),
                         segments[i].eventTimestampMs()))
                 .toList();
-        return new PartitionCommit(expected, head, List.of(segments), changes);
+        return new PartitionCommit(expected, summary, List.of(segments), changes);
     }
 
     private static @Nullable SegmentState before(SegmentState state) {

@@ -8,8 +8,8 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
@@ -158,7 +158,7 @@ final class DynamoDbBulkLoaderTest {
         for (int i = 0; i < 20; i++) {
             PartitionKey key = new PartitionKey(clusterId, new UUID(1, 1), i);
             List<SegmentRecord> segments = List.of(large(1), large(2), large(3), large(4));
-            loads.add(load(key, 0, head(1, 4), segments, List.of(), Set.of()));
+            loads.add(load(key, 0, summary(1, 4), segments, List.of(), Set.of()));
         }
         int before = answers.calls("TransactWriteItems");
 
@@ -188,8 +188,8 @@ final class DynamoDbBulkLoaderTest {
         SegmentRecord finished = Commits.segment(2, 100, SegmentState.COPY_SEGMENT_FINISHED, 4);
 
         assertThat(loader.load(List.of(
-                        load(key, 0, head(3, 3), List.of(kept, replaced, removed), List.of(), Set.of()),
-                        load(key, 3, head(4, 2), List.of(), List.of(finished), Set.of(removed.segmentId())))))
+                        load(key, 0, summary(3, 3), List.of(kept, replaced, removed), List.of(), Set.of()),
+                        load(key, 3, summary(4, 2), List.of(), List.of(finished), Set.of(removed.segmentId())))))
                 .isEqualTo(LoadResult.LOADED);
 
         assertThat(read(key)).containsExactlyInAnyOrder(kept, finished);
@@ -237,7 +237,7 @@ final class DynamoDbBulkLoaderTest {
         assertThat(claim("anna", Duration.ofMillis(-1))
                         .load(List.of(
                                 load(key, 0, withoutHighest(2, 2), both, List.of(), Set.of()),
-                                load(key, 2, head(3, 2), List.of(), List.of(), Set.of()))))
+                                load(key, 2, summary(3, 2), List.of(), List.of(), Set.of()))))
                 .isEqualTo(LoadResult.LOADED);
         return key;
     }
@@ -246,11 +246,11 @@ final class DynamoDbBulkLoaderTest {
         return Commits.segment(number, 200, SegmentState.COPY_SEGMENT_FINISHED, version);
     }
 
-    private static PartitionHead withoutHighest(long version, long live) {
-        return new PartitionHead(version, "orders", live, 99, PartitionDeletion.NONE, new TreeMap<>());
+    private static PartitionSummary withoutHighest(long version, long live) {
+        return new PartitionSummary(version, "orders", live, 99, PartitionDeletion.NONE, new TreeMap<>());
     }
 
-    /** Runs a load before each request of a read in turn. The result must match its head's version. */
+    /** Runs a load before each request of a read in turn. The result must match its summary's version. */
     private void assertWhole(PartitionKey key, Selection selection, int request, PartitionLoad load) {
         ScriptedAnswers reading = new ScriptedAnswers();
         before(
@@ -259,16 +259,16 @@ final class DynamoDbBulkLoaderTest {
                 () -> assertThat(claim("bert", Duration.ofMillis(-1)).load(List.of(load)))
                         .isEqualTo(LoadResult.LOADED));
         Map<UUID, SegmentRecord> seen = new HashMap<>();
-        PartitionHead head;
+        PartitionSummary summary;
         try {
-            head = dynamoDb.store(StoreListener.NONE, reading)
+            summary = dynamoDb.store(StoreListener.NONE, reading)
                     .read(key, selection, segment -> seen.put(segment.segmentId(), segment));
         } catch (StoreException.Unavailable cantTell) {
             return;
         }
         assertThat(seen)
-                .as("version %d, loaded before request %d", head.version(), request)
-                .hasSize((int) head.liveSegments());
+                .as("version %d, loaded before request %d", summary.version(), request)
+                .hasSize((int) summary.liveSegments());
     }
 
     private static void before(ScriptedAnswers answers, int request, Runnable action) {
@@ -325,10 +325,10 @@ final class DynamoDbBulkLoaderTest {
         }
         PartitionKey key = partition();
         int size = segments.size();
-        assertThatThrownBy(() -> loader.load(List.of(load(key, 0, head(size, size), segments, List.of(), Set.of()))))
+        assertThatThrownBy(() -> loader.load(List.of(load(key, 0, summary(size, size), segments, List.of(), Set.of()))))
                 .isInstanceOf(StoreException.Unsupported.class);
         List<SegmentRecord> fitting = segments.subList(0, size - 1);
-        assertThat(loader.load(List.of(load(key, 0, head(size - 1, size - 1), fitting, List.of(), Set.of()))))
+        assertThat(loader.load(List.of(load(key, 0, summary(size - 1, size - 1), fitting, List.of(), Set.of()))))
                 .isEqualTo(LoadResult.LOADED);
         assertThat(read(key)).hasSize(size - 1);
     }
@@ -359,7 +359,7 @@ final class DynamoDbBulkLoaderTest {
         return new PartitionLoad(
                 key,
                 expected,
-                head(expected + 1, expected + 1),
+                summary(expected + 1, expected + 1),
                 List.of(segment),
                 List.of(),
                 Set.of(),
@@ -370,15 +370,15 @@ final class DynamoDbBulkLoaderTest {
     private static PartitionLoad load(
             PartitionKey key,
             long expected,
-            PartitionHead head,
+            PartitionSummary summary,
             List<SegmentRecord> added,
             List<SegmentRecord> replaced,
             Set<UUID> removed) {
-        return new PartitionLoad(key, expected, head, added, replaced, removed, 3, 1L);
+        return new PartitionLoad(key, expected, summary, added, replaced, removed, 3, 1L);
     }
 
-    private static PartitionHead head(long version, long live) {
-        return new PartitionHead(
+    private static PartitionSummary summary(long version, long live) {
+        return new PartitionSummary(
                 version, "orders", live, 99, PartitionDeletion.NONE, new TreeMap<>(Map.of(5, 100L * version)));
     }
 }

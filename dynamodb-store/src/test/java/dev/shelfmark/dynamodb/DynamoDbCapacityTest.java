@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
@@ -157,7 +157,7 @@ final class DynamoDbCapacityTest {
         assertThat(read(key, new Selection.Holding(4_250))).hasSize(1);
         assertThat(meter.take()).as("head, segments, changes").isEqualTo(new Cost(3, 3, 0));
 
-        assertThat(read(key, new Selection.HeadOnly())).isEmpty();
+        assertThat(read(key, new Selection.SummaryOnly())).isEmpty();
         assertThat(meter.take()).as("head with highest offsets").isEqualTo(new Cost(1, 1, 0));
     }
 
@@ -170,7 +170,7 @@ final class DynamoDbCapacityTest {
         meter.take();
 
         for (Selection selection : List.of(
-                new Selection.Holding(450), new Selection.WithTxnIndex(450, 1, null), new Selection.HeadOnly())) {
+                new Selection.Holding(450), new Selection.WithTxnIndex(450, 1, null), new Selection.SummaryOnly())) {
             List<SegmentRecord> ofSmall = read(small, selection);
             Cost costOfSmall = meter.take();
             List<SegmentRecord> ofLarge = read(large, selection);
@@ -191,11 +191,11 @@ final class DynamoDbCapacityTest {
             @Override
             public void retried(String operation, String reason) {}
         });
-        Map<PartitionKey, Selection.InSet> heads = Stream.generate(Commits::partition)
+        Map<PartitionKey, Selection.InSet> summaries = Stream.generate(Commits::partition)
                 .limit(together.getParties())
-                .collect(Collectors.toMap(key -> key, key -> new Selection.HeadOnly()));
+                .collect(Collectors.toMap(key -> key, key -> new Selection.SummaryOnly()));
 
-        assertThat(meeting.readSet(heads, (key, segment) -> {})).hasSameSizeAs(heads);
+        assertThat(meeting.readSet(summaries, (key, segment) -> {})).hasSameSizeAs(summaries);
     }
 
     @Test
@@ -211,11 +211,11 @@ final class DynamoDbCapacityTest {
             public void retried(String operation, String reason) {}
         };
         CatalogueStore limited = dynamoDb.store(dynamoDb.context(listener, Map.of("dynamodb.max.connections", "4")));
-        Map<PartitionKey, Selection.InSet> heads = Stream.generate(Commits::partition)
+        Map<PartitionKey, Selection.InSet> summaries = Stream.generate(Commits::partition)
                 .limit(8)
-                .collect(Collectors.toMap(key -> key, key -> new Selection.HeadOnly()));
+                .collect(Collectors.toMap(key -> key, key -> new Selection.SummaryOnly()));
 
-        assertThat(limited.readSet(heads, (key, segment) -> {})).hasSameSizeAs(heads);
+        assertThat(limited.readSet(summaries, (key, segment) -> {})).hasSameSizeAs(summaries);
         assertThat(readers).hasSizeLessThanOrEqualTo(2);
     }
 
@@ -262,8 +262,8 @@ final class DynamoDbCapacityTest {
 
     private List<SegmentRecord> read(PartitionKey key, Selection selection) {
         List<SegmentRecord> segments = new ArrayList<>();
-        PartitionHead head = store.read(key, selection, segments::add);
-        assertThat(head.version()).isPositive();
+        PartitionSummary summary = store.read(key, selection, segments::add);
+        assertThat(summary.version()).isPositive();
         return segments.stream().distinct().toList();
     }
 

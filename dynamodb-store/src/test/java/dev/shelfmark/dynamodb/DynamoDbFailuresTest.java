@@ -11,8 +11,8 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.PartitionCommit;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
@@ -389,10 +389,10 @@ final class DynamoDbFailuresTest {
 
     @Test
     void anOversizedItemIsUnsupported() {
-        PartitionHead head = first.head();
+        PartitionSummary summary = first.summary();
         PartitionCommit huge = new PartitionCommit(
                 0,
-                new PartitionHead(1, "x".repeat(500_000), 0, 0, head.deletion(), new java.util.TreeMap<>()),
+                new PartitionSummary(1, "x".repeat(500_000), 0, 0, summary.deletion(), new java.util.TreeMap<>()),
                 List.of(),
                 List.of());
 
@@ -464,7 +464,7 @@ final class DynamoDbFailuresTest {
     @ParameterizedTest
     @ValueSource(ints = {1_000, 60_000})
     void anInterruptDuringARequestIsKept(int requestTimeout) throws Exception {
-        assertThat(interrupted(requestTimeout, store -> store.read(key, new Selection.HeadOnly(), unused -> {})))
+        assertThat(interrupted(requestTimeout, store -> store.read(key, new Selection.SummaryOnly(), unused -> {})))
                 .isInstanceOf(StoreException.Unavailable.class);
         assertThat(interrupted(requestTimeout, store -> store.commit(key, Commits.commit(0, 0, Map.of()))))
                 .isInstanceOf(StoreException.OutcomeUnknown.class);

@@ -3,9 +3,9 @@ package dev.shelfmark.dynamodb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import dev.shelfmark.dynamodb.items.HeadItem;
 import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.items.ItemKeys;
+import dev.shelfmark.dynamodb.items.SummaryItem;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
@@ -79,7 +79,7 @@ final class DynamoDbListingTest {
         new PartitionScan(listing, () -> {})
                 .readAll(
                         keys,
-                        partition -> assertThat(partition.head().version()).isPositive());
+                        partition -> assertThat(partition.summary().version()).isPositive());
 
         assertThat(requests)
                 .as("live segments, deleted ones, and two for the head")
@@ -113,7 +113,7 @@ final class DynamoDbListingTest {
     }
 
     @Test
-    void aPartitionWithALostOrDamagedHeadIsListedAsUnreadable() {
+    void aPartitionWithALostOrDamagedSummaryIsListedAsUnreadable() {
         CatalogueStore store = dynamoDb.store(StoreListener.NONE);
         String clusterId = "cluster-" + UUID.randomUUID();
         PartitionKey sound = new PartitionKey(clusterId, new UUID(1, 1), 0);
@@ -123,9 +123,9 @@ final class DynamoDbListingTest {
             store.commit(key, Commits.commit(0, 1, Map.of()));
         }
         dynamoDb.client()
-                .deleteItem(request ->
-                        request.tableName(dynamoDb.table()).key(ItemKeys.of(ItemKeys.partition(lost), ItemKeys.HEAD)));
-        spoil(ItemKeys.partition(spoiled), ItemKeys.HEAD, "deletion", "MAYBE");
+                .deleteItem(request -> request.tableName(dynamoDb.table())
+                        .key(ItemKeys.of(ItemKeys.partition(lost), ItemKeys.SUMMARY)));
+        spoil(ItemKeys.partition(spoiled), ItemKeys.SUMMARY, "deletion", "MAYBE");
 
         assertThat(dynamoDb.listing().partitions(clusterId, null, 10).items())
                 .hasSize(3)
@@ -142,7 +142,7 @@ final class DynamoDbListingTest {
         PartitionKey key = Commits.partition();
         String pk = ItemKeys.partition(key);
         store.commit(key, Commits.commit(0, 1, Map.of(1, 9L, 100, 19L)));
-        spoil(pk, ItemKeys.HEAD, "currentVersion", "one");
+        spoil(pk, ItemKeys.SUMMARY, "currentVersion", "one");
         spoil(pk, ItemKeys.highest(0), "1", "nine");
         for (String foreign : new String[] {"A note", "SEGMENT#no id", "a harmless note"}) {
             spoil(pk, foreign, "text", "hello");
@@ -150,7 +150,7 @@ final class DynamoDbListingTest {
 
         dynamoDb.administration(Map.of()).discardUnreadable(key);
 
-        assertThat(dynamoDb.listing().head(key).highestOffsets()).isEqualTo(Map.of(100, 19L));
+        assertThat(dynamoDb.listing().summary(key).highestOffsets()).isEqualTo(Map.of(100, 19L));
         assertThat(dynamoDb.listing().segments(key, Kept.DELETED)).isEmpty();
         assertThat(dynamoDb.client()
                         .getItem(request -> request.tableName(dynamoDb.table()).key(ItemKeys.of(pk, "a harmless note")))
@@ -159,13 +159,13 @@ final class DynamoDbListingTest {
     }
 
     @Test
-    void aCopyOfAHeadIsNotMistakenForTheHead() {
+    void aCopyOfASummaryIsNotMistakenForTheSummary() {
         CatalogueStore store = dynamoDb.store(StoreListener.NONE);
         PartitionKey key = Commits.partition();
         store.commit(key, Commits.commit(0, 1, Map.of()));
-        Item copy = HeadItem.NEW.toItem(ItemKeys.partition(key)).with(ItemKeys.SK, "HEAD.bak");
+        Item copy = SummaryItem.NEW.toItem(ItemKeys.partition(key)).with(ItemKeys.SK, "HEAD.bak");
         dynamoDb.client().putItem(request -> request.tableName(dynamoDb.table()).item(copy.attributes()));
 
-        assertThat(dynamoDb.listing().head(key).version()).isEqualTo(1);
+        assertThat(dynamoDb.listing().summary(key).version()).isEqualTo(1);
     }
 }

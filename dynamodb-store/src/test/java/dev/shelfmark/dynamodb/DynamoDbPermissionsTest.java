@@ -8,8 +8,8 @@ import dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig;
 import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.dynamodb.schema.AccessPolicy;
 import dev.shelfmark.store.CatalogueStore;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreListener;
@@ -220,11 +220,11 @@ final class DynamoDbPermissionsTest {
     }
 
     private static PartitionLoad load() {
-        PartitionHead head = Commits.commit(0, 1, Map.of()).head();
+        PartitionSummary summary = Commits.commit(0, 1, Map.of()).summary();
         return new PartitionLoad(
                 new PartitionKey("c", new UUID(1, 1), 0),
                 0,
-                head,
+                summary,
                 List.of(Commits.segment(1, 0, SegmentState.COPY_SEGMENT_FINISHED, 1)),
                 List.of(),
                 Set.of(),
@@ -234,7 +234,7 @@ final class DynamoDbPermissionsTest {
 
     private static void readEverything(CatalogueStore store, PartitionKey key) {
         for (Selection selection : List.of(
-                new Selection.HeadOnly(),
+                new Selection.SummaryOnly(),
                 new Selection.All(),
                 new Selection.ChangedSince(0),
                 new Selection.ById(Set.of(new UUID(7, 1))),

@@ -10,8 +10,8 @@ import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
@@ -77,13 +77,13 @@ final class DynamoDbWholeVersionsTest {
 
     static Stream<Selection> selectionsWithAllHighestOffsets() {
         return Stream.concat(
-                Stream.of(new Selection.HeadOnly()),
+                Stream.of(new Selection.SummaryOnly()),
                 selectionsOfSegments().filter(selection -> !(selection instanceof Selection.ChangedSince)));
     }
 
     @ParameterizedTest
     @MethodSource("selectionsOfSegments")
-    void aNewHeadWithAnOldSegmentIsNotReturned(Selection selection) {
+    void aNewSummaryWithAnOldSegmentIsNotReturned(Selection selection) {
         PartitionKey key = started();
         String segment = ItemKeys.segment(STARTED.segmentId());
         Map<String, AttributeValue> old = item(key, segment);
@@ -97,14 +97,14 @@ final class DynamoDbWholeVersionsTest {
 
     @ParameterizedTest
     @MethodSource("selectionsOfSegments")
-    void anOldHeadWithANewSegmentIsNotReturned(Selection selection) {
+    void anOldSummaryWithANewSegmentIsNotReturned(Selection selection) {
         PartitionKey key = started();
         if (selection.equals(new Selection.ChangedSince(1))) {
             return;
         }
-        Map<String, AttributeValue> old = item(key, ItemKeys.HEAD);
+        Map<String, AttributeValue> old = item(key, ItemKeys.SUMMARY);
         commit(key, Commits.commit(1, 1, Map.of(4, 49L, 5, 99L), FINISHED));
-        Map<String, AttributeValue> fresh = item(key, ItemKeys.HEAD);
+        Map<String, AttributeValue> fresh = item(key, ItemKeys.SUMMARY);
 
         put(old);
         assertNoAnswer(key, selection);
@@ -113,7 +113,7 @@ final class DynamoDbWholeVersionsTest {
 
     @ParameterizedTest
     @MethodSource("selectionsOfSegments")
-    void aNewHeadWithASegmentNotYetDeletedIsNotReturned(Selection selection) {
+    void aNewSummaryWithASegmentNotYetDeletedIsNotReturned(Selection selection) {
         PartitionKey key = started();
         commit(key, Commits.commit(1, 1, Map.of(), FINISHED));
         String segment = ItemKeys.segment(STARTED.segmentId());
@@ -146,7 +146,7 @@ final class DynamoDbWholeVersionsTest {
 
     @ParameterizedTest
     @MethodSource("selectionsWithAllHighestOffsets")
-    void aNewHeadWithOldHighestOffsetsIsNotReturned(Selection selection) {
+    void aNewSummaryWithOldHighestOffsetsIsNotReturned(Selection selection) {
         PartitionKey key = started();
         commit(key, Commits.commit(1, 1, Map.of(4, 49L), FINISHED));
         Map<String, AttributeValue> old = item(key, ItemKeys.highest(0));
@@ -155,25 +155,25 @@ final class DynamoDbWholeVersionsTest {
 
         put(old);
         assertNoAnswer(key, selection);
-        PartitionHead head = storePutting(fresh).read(key, selection, unused -> {});
-        assertThat(head.highestOffsets()).isEqualTo(Map.of(4, 60L, 5, 99L));
+        PartitionSummary summary = storePutting(fresh).read(key, selection, unused -> {});
+        assertThat(summary.highestOffsets()).isEqualTo(Map.of(4, 60L, 5, 99L));
     }
 
     @ParameterizedTest
     @MethodSource("selectionsWithAllHighestOffsets")
-    void aWithdrawalThatAppearsAfterItsHeadIsNotMissed(Selection selection) {
+    void aWithdrawalThatAppearsAfterItsSummaryIsNotMissed(Selection selection) {
         PartitionKey key = started();
         commit(key, Commits.commit(1, 1, Map.of(4, 49L), FINISHED));
         Map<String, AttributeValue> old = item(key, ItemKeys.highest(0));
-        commit(key, Commits.commit(2, 1, Map.of(4, PartitionHead.WITHDRAWN)));
+        commit(key, Commits.commit(2, 1, Map.of(4, PartitionSummary.WITHDRAWN)));
         Map<String, AttributeValue> fresh = item(key, ItemKeys.highest(0));
         put(old);
         ScriptedAnswers answers = new ScriptedAnswers();
         answers.before(() -> answers.before(() -> put(fresh)));
 
-        PartitionHead head = dynamoDb.store(StoreListener.NONE, answers).read(key, selection, unused -> {});
+        PartitionSummary summary = dynamoDb.store(StoreListener.NONE, answers).read(key, selection, unused -> {});
 
-        assertThat(head.highestOffsets()).isEmpty();
+        assertThat(summary.highestOffsets()).isEmpty();
     }
 
     @ParameterizedTest
@@ -196,11 +196,11 @@ final class DynamoDbWholeVersionsTest {
     }
 
     @Test
-    void leftoverItemsExposeALostHead() {
+    void leftoverItemsExposeALostSummary() {
         PartitionKey key = started();
         commit(key, Commits.commit(1, 1, Map.of(4, 49L, 5, 99L), FINISHED));
         client.deleteItem(request ->
-                request.tableName(dynamoDb.table()).key(ItemKeys.of(ItemKeys.partition(key), ItemKeys.HEAD)));
+                request.tableName(dynamoDb.table()).key(ItemKeys.of(ItemKeys.partition(key), ItemKeys.SUMMARY)));
         SegmentCatalogue withoutCheckpoint =
                 new SegmentCatalogue(store, CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run);
 
@@ -211,7 +211,7 @@ final class DynamoDbWholeVersionsTest {
     }
 
     @Test
-    void anAuditGetsTheHeadOfAPartitionThatCommitsWithoutAPause() {
+    void anAuditGetsTheSummaryOfAPartitionThatCommitsWithoutAPause() {
         PartitionKey key = started();
         commit(key, Commits.commit(1, 1, Map.of(4, 49L), FINISHED));
         AtomicLong version = new AtomicLong(2);
@@ -229,10 +229,10 @@ final class DynamoDbWholeVersionsTest {
             }
         };
 
-        PartitionHead head = dynamoDb.listing(commitBeforeEachRequest).head(key);
+        PartitionSummary summary = dynamoDb.listing(commitBeforeEachRequest).summary(key);
 
-        assertThat(head.version()).isBetween(3L, version.get());
-        assertThat(head.highestOffsets()).isEqualTo(Map.of(4, 49L));
+        assertThat(summary.version()).isBetween(3L, version.get());
+        assertThat(summary.highestOffsets()).isEqualTo(Map.of(4, 49L));
     }
 
     @Test
@@ -240,14 +240,14 @@ final class DynamoDbWholeVersionsTest {
         PartitionKey key = started();
         ScriptedAnswers answers = new ScriptedAnswers();
         CatalogueStore reader = dynamoDb.store(StoreListener.NONE, answers);
-        // Between the head and the segments, and again between the segments and the changes.
+        // Between the summary and the segments, and again between the segments and the changes.
         answers.before(() -> answers.before(() -> {
             commit(key, Commits.commit(1, 1, Map.of(4, 49L), FINISHED));
             answers.before(() -> commit(key, Commits.commit(2, 0, Map.of(), DELETED)));
         }));
 
         Map<UUID, SegmentRecord> loaded = new HashMap<>();
-        PartitionHead head = reader.read(key, new Selection.All(), segment -> {
+        PartitionSummary summary = reader.read(key, new Selection.All(), segment -> {
             if (segment.state().live()) {
                 loaded.put(segment.segmentId(), segment);
             } else {
@@ -255,9 +255,9 @@ final class DynamoDbWholeVersionsTest {
             }
         });
 
-        assertThat(head.version()).isEqualTo(3);
-        assertThat(head.liveSegments()).isZero();
-        assertThat(head.highestOffsets()).isEqualTo(Map.of(4, 49L));
+        assertThat(summary.version()).isEqualTo(3);
+        assertThat(summary.liveSegments()).isZero();
+        assertThat(summary.highestOffsets()).isEqualTo(Map.of(4, 49L));
         assertThat(loaded).isEmpty();
     }
 
@@ -272,7 +272,7 @@ final class DynamoDbWholeVersionsTest {
         commit(key, Commits.commit(2, 1, Map.of(9_999, 100_000L)));
         highest.put(9_999, 100_000L);
 
-        assertThat(store.read(key, new Selection.HeadOnly(), unused -> {}).highestOffsets())
+        assertThat(store.read(key, new Selection.SummaryOnly(), unused -> {}).highestOffsets())
                 .isEqualTo(highest);
         assertThat(store.read(key, new Selection.ChangedSince(1), unused -> {}).highestOffsets())
                 .isEqualTo(highest);

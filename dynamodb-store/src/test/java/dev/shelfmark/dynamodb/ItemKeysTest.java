@@ -65,10 +65,10 @@ final class ItemKeysTest {
     }
 
     @Test
-    void headAndHighestOffsetsSortBeforeSegments() {
-        assertThat(compare(ItemKeys.HEAD, ItemKeys.highest(-3))).isNegative();
+    void summaryAndHighestOffsetsSortBeforeSegments() {
+        assertThat(compare(ItemKeys.SUMMARY, ItemKeys.highest(-3))).isNegative();
         for (String highest : List.of(ItemKeys.highest(-3), ItemKeys.highest(12), ItemKeys.highestAt(7))) {
-            assertThat(compare(ItemKeys.HEAD, highest)).isNegative();
+            assertThat(compare(ItemKeys.SUMMARY, highest)).isNegative();
             assertThat(compare(highest, ItemKeys.SEGMENT_PREFIX)).isNegative();
         }
         assertThat(compare(ItemKeys.SEGMENT_PREFIX, ItemKeys.segment(new UUID(0, 0))))

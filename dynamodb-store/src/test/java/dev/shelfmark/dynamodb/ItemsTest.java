@@ -4,16 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.dynamodb.cluster.ClusterTable;
-import dev.shelfmark.dynamodb.items.HeadItem;
 import dev.shelfmark.dynamodb.items.HighestItem;
 import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.dynamodb.items.SegmentItem;
+import dev.shelfmark.dynamodb.items.SummaryItem;
 import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StoreException;
@@ -61,16 +61,17 @@ final class ItemsTest {
     }
 
     @Test
-    void aHeadRoundTrips() {
+    void aSummaryRoundTrips() {
         for (Set<UUID> deleted : Set.of(Set.<UUID>of(), Set.of(new UUID(-1, 2), new UUID(3, -4)))) {
-            HeadItem head = new HeadItem(
-                    new PartitionHead(12, "orders", 9, 999, PartitionDeletion.DELETE_PARTITION_MARKED, new TreeMap<>()),
+            SummaryItem summary = new SummaryItem(
+                    new PartitionSummary(
+                            12, "orders", 9, 999, PartitionDeletion.DELETE_PARTITION_MARKED, new TreeMap<>()),
                     "id",
                     11,
                     1,
                     2,
                     deleted);
-            assertThat(HeadItem.parse(head.toItem(PARTITION))).isEqualTo(head);
+            assertThat(SummaryItem.parse(summary.toItem(PARTITION))).isEqualTo(summary);
         }
     }
 

@@ -133,9 +133,9 @@ record JdbcAdministration(
     }
 
     @Override
-    public boolean removeHead(PartitionKey key, long version) {
+    public boolean removeSummary(PartitionKey key, long version) {
         ensureSupported();
-        return clusterDao.removeHead(key, version);
+        return clusterDao.removeSummary(key, version);
     }
 
     @Override

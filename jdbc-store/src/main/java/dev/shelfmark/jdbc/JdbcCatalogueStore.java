@@ -15,8 +15,8 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitId;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreContext;
@@ -83,12 +83,12 @@ final class JdbcCatalogueStore implements CatalogueStore, BatchVersionReader {
     }
 
     @Override
-    public PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
+    public PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
         return partitions.read(key, selection, segments);
     }
 
     @Override
-    public Map<PartitionKey, PartitionHead> readSet(
+    public Map<PartitionKey, PartitionSummary> readSet(
             Map<PartitionKey, Selection.InSet> selections, BiConsumer<PartitionKey, SegmentRecord> segments) {
         return partitions.readSet(selections, segments);
     }

@@ -31,7 +31,7 @@ final class Execution {
     /**
      * Runs the parsed command and returns its exit code.
      *
-     * @param piped whether the standard output is a pipe, whose reader may end early, as {@code head} does
+     * @param piped whether the standard output is a pipe, whose reader may end early, as {@code summary} does
      */
     static int run(ParseResult parsed, boolean piped) {
         CommandLine root = parsed.commandSpec().commandLine();

@@ -7,8 +7,8 @@ import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
@@ -62,7 +62,7 @@ public record AuditFixture(CatalogueStore store, PartitionKey key, String topic)
                 .build();
     }
 
-    /** Writes records, each with a version of its own, and a head that is true of them. */
+    /** Writes records, each with a version of its own, and a summary that is true of them. */
     public AuditFixture put(SegmentRecord... segments) {
         for (SegmentRecord segment : segments) {
             put(segment);
@@ -71,20 +71,20 @@ public record AuditFixture(CatalogueStore store, PartitionKey key, String topic)
     }
 
     private void put(SegmentRecord segment) {
-        PartitionHead head = head();
-        long version = head.version() + 1;
+        PartitionSummary summary = summary();
+        long version = summary.version() + 1;
         boolean finished = segment.state() == SegmentState.COPY_SEGMENT_FINISHED;
         NavigableMap<Integer, Long> raised = new TreeMap<>();
         for (int i = 0; finished && i < segment.leaderEpochs().size(); i++) {
             int epoch = segment.leaderEpochs().epoch(i);
             long end = segment.leaderEpochs().endOffset(i, segment.endOffset());
-            raised.put(epoch, Math.max(end, head.highestOffsets().getOrDefault(epoch, -1L)));
+            raised.put(epoch, Math.max(end, summary.highestOffsets().getOrDefault(epoch, -1L)));
         }
         boolean known = isLive(segment.segmentId());
-        long live = head.liveSegments() + (segment.state().live() ? 1 : 0) - (known ? 1 : 0);
-        long span = Math.max(head.maxOffsetSpan(), segment.endOffset() - segment.startOffset());
+        long live = summary.liveSegments() + (segment.state().live() ? 1 : 0) - (known ? 1 : 0);
+        long span = Math.max(summary.maxOffsetSpan(), segment.endOffset() - segment.startOffset());
         commit(
-                new PartitionHead(version, topic, live, span, PartitionDeletion.NONE, raised),
+                new PartitionSummary(version, topic, live, span, PartitionDeletion.NONE, raised),
                 copy(segment, segment.state(), version));
     }
 
@@ -106,8 +106,8 @@ public record AuditFixture(CatalogueStore store, PartitionKey key, String topic)
         return live[0];
     }
 
-    public PartitionHead head() {
-        return store.read(key, new Selection.HeadOnly(), unused -> {});
+    public PartitionSummary summary() {
+        return store.read(key, new Selection.SummaryOnly(), unused -> {});
     }
 
     /** Sets the deletion mark, as a broker does that dies before it has written any row. */
@@ -119,16 +119,16 @@ public record AuditFixture(CatalogueStore store, PartitionKey key, String topic)
         store.commit(key, update.commit().orElseThrow());
     }
 
-    /** Writes a head that need not be true of the segments. */
-    public void headOf(long live, long span, Map<Integer, Long> highest) {
-        commit(new PartitionHead(
-                head().version() + 1, topic, live, span, PartitionDeletion.NONE, new TreeMap<>(highest)));
+    /** Writes a summary that need not be true of the segments. */
+    public void summaryOf(long live, long span, Map<Integer, Long> highest) {
+        commit(new PartitionSummary(
+                summary().version() + 1, topic, live, span, PartitionDeletion.NONE, new TreeMap<>(highest)));
     }
 
     /** Writes exactly this, whatever it breaks. */
-    public void commit(PartitionHead head, SegmentRecord... segments) {
+    public void commit(PartitionSummary summary, SegmentRecord... segments) {
         CommitResult result =
-                store.commit(key, new PartitionCommit(head().version(), head, List.of(segments), List.of()));
+                store.commit(key, new PartitionCommit(summary().version(), summary, List.of(segments), List.of()));
         if (!(result instanceof CommitResult.Committed)) {
             throw new AssertionError(result);
         }

@@ -48,7 +48,7 @@ final class RefusedCatalogueTest {
         shell.registered();
         shell.store().initCatalogueId(Shell.CLUSTER, "older");
         BrokerStatus refusal = BrokerStatus.of("older")
-                .withClosure(new Refusal(
+                .withPause(new Refusal(
                         Refusal.Kind.OLDER_CATALOGUE,
                         "older",
                         Set.of(),

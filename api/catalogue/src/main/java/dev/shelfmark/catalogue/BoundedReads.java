@@ -3,8 +3,8 @@ package dev.shelfmark.catalogue;
 import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.CatalogueStore;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
@@ -65,7 +65,7 @@ public final class BoundedReads {
     }
 
     /** Same as {@link CatalogueStore#read}, but gives up if the store is silent for longer than the calling thread may wait. */
-    public PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
+    public PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
         return read(key, selection, segments, readPolicy.get().idleTimeout().toNanos());
     }
 
@@ -76,7 +76,8 @@ public final class BoundedReads {
      * @throws StoreException.Unavailable also if the store is not trusted, or was silent for that time
      * @throws CatalogueException.Busy if most of that time passed before a thread was free
      */
-    PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments, long idleTimeoutNanos) {
+    PartitionSummary read(
+            PartitionKey key, Selection selection, Consumer<SegmentRecord> segments, long idleTimeoutNanos) {
         Attempt attempt = new Attempt();
         Consumer<SegmentRecord> watched = segment -> {
             attempt.recordRow();
@@ -86,14 +87,14 @@ public final class BoundedReads {
     }
 
     /** Reads for a caller that may wait as long as the store takes. */
-    PartitionHead readOnThisThread(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
-        PartitionHead head = trust.read(() -> store.read(key, selection, segments));
-        head.requireNotLost(key);
-        return head;
+    PartitionSummary readOnThisThread(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
+        PartitionSummary summary = trust.read(() -> store.read(key, selection, segments));
+        summary.requireNotLost(key);
+        return summary;
     }
 
     /** Same as {@link CatalogueStore#readSet}, but gives up and fails as the read of one partition does. */
-    Map<PartitionKey, PartitionHead> readSet(
+    Map<PartitionKey, PartitionSummary> readSet(
             Map<PartitionKey, Selection.InSet> selections,
             BiConsumer<PartitionKey, SegmentRecord> segments,
             Duration idleTimeout) {
@@ -102,12 +103,12 @@ public final class BoundedReads {
             attempt.recordRow();
             segments.accept(key, segment);
         };
-        Map<PartitionKey, PartitionHead> heads = new HashMap<>(attempt.run(
+        Map<PartitionKey, PartitionSummary> summaries = new HashMap<>(attempt.run(
                 "a set of " + selections.size() + " partitions",
                 () -> trust.read(() -> store.readSet(selections, watched)),
                 idleTimeout.toNanos()));
-        heads.values().removeIf(PartitionHead::isLost);
-        return heads;
+        summaries.values().removeIf(PartitionSummary::isLost);
+        return summaries;
     }
 
     /** Runs any other read of the store, and gives up if it takes longer than {@code idleTimeoutNanos}. */

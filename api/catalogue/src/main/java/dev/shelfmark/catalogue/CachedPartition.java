@@ -8,8 +8,8 @@ import dev.shelfmark.catalogue.rules.PartitionUpdate;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.CommitId;
 import dev.shelfmark.store.PartitionCommit;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
@@ -131,8 +131,8 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
         // Load into a new editor. After a load that failed halfway, the old editor could hold deleted segments in the
         // place of missing ones, and still match the summary's count.
         IndexEditor all = new IndexEditor();
-        PartitionHead head = store.read(key, new Selection.All(), all::put, idleTimeoutNanos);
-        return publishLoad(all, head, began);
+        PartitionSummary summary = store.read(key, new Selection.All(), all::put, idleTimeoutNanos);
+        return publishLoad(all, summary, began);
     }
 
     /**
@@ -143,7 +143,7 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
      * @return whether the load was taken
      * @throws StoreException.Corrupt if segments are missing
      */
-    boolean offerLoad(IndexEditor all, PartitionHead head, long began) {
+    boolean offerLoad(IndexEditor all, PartitionSummary summary, long began) {
         if (!lock.tryLock()) {
             return false;
         }
@@ -151,15 +151,15 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
             if (view != null) {
                 return false;
             }
-            publishLoad(all, head, began);
+            publishLoad(all, summary, began);
             return true;
         } finally {
             lock.unlock();
         }
     }
 
-    private PartitionIndex publishLoad(IndexEditor all, PartitionHead head, long began) {
-        PartitionIndex index = all.index(head);
+    private PartitionIndex publishLoad(IndexEditor all, PartitionSummary summary, long began) {
+        PartitionIndex index = all.index(summary);
         index.requireAllSegments(key);
         listener.loaded(index.size(), ticker.nanoTime() - began);
         editor = all;
@@ -168,43 +168,43 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
 
     private PartitionIndex readChanges(View current, long idleTimeoutNanos) {
         long began = ticker.nanoTime();
-        PartitionHead before = current.index().head();
+        PartitionSummary before = current.index().summary();
         List<SegmentRecord> changes = new ArrayList<>();
-        PartitionHead head =
+        PartitionSummary summary =
                 store.read(key, new Selection.ChangedSince(before.version()), changes::add, idleTimeoutNanos);
-        if (head.lastCommit().matches(before.lastCommit())) {
+        if (summary.lastCommit().matches(before.lastCommit())) {
             return publish(current.index(), began);
         }
-        if (!isOwnCommit(before, head)) {
+        if (!isOwnCommit(before, summary)) {
             // If the store lost commits and then took another writer's commit, the changes do not fit the cache.
             return load(idleTimeoutNanos);
         }
-        PartitionIndex index = applyChanges(changes, head.after(before));
+        PartitionIndex index = applyChanges(changes, summary.after(before));
         // The count differs if a segment was deleted and purged between two checks. Then load the whole partition.
-        return index.size() == head.liveSegments() ? publish(index, began) : load(idleTimeoutNanos);
+        return index.size() == summary.liveSegments() ? publish(index, began) : load(idleTimeoutNanos);
     }
 
     /** Whether the last commit that this broker has sent leads from one summary to the other. */
-    private boolean isOwnCommit(PartitionHead before, PartitionHead after) {
+    private boolean isOwnCommit(PartitionSummary before, PartitionSummary after) {
         PartitionCommit sent = lastSent;
         return sent != null
                 && sent.expected().matches(before.lastCommit())
-                && sent.head().lastCommit().matches(after.lastCommit());
+                && sent.summary().lastCommit().matches(after.lastCommit());
     }
 
     /** Records a commit that is about to be sent. A reader may find it in the store before it is acknowledged. */
     void onSending(PartitionCommit commit) {
-        lastSent = new PartitionCommit(commit.expected(), commit.head(), List.of(), List.of());
+        lastSent = new PartitionCommit(commit.expected(), commit.summary(), List.of(), List.of());
     }
 
     /**
      * Applies changes to the editor. If that fails, for example with an OutOfMemoryError, the editor may have lost
      * segments that it still counts. So the cached index is dropped and the next reader loads the partition again.
      */
-    private PartitionIndex applyChanges(List<SegmentRecord> changes, PartitionHead head) {
+    private PartitionIndex applyChanges(List<SegmentRecord> changes, PartitionSummary summary) {
         try {
             changes.forEach(editor::put);
-            return editor.index(head);
+            return editor.index(summary);
         } catch (RuntimeException | Error e) {
             view = null;
             expire();
@@ -232,7 +232,7 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
                 return Optional.empty();
             }
             PartitionUpdate update = new PartitionUpdate(
-                    current.index().head(), id -> editor.find(id).orElse(null));
+                    current.index().summary(), id -> editor.find(id).orElse(null));
             events.forEach(event -> update.apply(topicName, event));
             return Optional.of(update);
         } finally {
@@ -244,21 +244,21 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
      * Applies an acknowledged commit if the cached partition is at the state that the commit started from. Otherwise
      * the next reader checks the store.
      *
-     * @param head the summary after the commit, with all highest offsets
+     * @param summary the summary after the commit, with all highest offsets
      * @param sentAtNanos when the commit was sent. The store was still at the expected version then
      */
-    void applyCommit(PartitionCommit commit, PartitionHead head, long sentAtNanos) {
+    void applyCommit(PartitionCommit commit, PartitionSummary summary, long sentAtNanos) {
         if (!lock.tryLock()) {
             expire();
             return;
         }
         try {
             View current = view;
-            if (current == null || !current.index().head().lastCommit().matches(commit.expected())) {
+            if (current == null || !current.index().summary().lastCommit().matches(commit.expected())) {
                 expire();
                 return;
             }
-            publish(applyChanges(commit.segments(), head), sentAtNanos);
+            publish(applyChanges(commit.segments(), summary), sentAtNanos);
         } finally {
             lock.unlock();
         }
@@ -276,7 +276,7 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
         try {
             View current = view;
             if (current != null
-                    && current.index().head().lastCommit().matches(lastCommit)
+                    && current.index().summary().lastCommit().matches(lastCommit)
                     && !current.isCheckedSince(checkedAtNanos)) {
                 publish(current.index(), checkedAtNanos);
             }
@@ -290,7 +290,7 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
         // This also applies if nothing is cached yet: a first load under way may have begun earlier.
         View current = view;
         if (!stored.matches(
-                current == null ? CommitId.NONE : current.index().head().lastCommit())) {
+                current == null ? CommitId.NONE : current.index().summary().lastCommit())) {
             expire();
         }
     }

@@ -12,8 +12,8 @@ import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
@@ -103,7 +103,7 @@ public final class CommitLoop {
                 update.withdrawOffsetsIfTieringEnded();
                 Optional<PartitionCommit> commit = update.commit();
                 unanswered = commit.isPresent() ? update : unanswered;
-                if (commit.isEmpty() || commit(key, commit.get().stamped(ticker.jitter()), update.head())) {
+                if (commit.isEmpty() || commit(key, commit.get().stamped(ticker.jitter()), update.summary())) {
                     return acknowledge(key, update);
                 }
                 listener.conflicted();
@@ -161,19 +161,19 @@ public final class CommitLoop {
         }
         Map<UUID, SegmentRecord> stored = new HashMap<>();
         boolean marks = events.stream().anyMatch(MetadataEvent.MarkSegments.class::isInstance);
-        PartitionHead head = reads.readOnThisThread(
+        PartitionSummary summary = reads.readOnThisThread(
                 key,
                 marks ? new Selection.All() : new Selection.ById(ids),
                 segment -> stored.put(segment.segmentId(), segment));
         // This broker's lists must show what it reports as done, even if an earlier attempt did it.
-        ifCached(key).ifPresent(cached -> cached.expireUnlessAt(head.lastCommit()));
-        PartitionUpdate update = new PartitionUpdate(head, stored::get);
+        ifCached(key).ifPresent(cached -> cached.expireUnlessAt(summary.lastCommit()));
+        PartitionUpdate update = new PartitionUpdate(summary, stored::get);
         events.forEach(event -> update.apply(topicName, event));
         // An event that is refused or ignored changes nothing, so the commit would not prove the assumption.
         return added.isEmpty() || allDone(update) ? update : prepareFromStore(key, topicName, events, false);
     }
 
-    private boolean commit(PartitionKey key, PartitionCommit commit, PartitionHead after) {
+    private boolean commit(PartitionKey key, PartitionCommit commit, PartitionSummary after) {
         long sentAt = ticker.nanoTime();
         ifCached(key).ifPresent(cached -> cached.onSending(commit));
         CommitResult result;
@@ -195,8 +195,8 @@ public final class CommitLoop {
 
         // Get the cached partition only now: one that was loaded meanwhile may have been read before this commit.
         ifCached(key)
-                .ifPresent(cached ->
-                        cached.applyCommit(commit, after.withStamp(commit.head().stamp()), sentAt));
+                .ifPresent(cached -> cached.applyCommit(
+                        commit, after.withStamp(commit.summary().stamp()), sentAt));
         return true;
     }
 

@@ -2,8 +2,8 @@ package dev.shelfmark.catalogue;
 
 import dev.shelfmark.catalogue.index.PartitionIndex;
 import dev.shelfmark.retry.Ticker;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
 import java.time.Duration;
@@ -68,7 +68,7 @@ final class FirstPolls implements SetReader.Purpose {
      *
      * @throws StoreException if the store cannot be read
      */
-    Optional<PartitionIndex> takeHead(PartitionKey key, Duration wait) {
+    Optional<PartitionIndex> takeSummary(PartitionKey key, Duration wait) {
         sets.await(key, wait);
         Slot slot = slots.get(key);
         Optional<KnownSegments> known = contentOf(slot);
@@ -94,12 +94,12 @@ final class FirstPolls implements SetReader.Purpose {
     }
 
     @Override
-    public Optional<SetReader.Plan> plan(PartitionKey key, PartitionHead head) {
-        return Optional.of(guard.firstOffsetNeededAfterPoll(key, head)
-                .filter(offset -> head.liveSegments() <= SetReader.MAX_SEGMENTS)
+    public Optional<SetReader.Plan> plan(PartitionKey key, PartitionSummary summary) {
+        return Optional.of(guard.firstOffsetNeededAfterPoll(key, summary)
+                .filter(offset -> summary.liveSegments() <= SetReader.MAX_SEGMENTS)
                 .map(offset ->
-                        new SetReader.Plan(new Selection.Overlapping(offset, Long.MAX_VALUE), head.liveSegments()))
-                .orElseGet(() -> new SetReader.Plan(new Selection.HeadOnly(), 0)));
+                        new SetReader.Plan(new Selection.Overlapping(offset, Long.MAX_VALUE), summary.liveSegments()))
+                .orElseGet(() -> new SetReader.Plan(new Selection.SummaryOnly(), 0)));
     }
 
     /** Has no limit, because a set is read only when a poll needs it, and the next polls drop it. */
@@ -113,9 +113,9 @@ final class FirstPolls implements SetReader.Purpose {
         long firstOffset = selection instanceof Selection.Overlapping range ? range.firstOffset() : Long.MAX_VALUE;
         Slot slot = new Slot();
         slots.put(key, slot);
-        return (segments, head, beganNanos) -> {
+        return (segments, summary, beganNanos) -> {
             slot.readAtNanos = beganNanos;
-            slot.known = new KnownSegments(segments.index(head), firstOffset);
+            slot.known = new KnownSegments(segments.index(summary), firstOffset);
         };
     }
 }

@@ -4,8 +4,8 @@ import dev.shelfmark.catalogue.index.PartitionIndex;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.BatchVersionReader;
 import dev.shelfmark.store.CommitId;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -62,12 +62,12 @@ final class FollowedPartitions {
             batchedCheck.check(key.clusterId(), () -> last.needsCheck() ? batchFor(key, last) : Map.of(), idleTimeout);
         }
         if (last != null && last.takeAnswer()) {
-            check.requireUnlocked(last.head);
+            check.requireUnlocked(last.summary);
             return last.highestOffsets;
         }
         long began = ticker.nanoTime();
         PartitionIndex index = read.get();
-        int skippedPolls = last == null || sharesChecks ? 0 : last.pollsToSkipAfter(index.head());
+        int skippedPolls = last == null || sharesChecks ? 0 : last.pollsToSkipAfter(index.summary());
         partitions.put(key, new Followed(index, began, skippedPolls));
         return index.highestOffsets();
     }
@@ -99,7 +99,7 @@ final class FollowedPartitions {
 
     /** The last read of a partition, and how many more polls it may answer. */
     private final class Followed implements BatchedVersionCheck.Versioned {
-        private final PartitionHead head;
+        private final PartitionSummary summary;
         private final Map<Integer, Long> highestOffsets;
 
         /** How many polls after the read it was allowed to answer without a check. */
@@ -113,7 +113,7 @@ final class FollowedPartitions {
         private boolean changed;
 
         Followed(PartitionIndex index, long readAtNanos, int skippedPolls) {
-            this.head = index.head();
+            this.summary = index.summary();
             this.highestOffsets = index.highestOffsets();
             this.skippedPolls = skippedPolls;
             this.answersLeft = skippedPolls;
@@ -122,8 +122,10 @@ final class FollowedPartitions {
         }
 
         /** Returns how many polls need no read after the next read has found this summary. */
-        int pollsToSkipAfter(PartitionHead next) {
-            return next.lastCommit().matches(head.lastCommit()) ? Math.min(2 * skippedPolls + 1, MAX_SKIPPED_POLLS) : 0;
+        int pollsToSkipAfter(PartitionSummary next) {
+            return next.lastCommit().matches(summary.lastCommit())
+                    ? Math.min(2 * skippedPolls + 1, MAX_SKIPPED_POLLS)
+                    : 0;
         }
 
         synchronized boolean needsCheck() {
@@ -146,7 +148,7 @@ final class FollowedPartitions {
 
         @Override
         public synchronized void confirmVersion(CommitId lastCommit, long atNanos) {
-            changed = !lastCommit.matches(head.lastCommit());
+            changed = !lastCommit.matches(summary.lastCommit());
             answersLeft = changed ? 0 : 1;
             checkedAtNanos = atNanos;
         }

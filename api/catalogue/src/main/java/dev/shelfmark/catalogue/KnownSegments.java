@@ -1,7 +1,7 @@
 package dev.shelfmark.catalogue;
 
 import dev.shelfmark.catalogue.index.PartitionIndex;
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import java.util.function.Consumer;
@@ -15,8 +15,8 @@ import java.util.function.Function;
 public record KnownSegments(PartitionIndex index, long firstOffset) {
 
     /** Returns the summary of that version. */
-    public PartitionHead head() {
-        return index.head();
+    public PartitionSummary summary() {
+        return index.summary();
     }
 
     /** Whether all segments of a range are known. */
@@ -25,12 +25,12 @@ public record KnownSegments(PartitionIndex index, long firstOffset) {
     }
 
     /** Passes on the segments of a range that it {@link #covers}, and returns the summary, as a read of the store does. */
-    public PartitionHead read(Selection.Overlapping range, Consumer<SegmentRecord> segments) {
+    public PartitionSummary read(Selection.Overlapping range, Consumer<SegmentRecord> segments) {
         index.list(Function.identity()).forEachRemaining(segment -> {
             if (range.selects(segment)) {
                 segments.accept(segment);
             }
         });
-        return head();
+        return summary();
     }
 }

@@ -1,8 +1,8 @@
 package dev.shelfmark.catalogue;
 
 import dev.shelfmark.catalogue.rules.PartitionUpdate;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.StoreException;
 import java.util.Optional;
 
@@ -25,14 +25,14 @@ public interface PartitionGuard {
          *
          * @throws StoreException if the partition must not be used at all
          */
-        default void requireUnlocked(PartitionHead head) {}
+        default void requireUnlocked(PartitionSummary summary) {}
 
         /**
          * Called before every other answer, and before a commit.
          *
          * @throws StoreException also if the partition lacks rows that the broker relies on
          */
-        default void requireComplete(PartitionHead head) {}
+        default void requireComplete(PartitionSummary summary) {}
     }
 
     /** Returns the check for a read that begins after this call. */
@@ -47,7 +47,7 @@ public interface PartitionGuard {
      * Returns the offset from which the guard will need a partition's finished segments if a follower's poll is answered
      * from this summary; empty if it will need none. This only saves a read: see {@link SegmentCatalogue#knownSegments}.
      */
-    default Optional<Long> firstOffsetNeededAfterPoll(PartitionKey key, PartitionHead head) {
+    default Optional<Long> firstOffsetNeededAfterPoll(PartitionKey key, PartitionSummary summary) {
         return Optional.empty();
     }
 

@@ -10,8 +10,8 @@ import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.BatchVersionReader;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
@@ -135,11 +135,11 @@ public final class SegmentCatalogue {
                 cached != null ? cached : partialIndex(key, new Selection.Holding(offset, true), unused -> {});
         Optional<T> found = index.lookup(epoch, offset, mapper);
         if (found.isPresent()) {
-            check.requireUnlocked(index.head());
+            check.requireUnlocked(index.summary());
             return found;
         }
-        check.requireComplete(index.head());
-        if (cached != null || !mayHaveBeenTiered(index.head(), epoch, offset)) {
+        check.requireComplete(index.summary());
+        if (cached != null || !mayHaveBeenTiered(index.summary(), epoch, offset)) {
             return found;
         }
         // The segment was deleted, or its record is lost. A full load shows which: it fails if the summary counts other
@@ -154,7 +154,7 @@ public final class SegmentCatalogue {
         // Skipping a lost row would show aborted records as committed.
         PartitionIndex cached = damaged.contains(key) ? fullIndex(key) : cachedIndex(key);
         if (cached != null) {
-            check.requireComplete(cached.head());
+            check.requireComplete(cached.summary());
             return cached.nextWithTxnIndex(epoch, offset, mapper);
         }
         Selection.Position after = null;
@@ -164,32 +164,32 @@ public final class SegmentCatalogue {
                     key,
                     new Selection.WithTxnIndex(offset, TXN_INDEX_PAGE, after),
                     segment -> read.add(new Selection.Position(segment.startOffset(), segment.segmentId())));
-            check.requireComplete(page.head());
+            check.requireComplete(page.summary());
             Optional<T> found = page.nextWithTxnIndex(epoch, offset, mapper);
             if (found.isPresent() || read.isEmpty() || read.last().equals(after)) {
                 return found;
             }
             after = read.last();
             // Kafka asks for each epoch in turn, also for those without transactions, so stop at the epoch's end.
-            if (!mayHaveBeenTiered(page.head(), epoch, Math.max(offset, after.startOffset()))) {
+            if (!mayHaveBeenTiered(page.summary(), epoch, Math.max(offset, after.startOffset()))) {
                 return Optional.empty();
             }
         }
     }
 
-    private static boolean mayHaveBeenTiered(PartitionHead head, int epoch, long offset) {
-        Long highest = head.highestOffsets().get(epoch);
-        return mayHaveLostHighestOffsets(head) || (highest != null && offset <= highest);
+    private static boolean mayHaveBeenTiered(PartitionSummary summary, int epoch, long offset) {
+        Long highest = summary.highestOffsets().get(epoch);
+        return mayHaveLostHighestOffsets(summary) || (highest != null && offset <= highest);
     }
 
     /** A partition looks the same until its first upload has finished. Only its segments tell the difference. */
-    private static boolean mayHaveLostHighestOffsets(PartitionHead head) {
-        return head.highestOffsets().isEmpty() && head.liveSegments() > 0;
+    private static boolean mayHaveLostHighestOffsets(PartitionSummary summary) {
+        return summary.highestOffsets().isEmpty() && summary.liveSegments() > 0;
     }
 
     /** Returns, by epoch, the highest offset that was ever in a finished segment. Only the end of a topic's tiering lowers it. */
     public Map<Integer, Long> highestOffsets(PartitionKey key) {
-        return indexWithHighestOffsets(key, () -> headOnly(key)).highestOffsets();
+        return indexWithHighestOffsets(key, () -> summaryOnly(key)).highestOffsets();
     }
 
     /**
@@ -201,15 +201,16 @@ public final class SegmentCatalogue {
             return highestOffsets(key);
         }
         Duration wait = reads.readPolicy.get().idleTimeout();
-        Supplier<PartitionIndex> head = () -> firstPolls.takeHead(key, wait).orElseGet(() -> headOnly(key));
-        return followed.poll(key, wait, guard.beforeRead(key), () -> indexWithHighestOffsets(key, head));
+        Supplier<PartitionIndex> summary =
+                () -> firstPolls.takeSummary(key, wait).orElseGet(() -> summaryOnly(key));
+        return followed.poll(key, wait, guard.beforeRead(key), () -> indexWithHighestOffsets(key, summary));
     }
 
-    private PartitionIndex headOnly(PartitionKey key) {
-        return partialIndex(key, new Selection.HeadOnly(), unused -> {});
+    private PartitionIndex summaryOnly(PartitionKey key) {
+        return partialIndex(key, new Selection.SummaryOnly(), unused -> {});
     }
 
-    private PartitionIndex indexWithHighestOffsets(PartitionKey key, Supplier<PartitionIndex> head) {
+    private PartitionIndex indexWithHighestOffsets(PartitionKey key, Supplier<PartitionIndex> summary) {
         if (led.containsKey(key)) {
             // After too low an answer, a leader counts segments twice and deletes too many. So it does not rely on the
             // summary alone. Its first retention cycle loads the partition anyway.
@@ -218,13 +219,13 @@ public final class SegmentCatalogue {
         PartitionGuard.Check check = guard.beforeRead(key);
         PartitionIndex index = cachedIndex(key);
         if (index == null) {
-            index = requireNotDeleted(key, head.get());
-            if (mayHaveLostHighestOffsets(index.head())) {
+            index = requireNotDeleted(key, summary.get());
+            if (mayHaveLostHighestOffsets(index.summary())) {
                 index = partialIndex(key, new Selection.All(), unused -> {});
             }
         }
         // With too low an offset, a follower only keeps more on its disk.
-        check.requireUnlocked(index.head());
+        check.requireUnlocked(index.summary());
         return index;
     }
 
@@ -361,7 +362,7 @@ public final class SegmentCatalogue {
     private PartitionIndex fullIndex(PartitionKey key) {
         PartitionGuard.Check check = guard.beforeRead(key);
         PartitionIndex index = currentIndex(key, cacheEntry(key));
-        check.requireComplete(index.head());
+        check.requireComplete(index.summary());
         return requireNotDeleted(key, index);
     }
 
@@ -371,26 +372,26 @@ public final class SegmentCatalogue {
      */
     private PartitionIndex partialIndex(PartitionKey key, Selection selection, Consumer<SegmentRecord> observer) {
         IndexEditor editor = new IndexEditor();
-        PartitionHead head = read(key, selection, observer.andThen(editor::put));
+        PartitionSummary summary = read(key, selection, observer.andThen(editor::put));
         if (firstLoads.isQueued(key)) {
             health.runInBackground(
                     isLoadingSets,
                     () -> firstLoads.readAll(reads.readPolicy.get().idleTimeout()));
-        } else if (led.containsKey(key) && head.liveSegments() <= freeCapacity()) {
+        } else if (led.containsKey(key) && summary.liveSegments() <= freeCapacity()) {
             CachedPartition cached = cacheEntry(key);
             health.runInBackground(cached.loading, () -> currentIndex(key, cached));
         }
-        return requireNotDeleted(key, editor.index(head));
+        return requireNotDeleted(key, editor.index(summary));
     }
 
-    private PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
+    private PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
         ReadPolicy caller = reads.readPolicy.get();
         health.checkAllowed(caller);
         try {
-            PartitionHead head =
+            PartitionSummary summary =
                     reads.read(key, selection, segments, caller.idleTimeout().toNanos());
             health.recordSuccess();
-            return head;
+            return summary;
         } catch (StoreException e) {
             health.recordFailure(e);
             throw e;
@@ -479,9 +480,9 @@ public final class SegmentCatalogue {
     private final class FirstLoads implements SetReader.Purpose {
 
         @Override
-        public Optional<SetReader.Plan> plan(PartitionKey key, PartitionHead head) {
+        public Optional<SetReader.Plan> plan(PartitionKey key, PartitionSummary summary) {
             return Optional.of(
-                    new SetReader.Plan(new Selection.All(), CachedPartition.EMPTY_WEIGHT + head.liveSegments()));
+                    new SetReader.Plan(new Selection.All(), CachedPartition.EMPTY_WEIGHT + summary.liveSegments()));
         }
 
         @Override
@@ -492,9 +493,9 @@ public final class SegmentCatalogue {
         @Override
         public SetReader.Receiver beforeRead(PartitionKey key, Selection.InSet selection) {
             CachedPartition cached = cacheEntry(key);
-            return (segments, head, beganNanos) -> {
+            return (segments, summary, beganNanos) -> {
                 try {
-                    if (cached.offerLoad(segments, head, beganNanos)) {
+                    if (cached.offerLoad(segments, summary, beganNanos)) {
                         onRefreshed(key, cached);
                     }
                 } catch (StoreException.Corrupt e) {
@@ -532,14 +533,14 @@ public final class SegmentCatalogue {
     }
 
     private PartitionIndex requireNotDeleted(PartitionKey key, PartitionIndex index) {
-        if (DeletionMark.isOn(index.head())) {
+        if (DeletionMark.isOn(index.summary())) {
             guard.onDeletionMark(key);
             throw new StoreException.Unavailable(
                     "all segments of partition " + key
                             + " are being deleted, so lookups have to wait until the deletion is recorded",
                     null);
         }
-        if (index.head().deletion() == PartitionDeletion.DELETE_PARTITION_FINISHED) {
+        if (index.summary().deletion() == PartitionDeletion.DELETE_PARTITION_FINISHED) {
             throw new CatalogueException.PartitionDeleted("partition " + key + " is deleted");
         }
         return index;

@@ -3,8 +3,8 @@ package dev.shelfmark.catalogue;
 import dev.shelfmark.catalogue.index.IndexEditor;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CatalogueStore;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
 import java.time.Duration;
@@ -69,7 +69,7 @@ final class SetReader {
     interface Purpose {
 
         /** Returns what to read of a partition with this summary, or empty to leave the partition out. */
-        Optional<Plan> plan(PartitionKey key, PartitionHead head);
+        Optional<Plan> plan(PartitionKey key, PartitionSummary summary);
 
         /** Returns how many more segments may be read. Partitions that exceed this are left out. */
         long room();
@@ -89,7 +89,7 @@ final class SetReader {
     interface Receiver {
 
         /** Takes the segments and the summary of a read that began at the given time. */
-        void accept(IndexEditor segments, PartitionHead head, long beganNanos);
+        void accept(IndexEditor segments, PartitionSummary summary, long beganNanos);
     }
 
     SetReader(BoundedReads reads, Purpose purpose) {
@@ -213,16 +213,16 @@ final class SetReader {
     }
 
     private void step(Duration idleTimeout) {
-        List<PartitionKey> heads = nextHeads();
-        if (heads.isEmpty()) {
+        List<PartitionKey> summaries = nextSummaries();
+        if (summaries.isEmpty()) {
             readSegments(nextSelections(purpose.room()), idleTimeout);
         } else {
-            readHeads(heads, idleTimeout);
+            readSummaries(summaries, idleTimeout);
         }
     }
 
     /** Returns nothing while the partitions that are already planned come first. */
-    private synchronized List<PartitionKey> nextHeads() {
+    private synchronized List<PartitionKey> nextSummaries() {
         if (!planned.isEmpty() && awaited.stream().noneMatch(unplanned::contains)) {
             return List.of();
         }
@@ -236,12 +236,12 @@ final class SetReader {
                 .toList();
     }
 
-    private void readHeads(List<PartitionKey> partitions, Duration idleTimeout) {
+    private void readSummaries(List<PartitionKey> partitions, Duration idleTimeout) {
         Map<PartitionKey, Selection.InSet> selections = new LinkedHashMap<>();
-        partitions.forEach(key -> selections.put(key, new Selection.HeadOnly()));
-        Map<PartitionKey, PartitionHead> heads = reads.readSet(selections, (key, segment) -> {}, idleTimeout);
+        partitions.forEach(key -> selections.put(key, new Selection.SummaryOnly()));
+        Map<PartitionKey, PartitionSummary> summaries = reads.readSet(selections, (key, segment) -> {}, idleTimeout);
         for (PartitionKey key : partitions) {
-            recordPlan(key, Optional.ofNullable(heads.get(key)).flatMap(head -> purpose.plan(key, head)));
+            recordPlan(key, Optional.ofNullable(summaries.get(key)).flatMap(summary -> purpose.plan(key, summary)));
         }
     }
 
@@ -276,15 +276,15 @@ final class SetReader {
         selections.forEach((key, selection) -> receivers.put(key, purpose.beforeRead(key, selection)));
         long began = reads.ticker.nanoTime();
         Map<PartitionKey, IndexEditor> editors = new HashMap<>();
-        Map<PartitionKey, PartitionHead> heads = reads.readSet(
+        Map<PartitionKey, PartitionSummary> summaries = reads.readSet(
                 selections,
                 (key, segment) -> editors.computeIfAbsent(key, unused -> new IndexEditor())
                         .put(segment),
                 idleTimeout);
         receivers.forEach((key, receiver) -> {
-            PartitionHead head = heads.get(key);
-            if (head != null) {
-                receiver.accept(editors.computeIfAbsent(key, unused -> new IndexEditor()), head, began);
+            PartitionSummary summary = summaries.get(key);
+            if (summary != null) {
+                receiver.accept(editors.computeIfAbsent(key, unused -> new IndexEditor()), summary, began);
             }
             onRead(key);
         });

@@ -137,7 +137,7 @@ public final class StoreHealth {
                 cached.filter(each -> !partitionPauses.containsKey(each)).findFirst();
         if (other.isPresent()) {
             runInBackground(probing, () -> {
-                store.read(other.get(), new Selection.HeadOnly(), unused -> {});
+                store.read(other.get(), new Selection.SummaryOnly(), unused -> {});
                 pause = null;
             });
         }

@@ -4,8 +4,8 @@ import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreListener;
@@ -40,19 +40,19 @@ public class CachedPartitionLincheckTest {
                     () -> new ReadPolicy(Duration.ZERO, Duration.ZERO, false)),
             CatalogueListener.NONE);
 
-    private static PartitionHead head(long version) {
-        return new PartitionHead(version, Segments.TOPIC, 0, 0, PartitionDeletion.NONE, new TreeMap<>());
+    private static PartitionSummary summary(long version) {
+        return new PartitionSummary(version, Segments.TOPIC, 0, 0, PartitionDeletion.NONE, new TreeMap<>());
     }
 
     private long commit(boolean writeThrough) {
         while (true) {
             long version =
-                    store.read(KEY, new Selection.HeadOnly(), segment -> {}).version();
-            PartitionCommit commit = new PartitionCommit(version, head(version + 1), List.of(), List.of());
+                    store.read(KEY, new Selection.SummaryOnly(), segment -> {}).version();
+            PartitionCommit commit = new PartitionCommit(version, summary(version + 1), List.of(), List.of());
             long sent = System.nanoTime();
             if (store.commit(KEY, commit) instanceof CommitResult.Committed) {
                 if (writeThrough) {
-                    cached.applyCommit(commit, commit.head(), sent);
+                    cached.applyCommit(commit, commit.summary(), sent);
                 }
                 return version + 1;
             }
@@ -73,7 +73,7 @@ public class CachedPartitionLincheckTest {
 
     @Operation
     public long readAsOfNow() {
-        return cached.refresh(System.nanoTime(), LONG).head().version();
+        return cached.refresh(System.nanoTime(), LONG).summary().version();
     }
 
     /** A batched version check. */
@@ -81,7 +81,7 @@ public class CachedPartitionLincheckTest {
     public void check() {
         long began = System.nanoTime();
         cached.confirmVersion(
-                store.read(KEY, new Selection.HeadOnly(), segment -> {}).lastCommit(), began);
+                store.read(KEY, new Selection.SummaryOnly(), segment -> {}).lastCommit(), began);
     }
 
     @Operation

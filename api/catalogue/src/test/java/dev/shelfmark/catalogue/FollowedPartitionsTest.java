@@ -83,7 +83,7 @@ class FollowedPartitionsTest {
 
         assertThat(partitions.stream().map(follower::pollHighestOffsets))
                 .containsExactly(Map.of(), Map.of(), Map.of(), Map.of(0, 7L), Map.of());
-        assertThat(batching.asked).containsExactly("versions of 5", "HeadOnly");
+        assertThat(batching.asked).containsExactly("versions of 5", "SummaryOnly");
     }
 
     @Test

@@ -17,8 +17,8 @@ import dev.shelfmark.catalogue.rules.WriteOutcome;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
@@ -317,7 +317,7 @@ class SegmentCatalogueTest {
                     .write(damaged, TOPIC, List.of(add(1, 0, 9), finish(1)), Deadline.in(Duration.ofSeconds(5)));
             WatchedStore half = new WatchedStore(database, LONG) {
                 @Override
-                public PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
+                public PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
                     if (key.equals(damaged) && selection instanceof Selection.All) {
                         throw new StoreException.Corrupt("a row is inconsistent", null);
                     }
@@ -341,7 +341,7 @@ class SegmentCatalogueTest {
             AtomicBoolean throttled = new AtomicBoolean();
             WatchedStore half = new WatchedStore(database, LONG) {
                 @Override
-                public PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
+                public PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
                     if (key.equals(hot) && throttled.get()) {
                         throw new StoreException.Unavailable("throttled", null);
                     }
@@ -367,7 +367,7 @@ class SegmentCatalogueTest {
             CountDownLatch go = new CountDownLatch(1);
             WatchedStore half = new WatchedStore(database, LONG) {
                 @Override
-                public PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
+                public PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
                     if (key.equals(large) && slow.get()) {
                         reading.countDown();
                         try {
@@ -641,7 +641,7 @@ class SegmentCatalogueTest {
                         assertThat(broker.nextWithTxnIndex(PARTITION, 0, 0, SegmentRecord::segmentId))
                                 .contains(id(1));
                     }))
-                    .containsExactly("Holding", "HeadOnly", "WithTxnIndex");
+                    .containsExactly("Holding", "SummaryOnly", "WithTxnIndex");
         }
 
         @Test
@@ -757,9 +757,9 @@ class SegmentCatalogueTest {
                     assertThat(store.fates).isEmpty();
                     assertThat(broker.lookup(key, 0, 5, SegmentRecord::version)).contains(2L);
                     assertThat(store.reference
-                                    .read(key, new Selection.HeadOnly(), segment -> {})
+                                    .read(key, new Selection.SummaryOnly(), segment -> {})
                                     .withStamp(0))
-                            .isEqualTo(head(2, 1, 9, Map.of(0, 9L)));
+                            .isEqualTo(summary(2, 1, 9, Map.of(0, 9L)));
                 }
             }
         }
@@ -1046,7 +1046,7 @@ class SegmentCatalogueTest {
         assertThatThrownBy(() -> catalogue.sizeInBytes(PARTITION, 0)).isInstanceOf(StoreException.Unavailable.class);
     }
 
-    private static PartitionHead head(long version, long live, long span, Map<Integer, Long> highest) {
-        return new PartitionHead(version, TOPIC, live, span, PartitionDeletion.NONE, new TreeMap<>(highest));
+    private static PartitionSummary summary(long version, long live, long span, Map<Integer, Long> highest) {
+        return new PartitionSummary(version, TOPIC, live, span, PartitionDeletion.NONE, new TreeMap<>(highest));
     }
 }

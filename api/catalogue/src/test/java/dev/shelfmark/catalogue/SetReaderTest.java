@@ -10,8 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.retry.Deadline;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
@@ -149,7 +149,7 @@ class SetReaderTest {
 
         assertThat(broker.pollHighestOffsets(key(1))).isEqualTo(Map.of(0, 1L));
         partitions.forEach(this::list);
-        assertThat(store.asked).containsExactly("HeadOnly of 3", "All of 3");
+        assertThat(store.asked).containsExactly("SummaryOnly of 3", "All of 3");
     }
 
     @Test
@@ -162,7 +162,7 @@ class SetReaderTest {
 
         background.remove(0).run();
         assertThat(led).allMatch(this::isFoundByConsumer);
-        assertThat(store.asked).containsExactly("Holding", "HeadOnly of 3", "All of 3");
+        assertThat(store.asked).containsExactly("Holding", "SummaryOnly of 3", "All of 3");
     }
 
     @Test
@@ -181,7 +181,7 @@ class SetReaderTest {
 
         list(key(0));
 
-        assertThat(store.asked).containsExactly("HeadOnly of 3", "All of 3", "Holding", "All");
+        assertThat(store.asked).containsExactly("SummaryOnly of 3", "All of 3", "Holding", "All");
     }
 
     @Test
@@ -202,7 +202,7 @@ class SetReaderTest {
         isFoundByConsumer(key(0));
         background.remove(0).run();
 
-        assertThat(store.asked).containsExactly("Holding", "HeadOnly of 10", "All of 3");
+        assertThat(store.asked).containsExactly("Holding", "SummaryOnly of 10", "All of 3");
         assertThat(broker.cachedSegments()).isEqualTo(66);
         assertThat(list(key(9))).hasSize(22);
     }
@@ -214,7 +214,7 @@ class SetReaderTest {
 
         assertThat(list(key(0))).hasSize(SetReader.MAX_SEGMENTS + 1);
 
-        assertThat(store.asked).containsExactly("HeadOnly of 3", "All of 2", "All");
+        assertThat(store.asked).containsExactly("SummaryOnly of 3", "All of 2", "All");
     }
 
     @Test
@@ -228,7 +228,7 @@ class SetReaderTest {
         assertThat(broker.damagedPartitions()).containsExactly(key(1));
         assertThatThrownBy(() -> list(key(1))).isInstanceOf(StoreException.Corrupt.class);
         assertThat(list(key(2))).hasSize(1);
-        assertThat(store.asked).containsExactly("HeadOnly of 3", "All of 3", "All");
+        assertThat(store.asked).containsExactly("SummaryOnly of 3", "All of 3", "All");
     }
 
     @Test
@@ -238,7 +238,7 @@ class SetReaderTest {
             public Check beforeRead(PartitionKey key) {
                 return new Check() {
                     @Override
-                    public void requireComplete(PartitionHead head) {
+                    public void requireComplete(PartitionSummary summary) {
                         if (key.equals(key(1))) {
                             throw new StoreException.Unavailable("behind", null);
                         }
@@ -300,7 +300,7 @@ class SetReaderTest {
 
         assertThat(list(key(1))).hasSize(1);
 
-        assertThat(store.asked).containsExactly("HeadOnly of 3", "All");
+        assertThat(store.asked).containsExactly("SummaryOnly of 3", "All");
     }
 
     @Test

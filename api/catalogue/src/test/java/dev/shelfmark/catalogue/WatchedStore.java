@@ -5,8 +5,8 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitId;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
@@ -53,7 +53,7 @@ class WatchedStore implements CatalogueStore {
     /** Runs before each segment but a read's first. */
     volatile Runnable beforeNextSegment = () -> {};
 
-    /** Segments whose records are gone although the head counts them. */
+    /** Segments whose records are gone although the summary counts them. */
     volatile Set<UUID> lost = Set.of();
 
     volatile Runnable beforeCommit = () -> {};
@@ -81,17 +81,17 @@ class WatchedStore implements CatalogueStore {
         }
 
         @Override
-        public Map<PartitionKey, PartitionHead> readSet(
+        public Map<PartitionKey, PartitionSummary> readSet(
                 Map<PartitionKey, Selection.InSet> selections, BiConsumer<PartitionKey, SegmentRecord> segments) {
             asked.add(selections.values().iterator().next().getClass().getSimpleName() + " of " + selections.size());
             ensureUp();
-            Map<PartitionKey, PartitionHead> heads = reference.readSet(selections, (key, segment) -> {
+            Map<PartitionKey, PartitionSummary> summaries = reference.readSet(selections, (key, segment) -> {
                 if (!lost.contains(segment.segmentId())) {
                     segments.accept(key, segment);
                 }
             });
             afterSet.run();
-            return heads;
+            return summaries;
         }
     }
 
@@ -110,9 +110,9 @@ class WatchedStore implements CatalogueStore {
             ensureUp();
             Map<PartitionKey, CommitId> versions = new HashMap<>();
             for (PartitionKey key : keys) {
-                PartitionHead head = reference.read(key, new Selection.HeadOnly(), unused -> {});
-                if (head.version() > 0) {
-                    versions.put(key, head.lastCommit());
+                PartitionSummary summary = reference.read(key, new Selection.SummaryOnly(), unused -> {});
+                if (summary.version() > 0) {
+                    versions.put(key, summary.lastCommit());
                 }
             }
             return versions;
@@ -137,7 +137,7 @@ class WatchedStore implements CatalogueStore {
     }
 
     @Override
-    public PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
+    public PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
         asked.add(selection.getClass().getSimpleName()
                 + (selection instanceof Selection.ById byId
                         ? " of " + byId.segmentIds().size()

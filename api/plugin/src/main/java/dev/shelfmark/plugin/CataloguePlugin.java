@@ -169,7 +169,7 @@ public final class CataloguePlugin {
 
     /** Reads a partition's number of segments without the cache or any guard, which is good enough for an estimate. */
     private long countSegments(TopicIdPartition partition) {
-        return store.read(KafkaMapping.key(config.clusterId(), partition), new Selection.HeadOnly(), segment -> {})
+        return store.read(KafkaMapping.key(config.clusterId(), partition), new Selection.SummaryOnly(), segment -> {})
                 .liveSegments();
     }
 

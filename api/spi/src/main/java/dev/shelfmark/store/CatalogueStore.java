@@ -62,7 +62,7 @@ public interface CatalogueStore extends AutoCloseable {
      * Reads a partition's summary and some of its segments, all as of one version.
      *
      * <p>The read is strongly consistent: it sees every commit that any process had acknowledged before the call. A
-     * partition that was never written has the summary {@link PartitionHead#NEW} and no segments.
+     * partition that was never written has the summary {@link PartitionSummary#NEW} and no segments.
      *
      * <p>Segments are passed on one at a time while they are read, so that a large partition is not in memory twice. A
      * segment may be passed on more than once. The last time counts, and a DELETE_SEGMENT_FINISHED record withdraws an
@@ -74,7 +74,7 @@ public interface CatalogueStore extends AutoCloseable {
      * @return the summary
      * @throws StoreException.Corrupt if the stored data cannot be understood
      */
-    PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments);
+    PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments);
 
     /**
      * Reads a set of partitions, each with all guarantees of {@link #read}. Different partitions may be read at different
@@ -88,19 +88,19 @@ public interface CatalogueStore extends AutoCloseable {
      * @param selections what to read of each partition: at most {@link #MAX_SET_SIZE} partitions, all of one cluster. The
      *     caller selects few enough segments that a store may hold them in memory
      * @param segments receives the segments on the calling thread, in any order of partitions; must not call the store
-     * @return the summary of each partition, which is {@link PartitionHead#NEW} if it was never written
+     * @return the summary of each partition, which is {@link PartitionSummary#NEW} if it was never written
      */
-    default Map<PartitionKey, PartitionHead> readSet(
+    default Map<PartitionKey, PartitionSummary> readSet(
             Map<PartitionKey, Selection.InSet> selections, BiConsumer<PartitionKey, SegmentRecord> segments) {
-        Map<PartitionKey, PartitionHead> heads = new HashMap<>();
+        Map<PartitionKey, PartitionSummary> summaries = new HashMap<>();
         selections.forEach((key, selection) -> {
             try {
-                heads.put(key, read(key, selection, segment -> segments.accept(key, segment)));
+                summaries.put(key, read(key, selection, segment -> segments.accept(key, segment)));
             } catch (StoreException.Corrupt | StoreException.PartialCommit damaged) {
                 // Whoever needs the partition reads it alone, and gets this failure.
             }
         });
-        return heads;
+        return summaries;
     }
 
     /**

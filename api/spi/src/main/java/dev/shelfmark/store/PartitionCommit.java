@@ -12,30 +12,30 @@ import java.util.random.RandomGenerator;
  *
  * @param expected the last commit of the state that the change was decided on. The change is applied only if it
  *     {@linkplain CommitId#matches matches} that of the partition
- * @param head the summary after the change, but {@code storedOffsets} has only the epochs that changed. Its version is
+ * @param summary the summary after the change, but {@code storedOffsets} has only the epochs that changed. Its version is
  *     above the expected one
  * @param segments the records to write, at most one per segment id. Each replaces the record with the same id.
  *     A repair may replace a deleted record by a live one, which must then not be purged
  * @param changes the changes for the history, ascending by version: at most one for each version that the commit raises
  */
 public record PartitionCommit(
-        CommitId expected, PartitionHead head, List<SegmentRecord> segments, List<StateChange> changes) {
+        CommitId expected, PartitionSummary summary, List<SegmentRecord> segments, List<StateChange> changes) {
 
     public PartitionCommit {
         segments = List.copyOf(segments);
         changes = List.copyOf(changes);
         long expectedVersion = expected.version();
-        if (head.version() <= expectedVersion) {
+        if (summary.version() <= expectedVersion) {
             throw new IllegalArgumentException(
-                    "a commit must raise the version: from " + expectedVersion + " to " + head.version());
+                    "a commit must raise the version: from " + expectedVersion + " to " + summary.version());
         }
         if (segments.size() > 1) {
             requireEachOnce(segments);
         }
         long last = expectedVersion;
         for (StateChange change : changes) {
-            if (change.version() <= last || change.version() > head.version()) {
-                throw new IllegalArgumentException("a commit from " + expectedVersion + " to " + head.version()
+            if (change.version() <= last || change.version() > summary.version()) {
+                throw new IllegalArgumentException("a commit from " + expectedVersion + " to " + summary.version()
                         + " has a change of version " + change.version() + " after " + last);
             }
             last = change.version();
@@ -44,8 +44,8 @@ public record PartitionCommit(
 
     /** Creates a change that is applied at a version, whatever its stamp. */
     public PartitionCommit(
-            long expectedVersion, PartitionHead head, List<SegmentRecord> segments, List<StateChange> changes) {
-        this(new CommitId(expectedVersion, CommitId.NO_STAMP), head, segments, changes);
+            long expectedVersion, PartitionSummary summary, List<SegmentRecord> segments, List<StateChange> changes) {
+        this(new CommitId(expectedVersion, CommitId.NO_STAMP), summary, segments, changes);
     }
 
     /** Returns the version that the change was decided on. */
@@ -55,7 +55,7 @@ public record PartitionCommit(
 
     /** Returns this change with a new stamp, as it must have before it is sent. */
     public PartitionCommit stamped(RandomGenerator random) {
-        return new PartitionCommit(expected, head.withStamp(CommitId.newStamp(random)), segments, changes);
+        return new PartitionCommit(expected, summary.withStamp(CommitId.newStamp(random)), segments, changes);
     }
 
     private static void requireEachOnce(List<SegmentRecord> segments) {

@@ -14,7 +14,7 @@ public sealed interface Selection {
      * No segments, only the summary. A store may return it while some segments of its last commit cannot be read yet. To
      * decide a commit, use {@link ById}, if need be without ids.
      */
-    record HeadOnly() implements InSet {}
+    record SummaryOnly() implements InSet {}
 
     /** All live segments, in any order. */
     record All() implements InSet {}

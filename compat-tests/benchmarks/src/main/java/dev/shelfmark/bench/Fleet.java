@@ -6,7 +6,7 @@ import dev.shelfmark.compat.harness.Concurrently;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.retry.Deadline;
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.PartitionLoad;
@@ -123,7 +123,7 @@ final class Fleet {
 
     private PartitionLoad loadOf(TopicIdPartition partition) {
         Layout layout = size.layout();
-        PartitionUpdate update = new PartitionUpdate(PartitionHead.NEW, id -> null);
+        PartitionUpdate update = new PartitionUpdate(PartitionSummary.NEW, id -> null);
         for (int segment = 0; segment < layout.live(); segment++) {
             update.apply(
                     partition.topic(),
@@ -133,7 +133,14 @@ final class Fleet {
                     KafkaMapping.event(layout.update(partition, segment, RemoteLogSegmentState.COPY_SEGMENT_FINISHED)));
         }
         return new PartitionLoad(
-                KafkaMapping.key(CLUSTER, partition), 0, update.head(), update.segments(), List.of(), Set.of(), 0, 1);
+                KafkaMapping.key(CLUSTER, partition),
+                0,
+                update.summary(),
+                update.segments(),
+                List.of(),
+                Set.of(),
+                0,
+                1);
     }
 
     private void measureStart(Path directory, Results results) throws IOException {

@@ -50,7 +50,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code shelfmark repair} on every store: with lost heads, lost responses, a concurrent broker and kills. */
+/** {@code shelfmark repair} on every store: with lost summaries, lost responses, a concurrent broker and kills. */
 @DisplayName("Repair: repairs rows and heads, with the same result wherever it is interrupted")
 abstract class RepairContract extends StoreContract {
 
@@ -115,7 +115,7 @@ abstract class RepairContract extends StoreContract {
         return segment;
     }
 
-    /** The start offsets of the segments that a broker lists. It refuses a head that does not fit them. */
+    /** The start offsets of the segments that a broker lists. It refuses a summary that does not fit them. */
     private List<Long> listed() {
         List<Long> starts = new ArrayList<>();
         catalogue().list(key, Function.identity()).forEachRemaining(row -> starts.add(row.startOffset()));
@@ -153,18 +153,18 @@ abstract class RepairContract extends StoreContract {
         run(0, "state set CONFIG --yes --note test " + key.clusterId() + " restoring");
     }
 
-    /** A partition without its head, and with a segment that has no row. */
-    private void partitionWithoutHead() throws IOException {
+    /** A partition without its summary, and with a segment that has no row. */
+    private void partitionWithoutSummary() throws IOException {
         row(upload(segment(0)));
         upload(segment(100));
         row(upload(segment(200)));
-        harness().loseHead(key);
+        harness().loseSummary(key);
         close();
     }
 
     @Test
-    void aLostHeadIsRebuiltWhereverTheRunIsKilled() throws IOException {
-        partitionWithoutHead();
+    void aLostSummaryIsRebuiltWhereverTheRunIsKilled() throws IOException {
+        partitionWithoutSummary();
         AtomicInteger commits = new AtomicInteger();
         afterCommit = commits::incrementAndGet;
         repair(0);
@@ -172,7 +172,7 @@ abstract class RepairContract extends StoreContract {
 
         for (int kill = commits.get(); kill > 0; kill--) {
             newWorld(directory);
-            partitionWithoutHead();
+            partitionWithoutSummary();
             AtomicInteger left = new AtomicInteger(kill);
             afterCommit = () -> {
                 if (left.decrementAndGet() == 0) {
@@ -187,8 +187,8 @@ abstract class RepairContract extends StoreContract {
     }
 
     @Test
-    void thePreviewDoesNotCallALostHeadALossOfRecords() throws IOException {
-        partitionWithoutHead();
+    void thePreviewDoesNotCallALostSummaryALossOfRecords() throws IOException {
+        partitionWithoutSummary();
 
         assertThat(run(
                         0,
@@ -231,16 +231,16 @@ abstract class RepairContract extends StoreContract {
         assertThat(store().listing().segments(key, Kept.LIVE)).allMatch(row -> row.sizeInBytes() == 1000);
     }
 
-    /** For stores whose harness can damage a head. The first partition has no objects. */
-    final void rewritesUnreadableHeads() throws IOException {
+    /** For stores whose harness can damage a summary. The first partition has no objects. */
+    final void rewritesUnreadableSummaries() throws IOException {
         SegmentRecord expired = row(segment(0));
         report(update(expired, DELETE_SEGMENT_STARTED), update(expired, SegmentState.DELETE_SEGMENT_FINISHED));
-        ((CorruptibleHarness) harness()).corruptHead(key);
+        ((CorruptibleHarness) harness()).corruptSummary(key);
         key = new PartitionKey(key.clusterId(), UUID.randomUUID(), 0);
         row(upload(segment(0)).toBuilder().sizeInBytes(1).build());
         upload(segment(100));
         row(upload(segment(200)));
-        ((CorruptibleHarness) harness()).corruptHead(key);
+        ((CorruptibleHarness) harness()).corruptSummary(key);
         assertThat(repair(1)).contains("3 x DAMAGED_ROW", "--rewrite").doesNotContain("is paused in cluster");
 
         repair(0, " --rewrite");
@@ -255,7 +255,7 @@ abstract class RepairContract extends StoreContract {
 
     @Test
     void lostResponsesAreReadBackAndLargePartitionsTakeSeveralCommits() throws IOException {
-        partitionWithoutHead();
+        partitionWithoutSummary();
         int segments = store().maxSegmentsPerCommit() + 3;
         for (int i = 3; i < segments; i++) {
             upload(segment(100L * i));

@@ -26,8 +26,8 @@ final class RepairTest {
         }
 
         @Test
-        void unreadableHeadsAreRewritten() throws IOException {
-            rewritesUnreadableHeads();
+        void unreadableSummariesAreRewritten() throws IOException {
+            rewritesUnreadableSummaries();
         }
 
         @Test
@@ -47,8 +47,8 @@ final class RepairTest {
         }
 
         @Test
-        void unreadableHeadsAreRewritten() throws IOException {
-            rewritesUnreadableHeads();
+        void unreadableSummariesAreRewritten() throws IOException {
+            rewritesUnreadableSummaries();
         }
 
         @Test

@@ -1,8 +1,8 @@
 package dev.shelfmark.simulation;
 
 import dev.shelfmark.store.PartitionCommit;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.CoordinationState;
@@ -96,16 +96,16 @@ final class Database {
     }
 
     /** Raises a partition's version by one, as the late report of a former leader does. */
-    void commitNothing(PartitionKey key, PartitionHead head) {
-        PartitionHead next = new PartitionHead(
-                head.version() + 1,
-                head.topicName(),
-                head.liveSegments(),
-                head.maxOffsetSpan(),
-                head.deletion(),
-                head.storedOffsets());
+    void commitNothing(PartitionKey key, PartitionSummary summary) {
+        PartitionSummary next = new PartitionSummary(
+                summary.version() + 1,
+                summary.topicName(),
+                summary.liveSegments(),
+                summary.maxOffsetSpan(),
+                summary.deletion(),
+                summary.storedOffsets());
         PartitionCommit commit =
-                new PartitionCommit(head.lastCommit(), next, List.of(), List.of()).stamped(loop.jitter());
+                new PartitionCommit(summary.lastCommit(), next, List.of(), List.of()).stamped(loop.jitter());
         primary.write(loop.nanoTime(), store -> store.commit(key, commit));
     }
 

@@ -391,7 +391,7 @@ final class History {
                 turnTieringOnSoon(partition);
                 return;
             }
-            if (operator.head(partition).liveSegments() > 0 && !DeletionMark.isOn(operator.head(partition))) {
+            if (operator.summary(partition).liveSegments() > 0 && !DeletionMark.isOn(operator.summary(partition))) {
                 operator.repair(partition);
             }
             cluster.turnTieringOn(partition);

@@ -4,7 +4,7 @@ import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
@@ -46,12 +46,12 @@ final class Operator {
                 .flatMap(status -> status.quarantine().partitions().stream())
                 .filter(named -> named.key().equals(partition.key()))
                 .map(QuarantinedPartition::quarantine)
-                .filter(quarantine -> !quarantine.endsAt(head(partition).version()))
+                .filter(quarantine -> !quarantine.endsAt(summary(partition).version()))
                 .toList();
     }
 
-    PartitionHead head(Partition partition) {
-        return database.primary().store.read(partition.key(), new Selection.HeadOnly(), unused -> {});
+    PartitionSummary summary(Partition partition) {
+        return database.primary().store.read(partition.key(), new Selection.SummaryOnly(), unused -> {});
     }
 
     /** Returns the live rows of a partition. */
@@ -68,18 +68,18 @@ final class Operator {
             return;
         }
         loop.note("the operator repairs " + partition);
-        PartitionHead head = head(partition);
+        PartitionSummary summary = summary(partition);
         long required = quarantinesOf(partition).stream()
                 .mapToLong(Quarantine::requiredVersion)
                 .max()
                 .orElse(0);
-        long version = Math.max(required, Generations.begin(head.version(), Instant.ofEpochMilli(loop.millis())));
+        long version = Math.max(required, Generations.begin(summary.version(), Instant.ofEpochMilli(loop.millis())));
         Map<UUID, SegmentRecord> rows = new LinkedHashMap<>();
         rows(partition)
                 .forEach(row -> rows.put(row.segmentId(), inState(row, SegmentState.DELETE_SEGMENT_FINISHED, version)));
-        NavigableMap<Integer, Long> highest = new TreeMap<>(head.storedOffsets());
-        highest.replaceAll((epoch, offset) -> PartitionHead.WITHDRAWN);
-        long span = head.maxOffsetSpan();
+        NavigableMap<Integer, Long> highest = new TreeMap<>(summary.storedOffsets());
+        highest.replaceAll((epoch, offset) -> PartitionSummary.WITHDRAWN);
+        long span = summary.maxOffsetSpan();
         for (RemoteLogSegmentMetadata object : partition.bucket.values()) {
             SegmentRecord row = KafkaMapping.event(object).segment();
             if (partition.isTiered && isNeeded(row, leadership.log)) {
@@ -89,9 +89,10 @@ final class Operator {
             }
         }
         long live = rows.values().stream().filter(SegmentRecord::finished).count();
-        PartitionHead repaired =
-                new PartitionHead(version, partition.id.topic(), live, span, PartitionDeletion.NONE, highest);
-        PartitionCommit commit = new PartitionCommit(head.lastCommit(), repaired, List.copyOf(rows.values()), List.of())
+        PartitionSummary repaired =
+                new PartitionSummary(version, partition.id.topic(), live, span, PartitionDeletion.NONE, highest);
+        PartitionCommit commit = new PartitionCommit(
+                        summary.lastCommit(), repaired, List.copyOf(rows.values()), List.of())
                 .stamped(loop.jitter());
         database.primary().write(loop.nanoTime(), store -> store.commit(partition.key(), commit));
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.plugin.broker.EpochOffset;
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.cluster.BrokerRecord;
@@ -332,11 +332,11 @@ class ScenariosTest {
         run(120);
         cluster.process(1).store.isCutOff = true;
         database.restore(database.snapshot(Duration.ofSeconds(160)));
-        long version = operator.head(partition).version();
+        long version = operator.summary(partition).version();
 
         run(120);
 
-        assertThat(operator.head(partition).version()).isEqualTo(version);
+        assertThat(operator.summary(partition).version()).isEqualTo(version);
         assertThat(cluster.process(2).plugin.isReady(partition.id)).isTrue();
         cluster.process(1).store.isCutOff = false;
         cluster.isProducing = true;
@@ -444,12 +444,12 @@ class ScenariosTest {
     void anotherHistoryReachesTheSameVersion() {
         Partition single = createTopicWithOneReplica(1);
         run(120);
-        long cachedVersion = operator.head(single).version();
+        long cachedVersion = operator.summary(single).version();
 
         database.restore(database.snapshot(Duration.ofSeconds(40)));
-        assertThat(operator.head(single).version()).isLessThan(cachedVersion);
-        while (operator.head(single).version() < cachedVersion) {
-            database.commitNothing(single.key(), operator.head(single));
+        assertThat(operator.summary(single).version()).isLessThan(cachedVersion);
+        while (operator.summary(single).version() < cachedVersion) {
+            database.commitNothing(single.key(), operator.summary(single));
         }
 
         assertTiering(single);
@@ -527,7 +527,7 @@ class ScenariosTest {
 
     @Test
     @DisplayName("Brokers that were down while a deleted topic's head was removed neither miss it nor write it again")
-    void theHeadOfADeletedTopicIsRemoved() {
+    void theSummaryOfADeletedTopicIsRemoved() {
         Partition deleted = ledBy(1);
         // The journal of broker 2 keeps the uploads, and that of broker 1 the deletion.
         cluster.kill(cluster.process(2));
@@ -535,16 +535,16 @@ class ScenariosTest {
         run(5);
         cluster.kill(cluster.process(1));
         database.purgeDeletedRows();
-        long version = operator.head(deleted).version();
+        long version = operator.summary(deleted).version();
         boolean isRemoved = database.primary()
-                .write(loop.nanoTime(), store -> store.administration().removeHead(deleted.key(), version));
+                .write(loop.nanoTime(), store -> store.administration().removeSummary(deleted.key(), version));
         assertThat(isRemoved).isTrue();
 
         startAgain(1);
         startAgain(2);
         run(90);
 
-        assertThat(operator.head(deleted)).isEqualTo(PartitionHead.NEW);
+        assertThat(operator.summary(deleted)).isEqualTo(PartitionSummary.NEW);
         assertThat(operator.quarantinesOf(deleted)).isEmpty();
         assertAllTiering();
     }
@@ -577,7 +577,7 @@ class ScenariosTest {
         startAgain(1);
         run(20);
 
-        assertThat(operator.head(partition).highestOffsets()).isEmpty();
+        assertThat(operator.summary(partition).highestOffsets()).isEmpty();
         assertThat(operator.rows(partition))
                 .hasSameSizeAs(marked)
                 .allMatch(row -> row.state() == SegmentState.DELETE_SEGMENT_STARTED);
@@ -587,7 +587,7 @@ class ScenariosTest {
     private List<UUID> turnTieringOffAndDieAfterTheMark(Partition partition) {
         cluster.turnTieringOff(partition);
         cluster.process(1).runWriters();
-        assertThat(DeletionMark.isOn(operator.head(partition))).isTrue();
+        assertThat(DeletionMark.isOn(operator.summary(partition))).isTrue();
 
         cluster.kill(cluster.process(1));
         partition.bucket.clear();

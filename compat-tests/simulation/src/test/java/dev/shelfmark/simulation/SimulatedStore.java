@@ -3,8 +3,8 @@ package dev.shelfmark.simulation;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
@@ -98,7 +98,7 @@ final class SimulatedStore implements CatalogueStore {
     }
 
     @Override
-    public PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
+    public PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
         return connect().store.read(key, selection, segments);
     }
 

@@ -46,7 +46,7 @@ final class CoordinationItems {
                 .with("mark", Item.nested().with("number", status.beat()))
                 .with(
                         "closure",
-                        status.closedBecause().map(CoordinationItems::encode).orElse(null))
+                        status.pausedBecause().map(CoordinationItems::encode).orElse(null))
                 .with(
                         "quarantine",
                         Item.nested()

@@ -1,6 +1,6 @@
 package dev.shelfmark.dynamodb.items;
 
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionSummary;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -10,7 +10,7 @@ import java.util.TreeMap;
  * Highest offsets by leader epoch, in one item for every 64 epochs. Such an item usually stays below the 1 KB that
  * DynamoDB bills at least. If a commit raises epochs in more items than fit into its transaction, it writes them to one
  * item of its own. Readers take the highest value that they find for an epoch. So a
- * {@linkplain PartitionHead#WITHDRAWN withdrawal} has no effect on an epoch that is in several items.
+ * {@linkplain PartitionSummary#WITHDRAWN withdrawal} has no effect on an epoch that is in several items.
  *
  * <pre>
  * pk        "partition#lkc-1/AAAAAAAAAAAAAAAAAAAAAQ-7"
@@ -55,7 +55,7 @@ public final class HighestItem {
      * Merges an epoch's known offset with a value that was read later: a withdrawal wins, otherwise the higher offset.
      */
     public static long afterChange(long known, long changed) {
-        return changed == PartitionHead.WITHDRAWN ? changed : Math.max(known, changed);
+        return changed == PartitionSummary.WITHDRAWN ? changed : Math.max(known, changed);
     }
 
     /** Merges the epochs of an item into the highest offsets that are known. */

@@ -29,7 +29,7 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
  * import#<cluster id>                  CLAIM                    who imports, and until when
  * import#<cluster id>                  CHECKPOINT#<source>      how far a source was imported
  * import#<cluster id>                  PROGRESS#<source>#...    how far a partition was, beyond the checkpoint
- * partition#<cluster id>/<topic id>-7  HEAD                     PartitionHead and the last commit's extent
+ * partition#<cluster id>/<topic id>-7  HEAD                     PartitionSummary and the last commit's extent
  * partition#<cluster id>/<topic id>-7  HIGHEST#<epoch / 64>     highest offsets of 64 epochs, an attribute each
  * partition#<cluster id>/<topic id>-7  HIGHEST#at-<version>     the same, of a commit that raised very many epochs
  * partition#<cluster id>/<topic id>-7  HIGHEST#removed          the last version in which an import removed records
@@ -85,7 +85,7 @@ public final class ItemKeys {
     public static final String CLUSTERS = "clusters";
     public static final String CLAIM = "CLAIM";
     public static final String CHECKPOINT_PREFIX = "CHECKPOINT#";
-    public static final String HEAD = "HEAD";
+    public static final String SUMMARY = "HEAD";
     static final String HIGHEST_PREFIX = "HIGHEST#";
     /** Contains no epoch. It sorts among the highest offsets, so that every read of them or of the changes finds it. */
     public static final String REMOVED = HIGHEST_PREFIX + "removed";

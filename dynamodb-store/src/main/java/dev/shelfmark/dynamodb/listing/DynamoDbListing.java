@@ -3,23 +3,23 @@ package dev.shelfmark.dynamodb.listing;
 import dev.shelfmark.dynamodb.cluster.ClusterTable;
 import dev.shelfmark.dynamodb.connection.Call;
 import dev.shelfmark.dynamodb.connection.DynamoDbTable;
-import dev.shelfmark.dynamodb.items.HeadItem;
 import dev.shelfmark.dynamodb.items.HistoryItem;
 import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.dynamodb.items.ItemKeys.Index;
 import dev.shelfmark.dynamodb.items.Query;
 import dev.shelfmark.dynamodb.items.SegmentItem;
+import dev.shelfmark.dynamodb.items.SummaryItem;
 import dev.shelfmark.dynamodb.schema.TableSchema;
 import dev.shelfmark.store.CatalogueStore;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.Prefetched;
 import dev.shelfmark.store.admin.Prefetched.Scope;
 import dev.shelfmark.store.admin.RecordedChange;
@@ -48,7 +48,7 @@ public final class DynamoDbListing implements CatalogueListing {
      * A new partition's registry item and its summary are written in one transaction, and appear within
      * milliseconds of each other. So a missing summary is read again.
      */
-    private static final int READS_OF_HEADS = 4;
+    private static final int READS_OF_SUMMARIES = 4;
 
     private final CatalogueStore store;
     private final DynamoDbTable table;
@@ -71,55 +71,59 @@ public final class DynamoDbListing implements CatalogueListing {
     }
 
     @Override
-    public Page<PartitionSummary> partitions(String clusterId, @Nullable String after, int limit) {
+    public Page<ListedPartition> partitions(String clusterId, @Nullable String after, int limit) {
         String registry = ItemKeys.registry(ItemKeys.cluster(clusterId));
         Call call = table.reading("list.partitions", "listing of the partitions of cluster " + clusterId);
         Query query = page(registry, after, limit);
-        List<Listed<PartitionSummary>> summaries = new ArrayList<>();
+        List<Listed<ListedPartition>> listed = new ArrayList<>();
         List<PartitionKey> keys = new ArrayList<>();
         for (Item item : call.page(query)) {
             try {
                 keys.add(ItemKeys.registered(clusterId, item.sortKey()));
             } catch (IllegalArgumentException e) {
                 String advice = "; Shelfmark did not write this item of " + registry + ", so delete it yourself";
-                summaries.add(new Unreadable<>("item " + item.sortKey(), e.getMessage() + advice));
+                listed.add(new Unreadable<>("item " + item.sortKey(), e.getMessage() + advice));
             }
         }
-        Map<String, Item> heads = headItems(call, keys);
+        Map<String, Item> summaries = summaryItems(call, keys);
         for (PartitionKey key : keys) {
-            Item head = heads.get(ItemKeys.partition(key));
+            Item summary = summaries.get(ItemKeys.partition(key));
             // A summary that was removed since the registry was read is not a lost one.
-            if (head != null || call.get(registry, ItemKeys.registered(key)).isPresent()) {
-                summaries.add(summary(key, head));
+            if (summary != null || call.get(registry, ItemKeys.registered(key)).isPresent()) {
+                listed.add(listedPartition(key, summary));
             }
         }
-        return new Page<>(summaries, query.next(ItemKeys.SK));
+        return new Page<>(listed, query.next(ItemKeys.SK));
     }
 
-    /** Returns the summaries that exist, by their partition key. */
-    private Map<String, Item> headItems(Call call, List<PartitionKey> partitions) {
-        Map<String, Item> heads = new HashMap<>();
+    /** Returns the listed that exist, by their partition key. */
+    private Map<String, Item> summaryItems(Call call, List<PartitionKey> partitions) {
+        Map<String, Item> summaries = new HashMap<>();
         int reads = 0;
         do {
             List<Map<String, AttributeValue>> missing = partitions.stream()
                     .map(ItemKeys::partition)
-                    .filter(pk -> !heads.containsKey(pk))
-                    .map(pk -> ItemKeys.of(pk, ItemKeys.HEAD))
+                    .filter(pk -> !summaries.containsKey(pk))
+                    .map(pk -> ItemKeys.of(pk, ItemKeys.SUMMARY))
                     .toList();
-            call.batch(missing).forEach(item -> heads.put(item.text(ItemKeys.PK), item));
+            call.batch(missing).forEach(item -> summaries.put(item.text(ItemKeys.PK), item));
             reads++;
-        } while (heads.size() < partitions.size() && reads < READS_OF_HEADS && table.pause(call.deadline(), reads + 1));
-        return heads;
+        } while (summaries.size() < partitions.size()
+                && reads < READS_OF_SUMMARIES
+                && table.pause(call.deadline(), reads + 1));
+        return summaries;
     }
 
-    private static Listed<PartitionSummary> summary(PartitionKey key, @Nullable Item head) {
+    private static Listed<ListedPartition> listedPartition(PartitionKey key, @Nullable Item summary) {
         String id = TextualId.of(key.topicId()) + "-" + key.partition();
-        if (head == null) {
+        if (summary == null) {
             return new Unreadable<>(id, "it is registered, but has no partition summary");
         }
 
         return listed(
-                id, head, item -> PartitionSummary.of(key, HeadItem.parse(item).head()));
+                id,
+                summary,
+                item -> ListedPartition.of(key, SummaryItem.parse(item).summary()));
     }
 
     @Override
@@ -155,7 +159,7 @@ public final class DynamoDbListing implements CatalogueListing {
             return new Prefetched(live, deleted, null);
         }
         try {
-            return new Prefetched(live, deleted, head(key));
+            return new Prefetched(live, deleted, summary(key));
         } catch (StoreException.Corrupt | StoreException.PartialCommit reportedWhenReadAlone) {
             return new Prefetched(live, deleted, null);
         }
@@ -220,7 +224,7 @@ public final class DynamoDbListing implements CatalogueListing {
     }
 
     @Override
-    public PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
+    public PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
         return store.read(key, selection, segments);
     }
 

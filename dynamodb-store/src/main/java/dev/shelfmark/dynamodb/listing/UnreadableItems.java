@@ -2,16 +2,16 @@ package dev.shelfmark.dynamodb.listing;
 
 import dev.shelfmark.dynamodb.connection.Call;
 import dev.shelfmark.dynamodb.connection.DynamoDbTable;
-import dev.shelfmark.dynamodb.items.HeadItem;
 import dev.shelfmark.dynamodb.items.HighestItem;
 import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.dynamodb.items.Query;
 import dev.shelfmark.dynamodb.items.SegmentItem;
+import dev.shelfmark.dynamodb.items.SummaryItem;
 import dev.shelfmark.dynamodb.items.Write;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.StoreException;
 import java.util.List;
 import java.util.Optional;
@@ -41,15 +41,15 @@ public record UnreadableItems(DynamoDbTable table, PartitionKey key) {
         } while (query.hasMore());
 
         Optional<Item> registered = reading().get(ItemKeys.registry(key.clusterId()), ItemKeys.registered(key));
-        if (registered.isPresent() && reading().get(partition, ItemKeys.HEAD).isEmpty()) {
+        if (registered.isPresent() && reading().get(partition, ItemKeys.SUMMARY).isEmpty()) {
             // The name is needed to ask the brokers whether the topic still exists.
             String topic = registered
                     .map(item -> item.attributes().get(ItemKeys.FIRST_TOPIC_NAME))
                     .map(AttributeValue::s)
                     .orElse("");
-            PartitionHead blank = new PartitionHead(newest, topic, 0, 0, PartitionDeletion.NONE, new TreeMap<>());
-            Item head = new HeadItem(blank, "", newest, 0, 0, Set.of()).toItem(partition);
-            changing().transaction(Write.put(head).ifAbsent());
+            PartitionSummary blank = new PartitionSummary(newest, topic, 0, 0, PartitionDeletion.NONE, new TreeMap<>());
+            Item summary = new SummaryItem(blank, "", newest, 0, 0, Set.of()).toItem(partition);
+            changing().transaction(Write.put(summary).ifAbsent());
         }
     }
 
@@ -57,8 +57,8 @@ public record UnreadableItems(DynamoDbTable table, PartitionKey key) {
     private static long version(Item item) {
         if (SegmentItem.is(item)) {
             return SegmentItem.parse(item).version();
-        } else if (item.sortKey().equals(ItemKeys.HEAD)) {
-            return HeadItem.parse(item).version();
+        } else if (item.sortKey().equals(ItemKeys.SUMMARY)) {
+            return SummaryItem.parse(item).version();
         } else if (HighestItem.is(item) || item.has(ItemKeys.VERSION)) {
             HighestItem.mergeInto(new TreeMap<>(), item);
             return item.number(ItemKeys.VERSION);

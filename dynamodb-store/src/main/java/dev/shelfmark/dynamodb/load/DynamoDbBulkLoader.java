@@ -158,7 +158,7 @@ public final class DynamoDbBulkLoader implements BulkLoader {
          * first load always fits.
          */
         boolean add(PartitionLoad load) {
-            var commit = new PartitionCommit(load.expectedVersion(), load.head(), load.written(), List.of());
+            var commit = new PartitionCommit(load.expectedVersion(), load.summary(), load.written(), List.of());
             int room = Call.MAX_ACTIONS - OWN_ACTIONS - 1;
             List<Write> own = writer.writes(load.key(), commit, load.removed(), commitId, room);
             own.add(ledger.put(load));
@@ -188,7 +188,7 @@ public final class DynamoDbBulkLoader implements BulkLoader {
         private LoadResult evaluate(ConditionFailedException refusal) {
             for (Map.Entry<Integer, PartitionLoad> action : loads.entrySet()) {
                 PartitionLoad load = action.getValue();
-                if (PartitionWriter.appliedBefore(refusal, action.getKey(), load.key(), load.head(), commitId)) {
+                if (PartitionWriter.appliedBefore(refusal, action.getKey(), load.key(), load.summary(), commitId)) {
                     return LoadResult.LOADED;
                 }
             }
@@ -198,7 +198,7 @@ public final class DynamoDbBulkLoader implements BulkLoader {
 
     /** Estimates the size of the attributes that have no fixed one, as for {@link #maxBytesPerLoad}. */
     private static long variableBytes(PartitionCommit commit) {
-        long bytes = (long) EPOCH_BYTES * commit.head().storedOffsets().size();
+        long bytes = (long) EPOCH_BYTES * commit.summary().storedOffsets().size();
         for (SegmentRecord segment : commit.segments()) {
             CustomMetadata custom = segment.customMetadata();
             bytes += (long) EPOCH_BYTES * segment.leaderEpochs().size() + (custom == null ? 0 : custom.bytes().length);

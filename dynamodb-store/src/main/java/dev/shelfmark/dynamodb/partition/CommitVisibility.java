@@ -1,10 +1,10 @@
 package dev.shelfmark.dynamodb.partition;
 
-import dev.shelfmark.dynamodb.items.HeadItem;
 import dev.shelfmark.dynamodb.items.HighestItem;
 import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.dynamodb.items.SegmentItem;
+import dev.shelfmark.dynamodb.items.SummaryItem;
 import dev.shelfmark.store.SegmentRecord;
 import java.util.HashSet;
 import java.util.NavigableMap;
@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  */
 final class CommitVisibility {
 
-    private final HeadItem head;
+    private final SummaryItem summary;
     private final Consumer<SegmentRecord> segments;
     private final NavigableMap<Integer, Long> raised = new TreeMap<>();
     private final Set<UUID> deleted = new HashSet<>();
@@ -36,15 +36,15 @@ final class CommitVisibility {
      *
      * @param segments receives each segment as it is read
      */
-    CommitVisibility(HeadItem head, Consumer<SegmentRecord> segments) {
-        this.head = head;
+    CommitVisibility(SummaryItem summary, Consumer<SegmentRecord> segments) {
+        this.summary = summary;
         this.segments = segments;
     }
 
     void add(Item item) {
         long version = item.number(ItemKeys.VERSION);
-        later |= version > head.version();
-        boolean ofLastCommit = version > head.from();
+        later |= version > summary.version();
+        boolean ofLastCommit = version > summary.from();
         if (SegmentItem.is(item)) {
             SegmentRecord segment = SegmentItem.parse(item);
             if (ofLastCommit) {
@@ -64,7 +64,7 @@ final class CommitVisibility {
 
     /** The version of the summary. */
     long version() {
-        return head.version();
+        return summary.version();
     }
 
     NavigableMap<Integer, Long> raised() {
@@ -77,12 +77,12 @@ final class CommitVisibility {
     }
 
     boolean countsAgree() {
-        return !later && live.size() == head.live() && highest.size() == head.highest();
+        return !later && live.size() == summary.live() && highest.size() == summary.highest();
     }
 
     /** The segments deleted by the last commit that were not among the changes. */
     Set<UUID> unseenDeletions() {
-        Set<UUID> unseen = new HashSet<>(head.deleted());
+        Set<UUID> unseen = new HashSet<>(summary.deleted());
         unseen.removeAll(deleted);
         return unseen;
     }

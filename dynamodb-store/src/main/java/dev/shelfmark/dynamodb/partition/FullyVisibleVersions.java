@@ -1,6 +1,6 @@
 package dev.shelfmark.dynamodb.partition;
 
-import dev.shelfmark.dynamodb.items.HeadItem;
+import dev.shelfmark.dynamodb.items.SummaryItem;
 import dev.shelfmark.store.PartitionKey;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -29,9 +29,9 @@ public final class FullyVisibleVersions {
     }
 
     /** Returns the summary, without the extent of its commit if that is known to be fully visible. */
-    synchronized HeadItem withoutVisibleExtent(PartitionKey key, HeadItem head) {
+    synchronized SummaryItem withoutVisibleExtent(PartitionKey key, SummaryItem summary) {
         Long version = versions.get(key);
-        return version != null && version == head.version() ? head.withoutExtent() : head;
+        return version != null && version == summary.version() ? summary.withoutExtent() : summary;
     }
 
     /** Forgets all versions, because the table may have been replaced by another one. */

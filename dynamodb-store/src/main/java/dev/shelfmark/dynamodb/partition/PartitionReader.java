@@ -2,16 +2,16 @@ package dev.shelfmark.dynamodb.partition;
 
 import dev.shelfmark.dynamodb.connection.Call;
 import dev.shelfmark.dynamodb.connection.DynamoDbTable;
-import dev.shelfmark.dynamodb.items.HeadItem;
 import dev.shelfmark.dynamodb.items.HighestItem;
 import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.dynamodb.items.ItemKeys.Index;
 import dev.shelfmark.dynamodb.items.Query;
 import dev.shelfmark.dynamodb.items.SegmentItem;
+import dev.shelfmark.dynamodb.items.SummaryItem;
 import dev.shelfmark.retry.Deadline;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
@@ -68,40 +68,40 @@ public final class PartitionReader {
     }
 
     /** Passes on the selected segments, and returns the partition's summary. */
-    public PartitionHead read(Selection selection, Consumer<SegmentRecord> segments) {
+    public PartitionSummary read(Selection selection, Consumer<SegmentRecord> segments) {
         if (selection instanceof Selection.ChangedSince changed) {
             return readChangedSince(changed.version(), segments);
         } else if (selection instanceof Selection.All) {
             return readAll(segments);
-        } else if (selection instanceof Selection.HeadOnly) {
-            return readHeadOnly();
+        } else if (selection instanceof Selection.SummaryOnly) {
+            return readSummaryOnly();
         } else if (selection instanceof Selection.ById byId && byId.segmentIds().isEmpty()) {
-            return fullyVisibleHead();
+            return fullyVisibleSummary();
         } else if (selection instanceof Selection.ById byId) {
             return readSelection(selection, unused -> byId(byId.segmentIds()), segments);
         } else if (selection instanceof Selection.Holding holding) {
-            return readSelection(selection, head -> holding(head, holding), segments);
+            return readSelection(selection, summary -> holding(summary, holding), segments);
         } else if (selection instanceof Selection.Overlapping range) {
             return readSelection(
                     selection,
-                    head -> overlapping(head, Index.FINISHED, range.firstOffset(), range.lastOffset()),
+                    summary -> overlapping(summary, Index.FINISHED, range.firstOffset(), range.lastOffset()),
                     segments);
         } else if (selection instanceof Selection.WithTxnIndex page) {
-            return readSelection(selection, head -> withTxnIndex(head, page), segments);
+            return readSelection(selection, summary -> withTxnIndex(summary, page), segments);
         }
         throw new IllegalArgumentException("unknown selection " + selection);
     }
 
-    private PartitionHead readChangedSince(long version, Consumer<SegmentRecord> segments) {
-        HeadItem head = readHead();
-        if (head.version() <= version) {
-            return head.head();
+    private PartitionSummary readChangedSince(long version, Consumer<SegmentRecord> segments) {
+        SummaryItem summary = readSummary();
+        if (summary.version() <= version) {
+            return summary.summary();
         }
-        long since = Math.min(version, head.from());
+        long since = Math.min(version, summary.from());
         Set<UUID> staleSegments = new HashSet<>();
-        Consumer<SegmentRecord> noted = trackingDeleted(head.deleted(), staleSegments, segments);
+        Consumer<SegmentRecord> noted = trackingDeleted(summary.deleted(), staleSegments, segments);
         return followChanges(
-                head,
+                summary,
                 since,
                 new TreeMap<>(),
                 segment -> {
@@ -112,25 +112,25 @@ public final class PartitionReader {
                 staleSegments);
     }
 
-    private PartitionHead readAll(Consumer<SegmentRecord> segments) {
-        HeadAndHighest start = readHeadAndHighest();
-        if (start.head().version() == 0) {
+    private PartitionSummary readAll(Consumer<SegmentRecord> segments) {
+        SummaryAndHighest start = readSummaryAndHighest();
+        if (start.summary().version() == 0) {
             // Highest offsets that have outlived their summary tell the caller that the partition is not new.
-            return start.head().toHead(start.highest());
+            return start.summary().toSummary(start.highest());
         }
         Set<UUID> staleSegments = new HashSet<>();
-        Consumer<SegmentRecord> noted = trackingDeleted(start.head().deleted(), staleSegments, segments);
+        Consumer<SegmentRecord> noted = trackingDeleted(start.summary().deleted(), staleSegments, segments);
         Query live = new Query(partition).index(Index.LIVE);
         call("read.all").query(live, item -> noted.accept(SegmentItem.parse(item)));
-        return followChanges(start.head(), start.head().from(), start.highest(), noted, staleSegments);
+        return followChanges(start.summary(), start.summary().from(), start.highest(), noted, staleSegments);
     }
 
-    private PartitionHead readHeadOnly() {
+    private PartitionSummary readSummaryOnly() {
         for (int reads = 0; reads < MAX_READS; reads++) {
             pauseBeforeNext(reads);
-            HeadAndHighest seen = readHeadAndHighest();
+            SummaryAndHighest seen = readSummaryAndHighest();
             if (seen.fullyVisible()) {
-                return seen.head().toHead(seen.highest());
+                return seen.summary().toSummary(seen.highest());
             }
         }
         throw stillBeingApplied();
@@ -140,22 +140,23 @@ public final class PartitionReader {
      * Reads a summary whose commit is fully visible. A later commit proves that too, so the read also succeeds on a
      * partition that commits without a pause.
      */
-    private PartitionHead fullyVisibleHead() {
-        HeadAndHighest seen = readHeadAndHighest();
-        if (seen.head().version() == 0) {
-            return seen.head().toHead(seen.highest());
+    private PartitionSummary fullyVisibleSummary() {
+        SummaryAndHighest seen = readSummaryAndHighest();
+        if (seen.summary().version() == 0) {
+            return seen.summary().toSummary(seen.highest());
         }
         for (int reads = 1; reads <= MAX_READS; reads++) {
-            CommitVisibility changes = readChanges(seen.head(), seen.head().from(), unused -> {});
+            CommitVisibility changes =
+                    readChanges(seen.summary(), seen.summary().from(), unused -> {});
             if (isFullyVisible(changes)) {
                 NavigableMap<Integer, Long> highest = seen.highest();
                 changes.raised().forEach((epoch, offset) -> highest.merge(epoch, offset, HighestItem::afterChange));
-                return seen.head().toHead(highest);
+                return seen.summary().toSummary(highest);
             }
             pauseBeforeNext(reads);
-            HeadAndHighest next = readHeadAndHighest();
-            if (seen.fullyVisible() && next.head().version() > seen.head().version()) {
-                return seen.head().toHead(seen.highest());
+            SummaryAndHighest next = readSummaryAndHighest();
+            if (seen.fullyVisible() && next.summary().version() > seen.summary().version()) {
+                return seen.summary().toSummary(seen.highest());
             }
             seen = next;
         }
@@ -178,19 +179,19 @@ public final class PartitionReader {
      *
      * @param staleSegments the segments that were passed on although the commit of {@code start} deleted them
      */
-    private PartitionHead followChanges(
-            HeadItem start,
+    private PartitionSummary followChanges(
+            SummaryItem start,
             long since,
             NavigableMap<Integer, Long> highest,
             Consumer<SegmentRecord> segments,
             Set<UUID> staleSegments) {
-        HeadItem head = start;
+        SummaryItem summary = start;
         for (int reads = 0; reads < MAX_READS; reads++) {
             if (reads > 0) {
                 pauseBeforeNext(reads);
-                head = readHead();
+                summary = readSummary();
             }
-            CommitVisibility changes = readChanges(head, since, segments);
+            CommitVisibility changes = readChanges(summary, since, segments);
             changes.raised().forEach((epoch, offset) -> highest.merge(epoch, offset, HighestItem::afterChange));
             if (isFullyVisible(changes)) {
                 Set<UUID> gone = changes.unseenDeletions();
@@ -199,30 +200,32 @@ public final class PartitionReader {
                         || (ofStart ? gone.stream().anyMatch(staleSegments::contains) : !gone.isEmpty())) {
                     throw removedMeanwhile();
                 }
-                return head.toHead(highest);
+                return summary.toSummary(highest);
             }
         }
         throw stillBeingApplied();
     }
 
     /** Reads the summary and a small selection again until nothing changed in between. */
-    private PartitionHead readSelection(
-            Selection selection, Function<HeadItem, List<Item>> select, Consumer<SegmentRecord> segments) {
+    private PartitionSummary readSelection(
+            Selection selection, Function<SummaryItem, List<Item>> select, Consumer<SegmentRecord> segments) {
         for (int reads = 0; reads < MAX_READS; reads++) {
             pauseBeforeNext(reads);
-            HeadAndHighest start = readHeadAndHighest();
-            if (start.head().version() == 0) {
-                return start.head().toHead(start.highest());
+            SummaryAndHighest start = readSummaryAndHighest();
+            if (start.summary().version() == 0) {
+                return start.summary().toSummary(start.highest());
             }
-            List<SegmentRecord> selected =
-                    select.apply(start.head()).stream().map(SegmentItem::parse).toList();
+            List<SegmentRecord> selected = select.apply(start.summary()).stream()
+                    .map(SegmentItem::parse)
+                    .toList();
             List<SegmentRecord> committed = new ArrayList<>();
-            CommitVisibility changes = readChanges(start.head(), start.head().from(), committed::add);
+            CommitVisibility changes =
+                    readChanges(start.summary(), start.summary().from(), committed::add);
             if (isFullyVisible(changes) && reflects(selection, selected, committed, changes.unseenDeletions())) {
                 changes.raised()
                         .forEach((epoch, offset) -> start.highest().merge(epoch, offset, HighestItem::afterChange));
                 selected.forEach(segments);
-                return start.head().toHead(start.highest());
+                return start.summary().toSummary(start.highest());
             }
         }
         throw stillBeingApplied();
@@ -273,16 +276,17 @@ public final class PartitionReader {
                         .toList());
     }
 
-    private List<Item> holding(HeadItem head, Selection.Holding selection) {
+    private List<Item> holding(SummaryItem summary, Selection.Holding selection) {
         Index index = selection.finishedOnly() ? Index.FINISHED : Index.LIVE;
-        return overlapping(head, index, selection.offset(), selection.offset());
+        return overlapping(summary, index, selection.offset(), selection.offset());
     }
 
-    private List<Item> overlapping(HeadItem head, Index index, long firstOffset, long lastOffset) {
+    private List<Item> overlapping(SummaryItem summary, Index index, long firstOffset, long lastOffset) {
         if (lastOffset < 0) {
             return List.of();
         }
-        String first = ItemKeys.before(Math.max(0, firstOffset) - head.head().maxOffsetSpan());
+        String first =
+                ItemKeys.before(Math.max(0, firstOffset) - summary.summary().maxOffsetSpan());
         Query query = new Query(partition)
                 .index(index)
                 .where("#" + index.sortKey + " BETWEEN ? AND ?", first, ItemKeys.after(lastOffset))
@@ -290,8 +294,8 @@ public final class PartitionReader {
         return call("read.holding").list(query);
     }
 
-    private List<Item> withTxnIndex(HeadItem head, Selection.WithTxnIndex page) {
-        String first = ItemKeys.before(page.offset() - head.head().maxOffsetSpan());
+    private List<Item> withTxnIndex(SummaryItem summary, Selection.WithTxnIndex page) {
+        String first = ItemKeys.before(page.offset() - summary.summary().maxOffsetSpan());
         String after = page.after() == null
                 ? first
                 : ItemKeys.position(page.after().startOffset(), page.after().segmentId());
@@ -302,24 +306,24 @@ public final class PartitionReader {
         return call("read.txn-index").first(page.limit(), query);
     }
 
-    private HeadItem readHead() {
+    private SummaryItem readSummary() {
         return call("read.head")
-                .get(partition, ItemKeys.HEAD)
-                .map(item -> known.withoutVisibleExtent(key, HeadItem.parse(item)))
-                .orElse(HeadItem.NEW);
+                .get(partition, ItemKeys.SUMMARY)
+                .map(item -> known.withoutVisibleExtent(key, SummaryItem.parse(item)))
+                .orElse(SummaryItem.NEW);
     }
 
     /**
      * A summary and all highest offsets. They were read by one query, which does not mean at one version.
      *
-     * @param head the summary; {@link HeadItem#NEW} if there is none
+     * @param summary the summary; {@link SummaryItem#NEW} if there is none
      * @param highest the highest offsets by epoch, in a map that may be changed
      * @param fullyVisible whether the highest offsets are those at the summary's version
      */
-    private record HeadAndHighest(HeadItem head, NavigableMap<Integer, Long> highest, boolean fullyVisible) {}
+    private record SummaryAndHighest(SummaryItem summary, NavigableMap<Integer, Long> highest, boolean fullyVisible) {}
 
-    private HeadAndHighest readHeadAndHighest() {
-        HeadItem head = HeadItem.NEW;
+    private SummaryAndHighest readSummaryAndHighest() {
+        SummaryItem summary = SummaryItem.NEW;
         NavigableMap<Integer, Long> highest = new TreeMap<>();
         int ofLastCommit = 0;
         boolean later = false;
@@ -327,20 +331,20 @@ public final class PartitionReader {
         for (Item item : call("read.head").list(new Query(partition).where("sk < ?", ItemKeys.SEGMENT_PREFIX))) {
             if (HighestItem.is(item)) {
                 long version = item.number(ItemKeys.VERSION);
-                later |= version > head.version();
-                if (version > head.from()) {
+                later |= version > summary.version();
+                if (version > summary.from()) {
                     ofLastCommit++;
                 }
                 HighestItem.mergeInto(highest, item);
-            } else if (item.sortKey().equals(ItemKeys.HEAD)) {
-                head = known.withoutVisibleExtent(key, HeadItem.parse(item));
+            } else if (item.sortKey().equals(ItemKeys.SUMMARY)) {
+                summary = known.withoutVisibleExtent(key, SummaryItem.parse(item));
             }
         }
-        return new HeadAndHighest(head, highest, !later && ofLastCommit == head.highest());
+        return new SummaryAndHighest(summary, highest, !later && ofLastCommit == summary.highest());
     }
 
-    private CommitVisibility readChanges(HeadItem head, long since, Consumer<SegmentRecord> segments) {
-        CommitVisibility changes = new CommitVisibility(head, segments);
+    private CommitVisibility readChanges(SummaryItem summary, long since, Consumer<SegmentRecord> segments) {
+        CommitVisibility changes = new CommitVisibility(summary, segments);
         Query query = new Query(partition).index(Index.CHANGES).where("#version > ?", since);
         call("read.changes").query(query, changes::add);
         return changes;

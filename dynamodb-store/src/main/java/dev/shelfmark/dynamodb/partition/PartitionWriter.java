@@ -3,18 +3,18 @@ package dev.shelfmark.dynamodb.partition;
 import dev.shelfmark.dynamodb.connection.Call;
 import dev.shelfmark.dynamodb.connection.ConditionFailedException;
 import dev.shelfmark.dynamodb.connection.DynamoDbTable;
-import dev.shelfmark.dynamodb.items.HeadItem;
 import dev.shelfmark.dynamodb.items.HighestItem;
 import dev.shelfmark.dynamodb.items.HistoryItem;
 import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.dynamodb.items.SegmentItem;
+import dev.shelfmark.dynamodb.items.SummaryItem;
 import dev.shelfmark.dynamodb.items.Write;
 import dev.shelfmark.store.CommitId;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.StoreException;
@@ -53,7 +53,7 @@ public final class PartitionWriter {
         List<Write> writes = writes(key, commit, Set.of(), commitId, Call.MAX_ACTIONS);
         Optional<ConditionFailedException> refusal =
                 table.changing("commit", "commit to " + key).transaction(commitId, writes);
-        if (refusal.isEmpty() || appliedBefore(refusal.get(), 0, key, commit.head(), commitId)) {
+        if (refusal.isEmpty() || appliedBefore(refusal.get(), 0, key, commit.summary(), commitId)) {
             return new CommitResult.Committed();
         }
         if (!refusal.get().failed(0) && refusal.get().mayBeApplied()) {
@@ -78,8 +78,8 @@ public final class PartitionWriter {
      * @param action the action that was to put the summary {@code next}
      */
     public static boolean appliedBefore(
-            ConditionFailedException refusal, int action, PartitionKey key, PartitionHead next, String commitId) {
-        HeadItem found = refusal.found(action).map(HeadItem::parse).orElse(HeadItem.NEW);
+            ConditionFailedException refusal, int action, PartitionKey key, PartitionSummary next, String commitId) {
+        SummaryItem found = refusal.found(action).map(SummaryItem::parse).orElse(SummaryItem.NEW);
         boolean ours = found.lastCommit().equals(commitId);
         if (!ours && refusal.mayBeApplied() && found.version() >= next.version()) {
             throw movedOn(key, refusal);
@@ -107,12 +107,12 @@ public final class PartitionWriter {
         boolean first = commit.expectedVersion() == 0;
         Set<UUID> unseen = commit.newSegments();
         String partition = ItemKeys.partition(key);
-        long version = commit.head().version();
+        long version = commit.summary().version();
         List<Write> writes = new ArrayList<>();
         if (first) {
             Item registered = Item.of(ItemKeys.registry(key.clusterId()), ItemKeys.registered(key));
             writes.add(Write.put(
-                    registered.with(ItemKeys.FIRST_TOPIC_NAME, commit.head().topicName())));
+                    registered.with(ItemKeys.FIRST_TOPIC_NAME, commit.summary().topicName())));
         }
         if (retention.keepsHistory() && !commit.changes().isEmpty()) {
             long expiresAt = expiry(retention.history());
@@ -129,20 +129,20 @@ public final class PartitionWriter {
             writes.add(Write.put(Item.of(partition, ItemKeys.REMOVED).with(ItemKeys.VERSION, version)));
         }
         Map<String, NavigableMap<Integer, Long>> highest =
-                HighestItem.group(commit.head().storedOffsets(), version, maxActions - writes.size() - 1);
+                HighestItem.group(commit.summary().storedOffsets(), version, maxActions - writes.size() - 1);
         highest.forEach((sortKey, raised) -> writes.add(HighestItem.write(partition, sortKey, version, raised)));
 
-        HeadItem next = HeadItem.after(commit, removed, commitId, highest.size() + marks);
-        Write head = Write.put(next.toItem(partition));
-        writes.add(0, first ? head.ifAbsent() : onlyAt(commit.expected(), head));
+        SummaryItem next = SummaryItem.after(commit, removed, commitId, highest.size() + marks);
+        Write summary = Write.put(next.toItem(partition));
+        writes.add(0, first ? summary.ifAbsent() : onlyAt(commit.expected(), summary));
         return writes;
     }
 
-    private static Write onlyAt(CommitId expected, Write head) {
+    private static Write onlyAt(CommitId expected, Write summary) {
         if (expected.stamp() == CommitId.NO_STAMP) {
-            return head.onlyIf("#currentVersion = ?", expected.version());
+            return summary.onlyIf("#currentVersion = ?", expected.version());
         }
-        return head.onlyIf(
+        return summary.onlyIf(
                 "#currentVersion = ? AND (attribute_not_exists(#stamp) OR #stamp = ?)",
                 expected.version(),
                 expected.stamp());

@@ -84,7 +84,7 @@ public final class ClusterDao {
      * Deletes a partition without segments. A concurrent commit changes the version, which {@code for update} checks
      * again after waiting.
      */
-    private static final String REMOVE_HEAD = """
+    private static final String REMOVE_SUMMARY = """
             with one as (
               select partition_id from <schema>.topic_partition p
               where cluster_id = :clusterId and topic_id = :topicId and partition = :partition and version = :version
@@ -229,10 +229,10 @@ public final class ClusterDao {
     }
 
     /** Removes a partition that has this version and no segment, and returns whether it was removed. */
-    public boolean removeHead(PartitionKey key, long version) {
+    public boolean removeSummary(PartitionKey key, long version) {
         return database.update(
                         Request.ownersChange("remove.head", key),
-                        session -> session.update(REMOVE_HEAD, key).bind("version", version))
+                        session -> session.update(REMOVE_SUMMARY, key).bind("version", version))
                 > 0;
     }
 

@@ -11,8 +11,8 @@ import dev.shelfmark.jdbc.partition.StateCodes;
 import dev.shelfmark.jdbc.schema.StartupChecks;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
@@ -21,7 +21,7 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.CatalogueListing.Found;
 import dev.shelfmark.store.admin.CatalogueListing.Listed;
 import dev.shelfmark.store.admin.CatalogueListing.Unreadable;
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.Prefetched;
 import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.store.cluster.ClusterRecord;
@@ -134,21 +134,21 @@ public final class JdbcListing implements CatalogueListing {
     }
 
     @Override
-    public Page<PartitionSummary> partitions(String clusterId, @Nullable String after, int limit) {
+    public Page<ListedPartition> partitions(String clusterId, @Nullable String after, int limit) {
         return database.run(Request.read("list.partitions", clusterId), session -> {
             Query query = startingAfter(after, session.query(PARTITIONS)).bind("clusterId", clusterId);
             return page(session, query, limit, row -> partitionEntry(clusterId, row));
         });
     }
 
-    private static Entry<PartitionSummary> partitionEntry(String clusterId, ResultSet row) throws SQLException {
+    private static Entry<ListedPartition> partitionEntry(String clusterId, ResultSet row) throws SQLException {
         UUID topicId = row.getObject("topic_id", UUID.class);
         int partition = row.getInt("partition");
         Position position = new Position(partition, topicId);
         try {
             PartitionKey key = new PartitionKey(clusterId, topicId, partition);
             PartitionDeletion deletion = StateCodes.partitionDeletion(row.getObject("deletion", Integer.class));
-            PartitionSummary summary = new PartitionSummary(
+            ListedPartition summary = new ListedPartition(
                     key, row.getString("topic_name"), row.getLong("version"), row.getLong("live_segments"), deletion);
             return new Entry<>(position, new Found<>(summary));
         } catch (StoreException.Corrupt | IllegalArgumentException e) {
@@ -225,7 +225,7 @@ public final class JdbcListing implements CatalogueListing {
     }
 
     @Override
-    public PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
+    public PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
         return store.read(key, selection, segments);
     }
 

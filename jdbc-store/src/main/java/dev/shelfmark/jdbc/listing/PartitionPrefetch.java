@@ -76,7 +76,7 @@ final class PartitionPrefetch {
         Query query = session.query(SET)
                 .bind("clusterId", keys.get(0).clusterId())
                 .bind("withDeleted", scope != Scope.LIVE_SEGMENTS)
-                .bind("withOffsets", scope == Scope.SEGMENTS_AND_HEAD)
+                .bind("withOffsets", scope == Scope.SEGMENTS_AND_SUMMARY)
                 .bind("page", MAX_PAGE)
                 .bind("rowsOfSet", ROWS_OF_SET);
         Columns.arrays(query, keys).ids("topicIds", PartitionKey::topicId).ints("partitions", PartitionKey::partition);

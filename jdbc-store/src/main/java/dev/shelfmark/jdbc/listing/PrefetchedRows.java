@@ -4,7 +4,7 @@ import static dev.shelfmark.store.admin.CatalogueListing.MAX_PAGE;
 
 import dev.shelfmark.jdbc.partition.Rows;
 import dev.shelfmark.jdbc.partition.SegmentColumns;
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentIdOrder;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.StoreException;
@@ -27,14 +27,14 @@ final class PrefetchedRows {
 
     private final List<SegmentRecord> live = new ArrayList<>();
     private final List<SegmentRecord> deleted = new ArrayList<>();
-    private PartitionHead head = PartitionHead.NEW;
+    private PartitionSummary summary = PartitionSummary.NEW;
     private boolean hasUnreadableRow;
 
     /** Takes the row of the summary, or of a segment. */
     void add(ResultSet row) throws SQLException {
         try {
             if (row.getObject("head_version") != null) {
-                head = Rows.head(row);
+                summary = Rows.summary(row);
             } else {
                 (row.getBoolean("is_deleted") ? deleted : live).add(SegmentColumns.read(row));
             }
@@ -44,14 +44,14 @@ final class PrefetchedRows {
     }
 
     Prefetched toPrefetched(Scope scope) {
-        boolean isLarge = head.liveSegments() > MAX_PAGE || live.size() > MAX_PAGE || deleted.size() > MAX_PAGE;
+        boolean isLarge = summary.liveSegments() > MAX_PAGE || live.size() > MAX_PAGE || deleted.size() > MAX_PAGE;
         if (isLarge || hasUnreadableRow) {
             return Prefetched.NOTHING;
         }
         return switch (scope) {
             case LIVE_SEGMENTS -> new Prefetched(toPage(live), null, null);
             case ALL_SEGMENTS -> new Prefetched(toPage(live), toPage(deleted), null);
-            case SEGMENTS_AND_HEAD -> new Prefetched(toPage(live), toPage(deleted), head);
+            case SEGMENTS_AND_SUMMARY -> new Prefetched(toPage(live), toPage(deleted), summary);
         };
     }
 

@@ -24,7 +24,7 @@ import org.jdbi.v3.core.statement.Update;
 /** Writes loads of different partitions, within the caller's transaction. */
 final class BulkStep {
 
-    private static final String CREATE_HEADS = """
+    private static final String CREATE_SUMMARIES = """
             insert into <schema>.topic_partition (
               cluster_id, topic_id, partition, topic_name, version, live_segments, max_offset_span, deletion)
             select :clusterId, u.topic_id, u.partition, u.topic_name, u.version, u.live_segments, u.max_offset_span,
@@ -35,7 +35,7 @@ final class BulkStep {
             returning partition_id as id, topic_id, partition
             """;
 
-    private static final String UPDATE_HEADS = """
+    private static final String UPDATE_SUMMARIES = """
             update <schema>.topic_partition p
             set version = u.version, topic_name = u.topic_name, live_segments = u.live_segments,
                 max_offset_span = u.max_offset_span, deletion = u.deletion::smallint
@@ -88,8 +88,8 @@ final class BulkStep {
      * @param checkpointed whether a checkpoint of the same transaction covers a load, which then needs no progress
      */
     LoadResult apply(List<PartitionLoad> loads, Predicate<PartitionLoad> checkpointed) throws SQLException {
-        writeHeads(CREATE_HEADS, loads, load -> load.expectedVersion() == 0);
-        writeHeads(UPDATE_HEADS, loads, load -> load.expectedVersion() > 0);
+        writeSummaries(CREATE_SUMMARIES, loads, load -> load.expectedVersion() == 0);
+        writeSummaries(UPDATE_SUMMARIES, loads, load -> load.expectedVersion() > 0);
         if (ids.size() < loads.size()) {
             return LoadResult.VERSION_CONFLICT;
         }
@@ -117,21 +117,21 @@ final class BulkStep {
     }
 
     /** Skips the partitions that are not at their expected version. */
-    private void writeHeads(String statement, List<PartitionLoad> all, Predicate<PartitionLoad> which) {
+    private void writeSummaries(String statement, List<PartitionLoad> all, Predicate<PartitionLoad> which) {
         List<PartitionLoad> loads = all.stream().filter(which).toList();
         if (loads.isEmpty()) {
             return;
         }
         Query query = session.query(statement);
         bindKeys(query, loads)
-                .texts("topicNames", load -> load.head().topicName())
-                .longs("versions", load -> load.head().version())
-                .longs("liveSegments", load -> load.head().liveSegments())
-                .longs("maxOffsetSpans", load -> load.head().maxOffsetSpan())
-                .ints("deletions", load -> StateCodes.code(load.head().deletion()))
+                .texts("topicNames", load -> load.summary().topicName())
+                .longs("versions", load -> load.summary().version())
+                .longs("liveSegments", load -> load.summary().liveSegments())
+                .longs("maxOffsetSpans", load -> load.summary().maxOffsetSpan())
+                .ints("deletions", load -> StateCodes.code(load.summary().deletion()))
                 .longs("expectedVersions", PartitionLoad::expectedVersion);
         query.map((row, context) -> Map.entry(Rows.key(clusterId, row), row.getLong("id")))
-                .forEach(head -> ids.put(head.getKey(), head.getValue()));
+                .forEach(summary -> ids.put(summary.getKey(), summary.getValue()));
     }
 
     /** Deletes the segments to remove, and those to replace, because COPY can only insert. */
@@ -167,7 +167,7 @@ final class BulkStep {
         record Raised(PartitionLoad load, int epoch, long offset) {}
         List<Raised> rows = new ArrayList<>();
         for (PartitionLoad load : loads) {
-            load.head().storedOffsets().forEach((epoch, offset) -> rows.add(new Raised(load, epoch, offset)));
+            load.summary().storedOffsets().forEach((epoch, offset) -> rows.add(new Raised(load, epoch, offset)));
         }
         if (!rows.isEmpty()) {
             Update update = session.update(RAISE_HIGHEST);
@@ -175,7 +175,7 @@ final class BulkStep {
                     .longs("partitionIds", row -> id(row.load()))
                     .ints("epochs", Raised::epoch)
                     .longs("offsets", Raised::offset)
-                    .longs("versions", row -> row.load().head().version());
+                    .longs("versions", row -> row.load().summary().version());
             update.execute();
         }
     }

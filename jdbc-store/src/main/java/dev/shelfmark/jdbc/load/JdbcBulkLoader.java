@@ -218,8 +218,8 @@ public final class JdbcBulkLoader implements BulkLoader {
 
     private static long rows(List<PartitionLoad> loads) {
         return loads.stream()
-                .mapToLong(
-                        load -> 2L + load.size() + load.head().storedOffsets().size())
+                .mapToLong(load ->
+                        2L + load.size() + load.summary().storedOffsets().size())
                 .sum();
     }
 

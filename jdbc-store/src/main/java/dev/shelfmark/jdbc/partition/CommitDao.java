@@ -8,8 +8,8 @@ import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionCommit;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StateChange;
@@ -185,7 +185,7 @@ public final class CommitDao {
         int segments = commit.segments().size();
         commit.requireAtMost(MAX_SEGMENTS, key);
         int history = commit.changes().isEmpty() || historyMillis == 0 ? 0 : 1;
-        long rows = 1L + segments + commit.head().storedOffsets().size() + history;
+        long rows = 1L + segments + commit.summary().storedOffsets().size() + history;
         return database.run(Request.change("commit", key), session -> {
             if (!run(session, key, commit)) {
                 return new CommitResult.VersionConflict();
@@ -198,7 +198,7 @@ public final class CommitDao {
     /** Returns whether the commit was applied. */
     private boolean run(Session session, PartitionKey key, PartitionCommit commit) {
         Query statement = statementWithRows(session, key, commit).bind("historyMillis", historyMillis);
-        bindHead(statement, commit);
+        bindSummary(statement, commit);
         return statement
                 .addCustomizer(Replication.CHECK)
                 .map((row, context) -> row.getBoolean(1))
@@ -227,22 +227,22 @@ public final class CommitDao {
                 && change.segmentId().equals(commit.segments().get(0).segmentId());
     }
 
-    private static void bindHead(Query statement, PartitionCommit commit) {
-        PartitionHead head = commit.head();
+    private static void bindSummary(Query statement, PartitionCommit commit) {
+        PartitionSummary summary = commit.summary();
         UUID[] newSegments = commit.newSegments().toArray(UUID[]::new);
         statement
                 .bind("expectedVersion", commit.expectedVersion())
                 .bind("expectedStamp", commit.expected().stamp())
-                .bind("stamp", head.stamp())
+                .bind("stamp", summary.stamp())
                 .bind("newSegments", newSegments)
                 .bind("isNew", newSegments.length > 0)
-                .bind("version", head.version())
-                .bind("topicName", head.topicName())
-                .bind("liveSegments", head.liveSegments())
-                .bind("maxOffsetSpan", head.maxOffsetSpan())
-                .bind("deletionCode", StateCodes.code(head.deletion()))
-                .bind("epochs", head.storedOffsets().keySet().toArray(Integer[]::new))
-                .bind("offsets", head.storedOffsets().values().toArray(Long[]::new));
+                .bind("version", summary.version())
+                .bind("topicName", summary.topicName())
+                .bind("liveSegments", summary.liveSegments())
+                .bind("maxOffsetSpan", summary.maxOffsetSpan())
+                .bind("deletionCode", StateCodes.code(summary.deletion()))
+                .bind("epochs", summary.storedOffsets().keySet().toArray(Integer[]::new))
+                .bind("offsets", summary.storedOffsets().values().toArray(Long[]::new));
     }
 
     /**

@@ -5,8 +5,8 @@ import dev.shelfmark.jdbc.connection.Request;
 import dev.shelfmark.jdbc.connection.RowReader;
 import dev.shelfmark.jdbc.connection.Session;
 import dev.shelfmark.store.CommitId;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
@@ -30,7 +30,7 @@ import org.jdbi.v3.core.statement.Query;
  */
 public final class PartitionDao {
 
-    public static final String HEAD = """
+    public static final String SUMMARY = """
             with head as materialized (
               select p.partition_id as id, p.version, p.topic_name, p.live_segments, p.max_offset_span, p.deletion,
                      highest.epochs, highest.offsets, p.stamp
@@ -62,9 +62,9 @@ public final class PartitionDao {
             """;
 
     /** Finished and unfinished segments have an index each. */
-    public static final String ALL = HEAD + LIVE + "and s.state = 1 " + LIVE + "and s.state <> 1";
+    public static final String ALL = SUMMARY + LIVE + "and s.state = 1 " + LIVE + "and s.state <> 1";
 
-    public static final String CHANGES = HEAD + SEGMENTS + """
+    public static final String CHANGES = SUMMARY + SEGMENTS + """
             join <schema>.segment s on s.partition_id = h.id and s.version > :since and h.version > :since
             """;
 
@@ -72,7 +72,7 @@ public final class PartitionDao {
      * Probes the primary key once for each id. With {@code = any(ids)} or a plain join, a generic plan assumes a
      * partition of average size and reads all of it, which takes a thousand times as long in the largest partition.
      */
-    public static final String BY_ID = HEAD + SEGMENTS + """
+    public static final String BY_ID = SUMMARY + SEGMENTS + """
             cross join unnest(:segmentIds) as wanted (segment_id)
             cross join lateral (
               select *
@@ -86,11 +86,11 @@ public final class PartitionDao {
             and s.start_offset between :offset - (select max_offset_span from head) and :lastOffset and s.end_offset >= :offset
             """;
 
-    public static final String FINISHED_HOLDING = HEAD + LIVE_HOLDING + "and s.state = 1 ";
+    public static final String FINISHED_HOLDING = SUMMARY + LIVE_HOLDING + "and s.state = 1 ";
     public static final String HOLDING = FINISHED_HOLDING + LIVE_HOLDING + "and s.state <> 1";
 
     /** The page starts after a position, which need not exist. */
-    public static final String WITH_TXN_INDEX = HEAD + SEGMENTS + """
+    public static final String WITH_TXN_INDEX = SUMMARY + SEGMENTS + """
             cross join lateral (
               select *
               from <schema>.segment t
@@ -178,8 +178,8 @@ public final class PartitionDao {
     private record Select(String operation, String text, Map<String, Object> values) {}
 
     private static Select selectFor(Selection selection) {
-        if (selection instanceof Selection.HeadOnly) {
-            return new Select("read.head", HEAD, Map.of());
+        if (selection instanceof Selection.SummaryOnly) {
+            return new Select("read.head", SUMMARY, Map.of());
         } else if (selection instanceof Selection.All) {
             return new Select("read.all", ALL, Map.of());
         } else if (selection instanceof Selection.ChangedSince changed) {
@@ -210,35 +210,35 @@ public final class PartitionDao {
     }
 
     /** Passes on the selected segments, and returns the summary of the same snapshot. */
-    public PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
+    public PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
         Select select = selectFor(selection);
         Request request = Request.read(select.operation(), key);
-        Session.Work<PartitionHead> work = session -> session.query(select.text(), key)
+        Session.Work<PartitionSummary> work = session -> session.query(select.text(), key)
                 .bind("since", ANY_VERSION)
                 .bindMap(select.values())
                 .setFetchSize(FETCH_SIZE)
-                .reduceResultSet(PartitionHead.NEW, (head, row, context) -> {
+                .reduceResultSet(PartitionSummary.NEW, (summary, row, context) -> {
                     session.countRows(1);
-                    if (isHead(row)) {
-                        return checked(row, PartitionDao::head);
+                    if (isSummary(row)) {
+                        return checked(row, PartitionDao::summary);
                     }
                     segments.accept(checked(row, SegmentColumns::read));
-                    return head;
+                    return summary;
                 });
         // Without a transaction, the driver would hold all rows of the partition in memory.
         return selection instanceof Selection.All ? database.transaction(request, work) : database.run(request, work);
     }
 
-    private static boolean isHead(ResultSet row) throws SQLException {
+    private static boolean isSummary(ResultSet row) throws SQLException {
         return row.getObject("head_version") != null;
     }
 
-    private static PartitionHead head(ResultSet row) throws SQLException {
-        return Rows.head(row).withStamp(row.getLong("stamp"));
+    private static PartitionSummary summary(ResultSet row) throws SQLException {
+        return Rows.summary(row).withStamp(row.getLong("stamp"));
     }
 
     /** Reads a set of partitions with one statement. See {@link dev.shelfmark.store.CatalogueStore#readSet}. */
-    public Map<PartitionKey, PartitionHead> readSet(
+    public Map<PartitionKey, PartitionSummary> readSet(
             Map<PartitionKey, Selection.InSet> selections, BiConsumer<PartitionKey, SegmentRecord> segments) {
         List<PartitionKey> keys = List.copyOf(selections.keySet());
         if (keys.isEmpty()) {
@@ -255,14 +255,14 @@ public final class PartitionDao {
                             wanted -> Math.max(-1, rangeOf(wanted.getValue()).firstOffset()))
                     .longs("lastOffsets", wanted -> rangeOf(wanted.getValue()).lastOffset())
                     .flags("withUnfinished", wanted -> wanted.getValue() instanceof Selection.All);
-            Map<PartitionKey, PartitionHead> heads = new HashMap<>();
-            keys.forEach(key -> heads.put(key, PartitionHead.NEW));
-            return query.reduceResultSet(heads, (intact, row, context) -> {
+            Map<PartitionKey, PartitionSummary> summaries = new HashMap<>();
+            keys.forEach(key -> summaries.put(key, PartitionSummary.NEW));
+            return query.reduceResultSet(summaries, (intact, row, context) -> {
                 session.countRows(1);
                 PartitionKey key = keys.get(row.getInt("ordinal") - 1);
                 try {
-                    if (isHead(row)) {
-                        intact.replace(key, checked(row, PartitionDao::head));
+                    if (isSummary(row)) {
+                        intact.replace(key, checked(row, PartitionDao::summary));
                     } else {
                         segments.accept(key, checked(row, SegmentColumns::read));
                     }

@@ -1,7 +1,7 @@
 package dev.shelfmark.jdbc.partition;
 
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.StateChangeReason;
@@ -28,8 +28,8 @@ public final class Rows {
     }
 
     /** Converts a summary with its highest offsets, which come as {@link BinaryArrays}. */
-    public static PartitionHead head(ResultSet row) throws SQLException {
-        return new PartitionHead(
+    public static PartitionSummary summary(ResultSet row) throws SQLException {
+        return new PartitionSummary(
                 row.getLong("head_version"),
                 row.getString("topic_name"),
                 row.getLong("live_segments"),

@@ -327,7 +327,7 @@ final class ConnectingTest {
         database.execute("alter database " + database.name() + " set default_transaction_read_only = on");
         try (CatalogueStore store = database.store(JdbcStoreConfig.POOL_WAIT, "1000")) {
             assertThat(refusal(store)).isInstanceOf(StoreException.Unavailable.class);
-            assertThatThrownBy(() -> store.read(Fixtures.partition(), new Selection.HeadOnly(), unused -> {}))
+            assertThatThrownBy(() -> store.read(Fixtures.partition(), new Selection.SummaryOnly(), unused -> {}))
                     .isInstanceOf(StoreException.Unavailable.class);
         }
     }

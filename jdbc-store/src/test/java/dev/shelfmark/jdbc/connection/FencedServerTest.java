@@ -115,7 +115,7 @@ final class FencedServerTest {
     void readsMoveToTheNewPrimary() throws Throwable {
         assumePostgres14();
         for (Selection selection : List.of(
-                new Selection.HeadOnly(),
+                new Selection.SummaryOnly(),
                 new Selection.All(),
                 new Selection.ChangedSince(1),
                 new Selection.Holding(5))) {

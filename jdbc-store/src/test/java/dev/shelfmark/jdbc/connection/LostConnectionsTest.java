@@ -98,7 +98,7 @@ final class LostConnectionsTest {
             long since = System.nanoTime();
             await().until(() -> System.nanoTime() - since > TimeUnit.MILLISECONDS.toNanos(700));
             store.verify();
-            store.read(Fixtures.partition(), new Selection.HeadOnly(), unused -> {});
+            store.read(Fixtures.partition(), new Selection.SummaryOnly(), unused -> {});
             assertThat(log.lines("com.zaxxer.hikari")).isEmpty();
             assertThat(losses(log)).hasSize(1);
         } finally {

@@ -130,7 +130,7 @@ final class OutcomeTest {
             other.setAutoCommit(false);
             statement.execute("lock table shelfmark.topic_partition");
             CompletableFuture<Throwable> failure = CompletableFuture.supplyAsync(
-                    () -> catchThrowable(() -> store.read(key, new Selection.HeadOnly(), unused -> {})));
+                    () -> catchThrowable(() -> store.read(key, new Selection.SummaryOnly(), unused -> {})));
             awaitBlocked();
             terminate();
             assertThat(failure.join()).isInstanceOf(StoreException.Unavailable.class);
@@ -179,7 +179,7 @@ final class OutcomeTest {
             proxy.blackHole();
             long start = System.nanoTime();
             assertThatThrownBy(() -> Fixtures.commit(store, key, 1)).isInstanceOf(StoreException.OutcomeUnknown.class);
-            assertThatThrownBy(() -> store.read(key, new Selection.HeadOnly(), unused -> {}))
+            assertThatThrownBy(() -> store.read(key, new Selection.SummaryOnly(), unused -> {}))
                     .isInstanceOf(StoreException.Unavailable.class);
             assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(10));
         }
@@ -234,7 +234,7 @@ final class OutcomeTest {
                         CompletableFuture.supplyAsync(() -> Fixtures.commit(store, key, 1));
                 awaitBlocked();
                 Thread.currentThread().interrupt();
-                Throwable failure = catchThrowable(() -> store.read(key, new Selection.HeadOnly(), unused -> {}));
+                Throwable failure = catchThrowable(() -> store.read(key, new Selection.SummaryOnly(), unused -> {}));
                 assertThat(Thread.interrupted()).isTrue();
                 assertThat(failure).isInstanceOf(StoreException.Unavailable.class);
                 assertThat(first).isNotDone();

@@ -50,7 +50,7 @@ final class ReplicationTest {
 
                 assertThat(cancelled(database, () -> Fixtures.commit(store, key, 1)))
                         .isInstanceOf(StoreException.OutcomeUnknown.class);
-                assertThatThrownBy(() -> head(store))
+                assertThatThrownBy(() -> summary(store))
                         .as("its own commit, read back")
                         .isInstanceOf(StoreException.Unavailable.class)
                         .hasMessageContaining("synchronous_standby_names");
@@ -60,7 +60,7 @@ final class ReplicationTest {
                         .isInstanceOf(StoreException.OutcomeUnknown.class);
 
                 standby(database, "");
-                assertThat(head(store)).isEqualTo(2);
+                assertThat(summary(store)).isEqualTo(2);
             }
         }
     }
@@ -84,7 +84,7 @@ final class ReplicationTest {
                         cancelled(database, () -> counting.putBrokerRecord(cluster, brokerRecord)),
                         cancelled(database, () -> loader.checkpoint(0, new BulkLoader.Checkpoint("topic", 1))),
                         ended(database, "pg_terminate_backend", () -> Fixtures.commit(committing, key, 0)));
-                Throwable readBack = cancelled(database, () -> head(committing));
+                Throwable readBack = cancelled(database, () -> summary(committing));
                 standby(database, "");
 
                 assertThat(ends).allMatch(StoreException.OutcomeUnknown.class::isInstance);
@@ -131,14 +131,16 @@ final class ReplicationTest {
                         .isInstanceOf(StoreException.OutcomeUnknown.class);
                 IntStream.range(0, 6)
                         .parallel()
-                        .forEach(request -> assertThatThrownBy(() -> head(store))
+                        .forEach(request -> assertThatThrownBy(() -> summary(store))
                                 .hasMessageContaining("synchronous_standby_names"));
                 assertThat(database.query("select pid from pg_stat_activity where usename = 'broker'"))
                         .hasSizeLessThanOrEqualTo(2);
-                assertThat(head(otherBroker)).as("the commit stays invisible").isEqualTo(1);
+                assertThat(summary(otherBroker))
+                        .as("the commit stays invisible")
+                        .isEqualTo(1);
 
                 standby(database, "");
-                await().ignoreExceptions().until(() -> head(store) == 2);
+                await().ignoreExceptions().until(() -> summary(store) == 2);
             }
         }
     }
@@ -157,7 +159,7 @@ final class ReplicationTest {
             Fixtures.commit(store, key, 0);
             Fixtures.commit(store, key, 1);
 
-            assertThat(head(store)).isEqualTo(2);
+            assertThat(summary(store)).isEqualTo(2);
             assertThat(log.lines("gevacuumt")).hasSize(1);
         }
     }
@@ -176,8 +178,8 @@ final class ReplicationTest {
         return end.get();
     }
 
-    private long head(CatalogueStore store) {
-        return store.read(key, new Selection.HeadOnly(), unused -> {}).version();
+    private long summary(CatalogueStore store) {
+        return store.read(key, new Selection.SummaryOnly(), unused -> {}).version();
     }
 
     private static void standby(TestDatabase database, String name) {

@@ -110,7 +110,7 @@ final class ServerWatchTest {
                         return store.serverChanges() > 0;
                     });
                     assertThat(awaitServer(store).differsFrom(before)).isTrue();
-                    assertThat(store.read(key, new Selection.HeadOnly(), unused -> {})
+                    assertThat(store.read(key, new Selection.SummaryOnly(), unused -> {})
                                     .version())
                             .isZero();
                     assertThat(store.serverChanges()).isOne();

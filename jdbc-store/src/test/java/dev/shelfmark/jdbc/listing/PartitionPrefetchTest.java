@@ -46,7 +46,7 @@ final class PartitionPrefetchTest {
 
     private final CatalogueListing listing = store.listing();
 
-    /** Returns a new partition whose head counts one live segment, however many it has. */
+    /** Returns a new partition whose summary counts one live segment, however many it has. */
     private PartitionKey partitionWith(int segments, SegmentState state) {
         PartitionKey key = Fixtures.partition();
         Fixtures.commit(store, key, 0, Fixtures.segment(0, state, 1));
@@ -61,7 +61,7 @@ final class PartitionPrefetchTest {
     }
 
     private Prefetched prefetch(PartitionKey key) {
-        return listing.prefetch(List.of(key), Scope.SEGMENTS_AND_HEAD).get(0);
+        return listing.prefetch(List.of(key), Scope.SEGMENTS_AND_SUMMARY).get(0);
     }
 
     private Page<SegmentRecord> page(PartitionKey key, Kept kept) {
@@ -86,13 +86,14 @@ final class PartitionPrefetchTest {
         SegmentRecord deleted = Fixtures.segment(0, DELETE_SEGMENT_FINISHED, 1);
         store.commit(
                 key,
-                new PartitionCommit(0, Fixtures.head(3, Map.of(2, 14L, 5, 19L)), List.of(segment, deleted), List.of()));
+                new PartitionCommit(
+                        0, Fixtures.summary(3, Map.of(2, 14L, 5, 19L)), List.of(segment, deleted), List.of()));
 
         assertThat(prefetch(key))
                 .isEqualTo(new Prefetched(
                         new Page<>(List.of(new Found<>(segment)), null),
                         new Page<>(List.of(new Found<>(deleted)), null),
-                        Fixtures.head(3, Map.of(2, 14L, 5, 19L))));
+                        Fixtures.summary(3, Map.of(2, 14L, 5, 19L))));
     }
 
     @Test
@@ -109,12 +110,12 @@ final class PartitionPrefetchTest {
                 .map(number -> new PartitionKey("c", topicId, number))
                 .toList();
 
-        assertThat(listing.prefetch(keys, Scope.SEGMENTS_AND_HEAD))
+        assertThat(listing.prefetch(keys, Scope.SEGMENTS_AND_SUMMARY))
                 .containsExactlyElementsOf(keys.stream().map(this::readInPages).toList());
     }
 
     private Prefetched readInPages(PartitionKey key) {
-        return new Prefetched(page(key, Kept.LIVE), page(key, Kept.DELETED), listing.head(key));
+        return new Prefetched(page(key, Kept.LIVE), page(key, Kept.DELETED), listing.summary(key));
     }
 
     @ParameterizedTest
@@ -132,7 +133,7 @@ final class PartitionPrefetchTest {
 
     @ParameterizedTest
     @EnumSource(names = {"COPY_SEGMENT_FINISHED", "DELETE_SEGMENT_FINISHED"})
-    void moreThanAPageIsLeftToThePagesEvenIfTheHeadCountsLess(SegmentState state) {
+    void moreThanAPageIsLeftToThePagesEvenIfTheSummaryCountsLess(SegmentState state) {
         assertThat(prefetch(partitionWith(MAX_PAGE, state)).rows()).isEqualTo(MAX_PAGE + 1);
         assertThat(prefetch(partitionWith(MAX_PAGE + 1, state))).isEqualTo(Prefetched.NOTHING);
         assertThat(prefetch(partitionWith(16 * MAX_PAGE, state))).isEqualTo(Prefetched.NOTHING);
@@ -148,7 +149,7 @@ final class PartitionPrefetchTest {
     }
 
     @Test
-    void aHeadWithoutSegmentsAndOffsetsIsRead() {
+    void aSummaryWithoutSegmentsAndOffsetsIsRead() {
         PartitionKey key = partitionWith(1, COPY_SEGMENT_FINISHED);
         database.execute("delete from shelfmark.segment; delete from shelfmark.epoch_highest_offset");
 
@@ -168,7 +169,7 @@ final class PartitionPrefetchTest {
         database.execute("update shelfmark." + damage);
         PartitionKey sound = partitionWith(2, COPY_SEGMENT_FINISHED);
 
-        assertThat(listing.prefetch(List.of(damaged, sound), Scope.SEGMENTS_AND_HEAD))
+        assertThat(listing.prefetch(List.of(damaged, sound), Scope.SEGMENTS_AND_SUMMARY))
                 .containsExactly(Prefetched.NOTHING, readInPages(sound));
     }
 
@@ -180,10 +181,10 @@ final class PartitionPrefetchTest {
         database.execute("alter table shelfmark.segment enable row level security");
         database.execute("create policy failing on shelfmark.segment using (state = 1 or " + failure + ")");
 
-        assertThatThrownBy(() -> listing.prefetch(keys, Scope.SEGMENTS_AND_HEAD))
+        assertThatThrownBy(() -> listing.prefetch(keys, Scope.SEGMENTS_AND_SUMMARY))
                 .isInstanceOf(StoreException.class);
 
         database.execute("alter table shelfmark.segment disable row level security");
-        assertThat(listing.prefetch(keys, Scope.SEGMENTS_AND_HEAD)).hasSize(2);
+        assertThat(listing.prefetch(keys, Scope.SEGMENTS_AND_SUMMARY)).hasSize(2);
     }
 }

@@ -11,8 +11,8 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
@@ -96,11 +96,11 @@ class BulkLoaderTest {
             List<SegmentRecord> added,
             List<SegmentRecord> replaced,
             Set<UUID> removed) {
-        return new PartitionLoad(key, expected, head(expected + 1), added, replaced, removed, 5, expected + 10);
+        return new PartitionLoad(key, expected, summary(expected + 1), added, replaced, removed, 5, expected + 10);
     }
 
-    private static PartitionHead head(long version) {
-        return new PartitionHead(
+    private static PartitionSummary summary(long version) {
+        return new PartitionSummary(
                 version,
                 "töpic\t\\N",
                 7,
@@ -131,7 +131,7 @@ class BulkLoaderTest {
 
         assertThat(segments(one)).containsExactlyInAnyOrder(a, b);
         assertThat(segments(two)).containsExactly(c);
-        assertThat(store.read(one, new Selection.HeadOnly(), s -> {})).isEqualTo(head(1));
+        assertThat(store.read(one, new Selection.SummaryOnly(), s -> {})).isEqualTo(summary(1));
         assertThat(loader.empty()).isFalse();
         assertThat(loader.progress(5)).containsOnly(Map.entry(one, 10L), Map.entry(two, 10L));
         assertThat(loader.progress(6)).isEmpty();
@@ -150,7 +150,7 @@ class BulkLoaderTest {
                 .isEqualTo(LoadResult.LOADED);
 
         assertThat(segments(key)).containsExactly(moved);
-        assertThat(store.read(key, new Selection.HeadOnly(), s -> {})).isEqualTo(head(2));
+        assertThat(store.read(key, new Selection.SummaryOnly(), s -> {})).isEqualTo(summary(2));
         List<SegmentRecord> any = new ArrayList<>();
         store.read(key, new Selection.ById(Set.of(b.segmentId())), any::add);
         assertThat(any).isEmpty();
@@ -176,7 +176,7 @@ class BulkLoaderTest {
         }
 
         assertThat(segments(one)).isEmpty();
-        assertThat(store.read(one, new Selection.HeadOnly(), s -> {})).isEqualTo(PartitionHead.NEW);
+        assertThat(store.read(one, new Selection.SummaryOnly(), s -> {})).isEqualTo(PartitionSummary.NEW);
         assertThat(loader.progress(5)).containsOnlyKeys(two);
     }
 
@@ -237,7 +237,7 @@ class BulkLoaderTest {
                 .isEqualTo(LoadResult.CLAIM_LOST);
         assertThat(loader.checkpoint(5, new Checkpoint("topic", 1))).isEqualTo(LoadResult.CLAIM_LOST);
         assertThat(loader.renew()).isEqualTo(LoadResult.CLAIM_LOST);
-        assertThat(store.read(key, new Selection.HeadOnly(), s -> {})).isEqualTo(PartitionHead.NEW);
+        assertThat(store.read(key, new Selection.SummaryOnly(), s -> {})).isEqualTo(PartitionSummary.NEW);
         loader.close();
         assertThat(taken.renew()).isEqualTo(LoadResult.LOADED);
     }
@@ -278,7 +278,7 @@ class BulkLoaderTest {
                 .isEqualTo(LoadResult.NOT_IMPORTING);
         assertThat(loader.checkpoint(5, new Checkpoint("topic", 1))).isEqualTo(LoadResult.NOT_IMPORTING);
         assertThat(loader.renew()).isEqualTo(LoadResult.NOT_IMPORTING);
-        assertThat(store.read(key, new Selection.HeadOnly(), s -> {})).isEqualTo(PartitionHead.NEW);
+        assertThat(store.read(key, new Selection.SummaryOnly(), s -> {})).isEqualTo(PartitionSummary.NEW);
         assertThat(loader.checkpoints()).isEmpty();
     }
 }

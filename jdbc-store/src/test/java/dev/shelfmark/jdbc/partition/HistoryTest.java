@@ -38,7 +38,7 @@ final class HistoryTest {
                         version, UUID.randomUUID(), null, dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED, 1, 2))
                 .toList();
         assertThat(store.commit(
-                        key, new PartitionCommit(expected, Fixtures.head(expected + changes), List.of(), steps)))
+                        key, new PartitionCommit(expected, Fixtures.summary(expected + changes), List.of(), steps)))
                 .isEqualTo(new CommitResult.Committed());
     }
 

@@ -7,8 +7,8 @@ import dev.shelfmark.jdbc.fixture.TestDatabase;
 import dev.shelfmark.jdbc.fixture.TestServer;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionCommit;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
@@ -37,14 +37,17 @@ final class PurgeTest {
     private final PartitionKey key = Fixtures.partition();
 
     private List<SegmentRecord> put(PartitionKey partition, SegmentState state, int count) {
-        PartitionHead head = store.read(partition, new Selection.HeadOnly(), unused -> {});
+        PartitionSummary summary = store.read(partition, new Selection.SummaryOnly(), unused -> {});
         List<SegmentRecord> segments = LongStream.rangeClosed(1, count)
-                .mapToObj(i -> Fixtures.segment(100 * i, state, head.version() + i))
+                .mapToObj(i -> Fixtures.segment(100 * i, state, summary.version() + i))
                 .toList();
         store.commit(
                 partition,
                 new PartitionCommit(
-                        head.version(), Fixtures.head(head.version() + count, Map.of(3, 1L)), segments, List.of()));
+                        summary.version(),
+                        Fixtures.summary(summary.version() + count, Map.of(3, 1L)),
+                        segments,
+                        List.of()));
         return segments;
     }
 
@@ -62,7 +65,7 @@ final class PurgeTest {
     void tombstonesArePurgedOnlyAfterTheirRetention() {
         List<SegmentRecord> live = put(key, SegmentState.DELETE_SEGMENT_STARTED, 2);
         List<SegmentRecord> deleted = put(key, SegmentState.DELETE_SEGMENT_FINISHED, 3);
-        PartitionHead head = store.read(key, new Selection.HeadOnly(), unused -> {});
+        PartitionSummary summary = store.read(key, new Selection.SummaryOnly(), unused -> {});
 
         assertThat(store.purgeDeleted(key.clusterId(), 10)).isZero();
         age("6 days 23 hours");
@@ -74,7 +77,7 @@ final class PurgeTest {
         assertThat(store.purgeDeleted(key.clusterId(), 2)).isZero();
 
         assertThat(all(key)).containsExactlyInAnyOrderElementsOf(live);
-        assertThat(store.read(key, new Selection.HeadOnly(), unused -> {})).isEqualTo(head);
+        assertThat(store.read(key, new Selection.SummaryOnly(), unused -> {})).isEqualTo(summary);
     }
 
     @Test

@@ -161,8 +161,8 @@ final class QueryPlanTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void readingAHeadReadsFewPages(boolean generic) {
-        assertThat(explain(PartitionDao.HEAD, generic).pages()).isLessThan(10);
+    void readingASummaryReadsFewPages(boolean generic) {
+        assertThat(explain(PartitionDao.SUMMARY, generic).pages()).isLessThan(10);
     }
 
     @ParameterizedTest
@@ -396,7 +396,7 @@ final class QueryPlanTest {
     void brokersUseNoSequentialScanEvenInAnEmptyCatalogue() throws SQLException {
         TestDatabase empty = TestServer.shared().database();
         List<String> statements = new ArrayList<>(List.of(
-                PartitionDao.HEAD,
+                PartitionDao.SUMMARY,
                 PartitionDao.ALL,
                 PartitionDao.CHANGES,
                 PartitionDao.BY_ID,

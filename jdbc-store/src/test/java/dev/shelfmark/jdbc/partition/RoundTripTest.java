@@ -13,8 +13,8 @@ import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
@@ -69,8 +69,8 @@ final class RoundTripTest {
         PartitionKey unheard = Fixtures.partition();
         PartitionKey elsewhere = new PartitionKey("another-cluster", first.topicId(), first.partition());
         Fixtures.commit(store, first, 0, Fixtures.segment(0, SegmentState.COPY_SEGMENT_STARTED, 1));
-        store.commit(second, new PartitionCommit(0, Fixtures.head(7).withStamp(42), List.of(), List.of()));
-        store.commit(elsewhere, new PartitionCommit(0, Fixtures.head(9), List.of(), List.of()));
+        store.commit(second, new PartitionCommit(0, Fixtures.summary(7).withStamp(42), List.of(), List.of()));
+        store.commit(elsewhere, new PartitionCommit(0, Fixtures.summary(9), List.of(), List.of()));
 
         assertThat(((BatchVersionReader) store).versions(first.clusterId(), List.of(second, unheard, first)))
                 .containsExactlyInAnyOrderEntriesOf(
@@ -85,7 +85,7 @@ final class RoundTripTest {
         SegmentRecord plain = Fixtures.segment(0, SegmentState.COPY_SEGMENT_STARTED, 1);
         SegmentRecord extreme = extreme(2);
 
-        store.commit(key, new PartitionCommit(0, Fixtures.head(2), List.of(plain, extreme), List.of()));
+        store.commit(key, new PartitionCommit(0, Fixtures.summary(2), List.of(plain, extreme), List.of()));
 
         assertThat(Fixtures.read(store, key, new Selection.All())).containsExactlyInAnyOrder(plain, extreme);
         assertThat(Fixtures.read(
@@ -105,17 +105,17 @@ final class RoundTripTest {
 
     @ParameterizedTest
     @EnumSource(PartitionDeletion.class)
-    void everyFieldOfAHeadRoundTrips(PartitionDeletion deletion) {
+    void everyFieldOfASummaryRoundTrips(PartitionDeletion deletion) {
         PartitionKey key = new PartitionKey("cluster-a", UUID.randomUUID(), Integer.MAX_VALUE);
-        PartitionHead head = new PartitionHead(
+        PartitionSummary summary = new PartitionSummary(
                 Long.MAX_VALUE,
                 "topic",
                 Long.MAX_VALUE,
                 Long.MAX_VALUE,
                 deletion,
                 new TreeMap<>(Map.of(0, Long.MAX_VALUE, Integer.MAX_VALUE, 0L)));
-        store.commit(key, new PartitionCommit(0, head, List.of(), List.of()));
-        assertThat(store.read(key, new Selection.HeadOnly(), unused -> {})).isEqualTo(head);
+        store.commit(key, new PartitionCommit(0, summary, List.of(), List.of()));
+        assertThat(store.read(key, new Selection.SummaryOnly(), unused -> {})).isEqualTo(summary);
     }
 
     @ParameterizedTest
@@ -124,9 +124,9 @@ final class RoundTripTest {
             })
     void unusualTopicAndClusterNamesRoundTrip(String name) {
         PartitionKey key = new PartitionKey("cluster " + name, UUID.randomUUID(), 0);
-        PartitionHead head = new PartitionHead(1, name, 0, 0, PartitionDeletion.NONE, new TreeMap<>());
-        store.commit(key, new PartitionCommit(0, head, List.of(), List.of()));
-        assertThat(store.read(key, new Selection.HeadOnly(), unused -> {}).topicName())
+        PartitionSummary summary = new PartitionSummary(1, name, 0, 0, PartitionDeletion.NONE, new TreeMap<>());
+        store.commit(key, new PartitionCommit(0, summary, List.of(), List.of()));
+        assertThat(store.read(key, new Selection.SummaryOnly(), unused -> {}).topicName())
                 .isEqualTo(name);
     }
 
@@ -139,7 +139,7 @@ final class RoundTripTest {
             CustomMetadata.of(new byte[0]), CustomMetadata.of(new byte[] {92, 0, 39, -128}), null
         }) {
             long version =
-                    store.read(key, new Selection.HeadOnly(), unused -> {}).version();
+                    store.read(key, new Selection.SummaryOnly(), unused -> {}).version();
             SegmentRecord changed = first.toBuilder()
                     .state(SegmentState.COPY_SEGMENT_FINISHED)
                     .customMetadata(next)
@@ -158,7 +158,7 @@ final class RoundTripTest {
         List<SegmentRecord> began = LongStream.range(0, 3)
                 .mapToObj(i -> Fixtures.segment(100 * i, SegmentState.COPY_SEGMENT_STARTED, i + 1))
                 .toList();
-        store.commit(key, new PartitionCommit(0, Fixtures.head(3), began, List.of()));
+        store.commit(key, new PartitionCommit(0, Fixtures.summary(3), began, List.of()));
         List<SegmentRecord> ended = LongStream.range(0, 3)
                 .mapToObj(i -> Fixtures.with(began.get((int) i), SegmentState.COPY_SEGMENT_FINISHED, i + 4))
                 .toList();
@@ -171,13 +171,13 @@ final class RoundTripTest {
                         segment.brokerId(),
                         segment.eventTimestampMs()))
                 .toList();
-        PartitionCommit commit = new PartitionCommit(3, Fixtures.head(6, Map.of(3, 299L)), ended, changes);
+        PartitionCommit commit = new PartitionCommit(3, Fixtures.summary(6, Map.of(3, 299L)), ended, changes);
         database.execute("delete from shelfmark.segment where segment_id = '"
                 + began.get(1).segmentId() + "'");
 
         assertThat(store.commit(key, commit)).isEqualTo(new CommitResult.Committed());
         assertThat(Fixtures.read(store, key, new Selection.All())).containsExactlyInAnyOrderElementsOf(ended);
-        assertThat(store.read(key, new Selection.HeadOnly(), unused -> {})).isEqualTo(commit.head());
+        assertThat(store.read(key, new Selection.SummaryOnly(), unused -> {})).isEqualTo(commit.summary());
         assertThat(database.query("select unnest(versions) from shelfmark.state_change_group where partition_id ="
                         + " (select partition_id from shelfmark.topic_partition where topic_id = '" + key.topicId()
                         + "')"))
@@ -187,14 +187,14 @@ final class RoundTripTest {
     @Test
     void highestOffsetsAreKeptByEpochAndReadByVersion() {
         PartitionKey key = Fixtures.partition();
-        store.commit(key, new PartitionCommit(0, Fixtures.head(1, Map.of(1, 10L, 2, 20L)), List.of(), List.of()));
-        store.commit(key, new PartitionCommit(1, Fixtures.head(2, Map.of(2, 25L, 3, 30L)), List.of(), List.of()));
+        store.commit(key, new PartitionCommit(0, Fixtures.summary(1, Map.of(1, 10L, 2, 20L)), List.of(), List.of()));
+        store.commit(key, new PartitionCommit(1, Fixtures.summary(2, Map.of(2, 25L, 3, 30L)), List.of(), List.of()));
 
-        assertThat(store.read(key, new Selection.HeadOnly(), unused -> {}).highestOffsets())
+        assertThat(store.read(key, new Selection.SummaryOnly(), unused -> {}).highestOffsets())
                 .isEqualTo(Map.of(1, 10L, 2, 25L, 3, 30L));
         assertThat(store.read(key, new Selection.ChangedSince(1), unused -> {}).highestOffsets())
                 .isEqualTo(Map.of(2, 25L, 3, 30L));
-        assertThat(store.read(key, new Selection.ChangedSince(2), unused -> {})).isEqualTo(Fixtures.head(2));
+        assertThat(store.read(key, new Selection.ChangedSince(2), unused -> {})).isEqualTo(Fixtures.summary(2));
     }
 
     @Test
@@ -227,7 +227,7 @@ final class RoundTripTest {
             assertThat(Fixtures.commit(store, key, wrong, segment)).isEqualTo(new CommitResult.VersionConflict());
         }
         assertThat(Fixtures.read(store, key, new Selection.ChangedSince(0))).isEmpty();
-        assertThat(store.read(key, new Selection.HeadOnly(), unused -> {}).version())
+        assertThat(store.read(key, new Selection.SummaryOnly(), unused -> {}).version())
                 .isEqualTo(2);
     }
 
@@ -238,7 +238,7 @@ final class RoundTripTest {
         List<SegmentRecord> segments = LongStream.range(0, size)
                 .mapToObj(i -> Fixtures.segment(100 * i, SegmentState.COPY_SEGMENT_STARTED, i + 1))
                 .toList();
-        store.commit(key, new PartitionCommit(0, Fixtures.head(size), segments, List.of()));
+        store.commit(key, new PartitionCommit(0, Fixtures.summary(size), segments, List.of()));
         assertThat(Fixtures.read(store, key, new Selection.All())).containsExactlyInAnyOrderElementsOf(segments);
         assertThat(Fixtures.read(store, key, new Selection.ChangedSince(size - 2)))
                 .containsExactlyInAnyOrder(segments.get(size - 2), segments.get(size - 1));
@@ -258,7 +258,7 @@ final class RoundTripTest {
                     .finishedVersion(1)
                     .build());
         }
-        store.commit(key, new PartitionCommit(0, Fixtures.head(1), segments, List.of()));
+        store.commit(key, new PartitionCommit(0, Fixtures.summary(1), segments, List.of()));
 
         List<SegmentRecord> first = Fixtures.read(store, key, new Selection.WithTxnIndex(30, 3, null));
         List<SegmentRecord> second = Fixtures.read(
@@ -280,7 +280,7 @@ final class RoundTripTest {
         PartitionKey key = Fixtures.partition();
         SegmentRecord low = Fixtures.segment(0, SegmentState.COPY_SEGMENT_FINISHED, 1);
         SegmentRecord high = Fixtures.segment(99, SegmentState.COPY_SEGMENT_STARTED, 2);
-        store.commit(key, new PartitionCommit(0, Fixtures.head(2), List.of(low, high), List.of()));
+        store.commit(key, new PartitionCommit(0, Fixtures.summary(2), List.of(low, high), List.of()));
 
         assertThat(Fixtures.read(store, key, new Selection.Holding(0))).containsExactly(low);
         assertThat(Fixtures.read(store, key, new Selection.Holding(99))).containsExactlyInAnyOrder(low, high);
@@ -297,7 +297,8 @@ final class RoundTripTest {
         PartitionKey theirs = new PartitionKey("cluster-b", ours.topicId(), ours.partition());
         Fixtures.commit(store, ours, 0, Fixtures.segment(0, SegmentState.COPY_SEGMENT_STARTED, 1));
 
-        assertThat(store.read(theirs, new Selection.HeadOnly(), unused -> {})).isEqualTo(PartitionHead.NEW);
+        assertThat(store.read(theirs, new Selection.SummaryOnly(), unused -> {}))
+                .isEqualTo(PartitionSummary.NEW);
         assertThat(Fixtures.read(store, theirs, new Selection.All())).isEmpty();
         assertThat(Fixtures.commit(store, theirs, 1)).isEqualTo(new CommitResult.VersionConflict());
         assertThat(Fixtures.commit(store, theirs, 0)).isEqualTo(new CommitResult.Committed());

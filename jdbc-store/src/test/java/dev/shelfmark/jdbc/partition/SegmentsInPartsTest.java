@@ -45,7 +45,7 @@ final class SegmentsInPartsTest {
                             segment.brokerId(),
                             segment.eventTimestampMs()))
                     .toList();
-            return new PartitionCommit(2, Fixtures.head(4), ended, changes);
+            return new PartitionCommit(2, Fixtures.summary(4), ended, changes);
         }
     }
 
@@ -65,7 +65,7 @@ final class SegmentsInPartsTest {
             List<SegmentRecord> segments = List.of(
                     Fixtures.segment(0, SegmentState.DELETE_SEGMENT_STARTED, 1),
                     Fixtures.segment(100, SegmentState.DELETE_SEGMENT_STARTED, 2));
-            store.commit(key, new PartitionCommit(0, Fixtures.head(2), segments, List.of()));
+            store.commit(key, new PartitionCommit(0, Fixtures.summary(2), segments, List.of()));
             began.add(new Began(key, segments));
         }
         assertThat(database.query("select distinct tableoid from shelfmark.segment"))

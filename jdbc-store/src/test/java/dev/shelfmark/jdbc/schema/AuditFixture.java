@@ -8,8 +8,8 @@ import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
@@ -46,11 +46,11 @@ record AuditFixture(CatalogueStore store, PartitionKey key, String topic) {
         return segment(COPY_SEGMENT_FINISHED, start, end, Map.of(epoch, start), Duration.ofDays(30));
     }
 
-    /** Writes records, each with a version of its own, and a head that matches them. */
+    /** Writes records, each with a version of its own, and a summary that matches them. */
     void put(SegmentRecord... segments) {
         for (SegmentRecord segment : segments) {
-            PartitionHead head = store.read(key, new Selection.HeadOnly(), unused -> {});
-            long version = head.version() + 1;
+            PartitionSummary summary = store.read(key, new Selection.SummaryOnly(), unused -> {});
+            long version = summary.version() + 1;
             TreeMap<Integer, Long> raised = new TreeMap<>();
             boolean done = segment.state() == COPY_SEGMENT_FINISHED;
             for (int i = 0; done && i < segment.leaderEpochs().size(); i++) {
@@ -58,14 +58,14 @@ record AuditFixture(CatalogueStore store, PartitionKey key, String topic) {
                 raised.put(
                         epoch,
                         Math.max(
-                                head.highestOffsets().getOrDefault(epoch, -1L),
+                                summary.highestOffsets().getOrDefault(epoch, -1L),
                                 segment.leaderEpochs().endOffset(i, segment.endOffset())));
             }
-            PartitionHead next = new PartitionHead(
+            PartitionSummary next = new PartitionSummary(
                     version,
                     topic,
-                    head.liveSegments() + (segment.state().live() ? 1 : 0),
-                    Math.max(head.maxOffsetSpan(), segment.endOffset() - segment.startOffset()),
+                    summary.liveSegments() + (segment.state().live() ? 1 : 0),
+                    Math.max(summary.maxOffsetSpan(), segment.endOffset() - segment.startOffset()),
                     PartitionDeletion.NONE,
                     raised);
             SegmentRecord stamped = segment.toBuilder()
@@ -79,7 +79,8 @@ record AuditFixture(CatalogueStore store, PartitionKey key, String topic) {
                     stamped.state(),
                     stamped.brokerId(),
                     stamped.eventTimestampMs());
-            assertThat(store.commit(key, new PartitionCommit(head.version(), next, List.of(stamped), List.of(added))))
+            assertThat(store.commit(
+                            key, new PartitionCommit(summary.version(), next, List.of(stamped), List.of(added))))
                     .isEqualTo(new CommitResult.Committed());
         }
     }

@@ -116,7 +116,7 @@ final class PrivilegesTest {
             store.commit(
                     key,
                     new dev.shelfmark.store.PartitionCommit(
-                            1, Fixtures.head(2, java.util.Map.of(0, 1L)), List.of(), List.of()));
+                            1, Fixtures.summary(2, java.util.Map.of(0, 1L)), List.of(), List.of()));
             assertThat(store.purgeDeleted(key.clusterId(), 10)).isEqualTo(1);
             store.purgeHistory(10);
             store.heartbeat(Fixtures.heartbeat(key.clusterId()));
@@ -196,7 +196,7 @@ final class PrivilegesTest {
                         Fixtures.partition().clusterId(), ClusterState.READY, 1, Instant.EPOCH, "ann", "");
                 for (ThrowingCallable work : List.<ThrowingCallable>of(
                         () -> administration.putCluster(cluster),
-                        () -> administration.removeHead(Fixtures.partition(), 1),
+                        () -> administration.removeSummary(Fixtures.partition(), 1),
                         () -> administration.claimLoad(
                                 cluster.clusterId(), ClusterState.IMPORTING, "ann", Duration.ofMinutes(1)))) {
                     assertThatThrownBy(work)
@@ -308,7 +308,7 @@ final class PrivilegesTest {
                         key,
                         new PartitionCommit(
                                 0,
-                                Fixtures.head(1, Map.of(3, 99L)),
+                                Fixtures.summary(1, Map.of(3, 99L)),
                                 List.of(Fixtures.segment(0, SegmentState.COPY_SEGMENT_FINISHED, 1)),
                                 List.of()));
                 store.verify();

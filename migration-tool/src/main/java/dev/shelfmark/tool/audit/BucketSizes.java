@@ -2,7 +2,7 @@ package dev.shelfmark.tool.audit;
 
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.storage.bucket.SpillFile;
 import dev.shelfmark.tool.storage.bucket.StoredSegment;
 import java.nio.file.Path;
@@ -43,7 +43,7 @@ final class BucketSizes implements StoredSizes, AutoCloseable {
     }
 
     /** Returns the bytes of all objects of these partitions, with or without a row. */
-    long totalOf(List<PartitionSummary> partitions) {
+    long totalOf(List<ListedPartition> partitions) {
         return partitions.stream()
                 .mapToLong(partition -> totals.getOrDefault(Folder.of(partition.key()), 0L))
                 .sum();

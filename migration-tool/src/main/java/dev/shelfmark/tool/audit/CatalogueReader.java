@@ -8,9 +8,9 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.Pages;
 import dev.shelfmark.store.admin.PartitionScan;
-import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.ToolContext;
@@ -35,7 +35,7 @@ import java.util.function.Consumer;
 /** Reads rows for a command: shows progress, fails when the command is stopped, and names and counts unreadable rows. */
 public final class CatalogueReader {
 
-    private static final Comparator<PartitionSummary> ORDER = Comparator.comparing(PartitionSummary::topicName)
+    private static final Comparator<ListedPartition> ORDER = Comparator.comparing(ListedPartition::topicName)
             .thenComparing(partition -> partition.key().clusterId())
             .thenComparing(partition -> partition.key().topicId())
             .thenComparingInt(partition -> partition.key().partition());
@@ -69,11 +69,11 @@ public final class CatalogueReader {
      * @param others partitions to include if the catalogue does not list them
      * @throws CommandException if there are partitions, but none matches
      */
-    public List<PartitionSummary> partitions(PartitionFilter filter, Collection<PartitionSummary> others) {
-        Map<PartitionKey, PartitionSummary> selected = new LinkedHashMap<>();
+    public List<ListedPartition> partitions(PartitionFilter filter, Collection<ListedPartition> others) {
+        Map<PartitionKey, ListedPartition> selected = new LinkedHashMap<>();
         Set<String> names = new TreeSet<>();
         for (String id : filter.clusters(listing)) {
-            for (PartitionSummary partition :
+            for (ListedPartition partition :
                     skipUnreadable(listing.partitions(id), "cluster " + id).beforeEachPage(this::countRequest)) {
                 names.add(partition.topicName());
                 if (filter.selects(partition.key(), partition.topicName())) {
@@ -90,7 +90,7 @@ public final class CatalogueReader {
         return selected.values().stream().sorted(ORDER).toList();
     }
 
-    List<PartitionSummary> partitions(PartitionFilter filter) {
+    List<ListedPartition> partitions(PartitionFilter filter) {
         return partitions(filter, List.of());
     }
 
@@ -99,11 +99,11 @@ public final class CatalogueReader {
      * a segment that is deleted meanwhile is not missed.
      */
     public void readSegments(
-            List<PartitionSummary> partitions,
+            List<ListedPartition> partitions,
             Set<SegmentState> states,
-            BiConsumer<PartitionSummary, Iterable<SegmentRecord>> each) {
-        Iterator<PartitionSummary> summaries = partitions.iterator();
-        List<PartitionKey> keys = partitions.stream().map(PartitionSummary::key).toList();
+            BiConsumer<ListedPartition, Iterable<SegmentRecord>> each) {
+        Iterator<ListedPartition> summaries = partitions.iterator();
+        List<PartitionKey> keys = partitions.stream().map(ListedPartition::key).toList();
         PartitionScan scan = new PartitionScan(listing, this::countRequest);
         boolean withDeleted = states.contains(SegmentState.DELETE_SEGMENT_FINISHED);
         if (withDeleted && listing instanceof TopicCopy) {
@@ -112,7 +112,7 @@ public final class CatalogueReader {
                             + " deleted segments");
         }
         Consumer<PartitionScan.Partition> cycle = partition -> {
-            PartitionSummary summary = summaries.next();
+            ListedPartition summary = summaries.next();
             Iterable<SegmentRecord> live = Iterables.transform(
                     segments(partition, Kept.LIVE), segment -> DeletionMarks.applyTo(segment, summary));
             Iterable<SegmentRecord> all =

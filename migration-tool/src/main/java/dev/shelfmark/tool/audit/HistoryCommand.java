@@ -9,7 +9,7 @@ import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.StateChange.OfPartition;
 import dev.shelfmark.store.StateChange.OfSegment;
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cluster.Actor;
@@ -73,7 +73,7 @@ public final class HistoryCommand extends InspectCommand {
                     Form.NOTE));
 
     private record Row(
-            PartitionSummary partition,
+            ListedPartition partition,
             Instant recordedAt,
             StateChange change,
             @Nullable SegmentRecord segment,
@@ -127,7 +127,7 @@ public final class HistoryCommand extends InspectCommand {
                 Table<Row> rows = output.table(COLUMNS, out())) {
             noteIfUnregistered(cluster);
             Map<Uuid, TopicInfo> topics = cluster == null ? Map.of() : cluster.topics();
-            for (PartitionSummary partition : reader.partitions(filter())) {
+            for (ListedPartition partition : reader.partitions(filter())) {
                 TopicInfo topic = topics.get(KafkaMapping.uuid(partition.key().topicId()));
                 Iterable<RecordedChange> changes = Iterables.filter(reader.history(partition.key()), this::isSelected);
                 for (List<RecordedChange> batch : Iterables.partition(changes, BATCH_SIZE)) {
@@ -154,7 +154,7 @@ public final class HistoryCommand extends InspectCommand {
 
     private static void print(
             Table<Row> rows,
-            PartitionSummary partition,
+            ListedPartition partition,
             List<RecordedChange> changes,
             CatalogueReader reader,
             @Nullable TopicInfo topic) {

@@ -4,8 +4,8 @@ import dev.shelfmark.catalogue.index.IndexEditor;
 import dev.shelfmark.catalogue.index.PartitionIndex;
 import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.store.LeaderEpochs;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
@@ -29,11 +29,11 @@ final class OffsetLookup {
     /** Returns the segments that hold an offset, the answer first. Without an epoch, each is tried with its own. */
     static List<Candidate> ofOffset(CatalogueListing listing, PartitionKey key, long offset, @Nullable Integer epoch) {
         List<SegmentRecord> holding = new ArrayList<>();
-        PartitionHead head = listing.read(key, new Selection.Holding(offset), holding::add);
-        holding.replaceAll(segment -> DeletionMark.applyTo(segment, head));
+        PartitionSummary summary = listing.read(key, new Selection.Holding(offset), holding::add);
+        holding.replaceAll(segment -> DeletionMark.applyTo(segment, summary));
         IndexEditor editor = new IndexEditor();
         holding.forEach(editor::put);
-        PartitionIndex index = editor.index(head);
+        PartitionIndex index = editor.index(summary);
         return holding.stream()
                 .map(segment -> evaluate(segment, index, offset, epoch == null ? epochFrom(segment, offset) : epoch))
                 .sorted(Comparator.comparing(Candidate::answer).reversed())

@@ -1,8 +1,8 @@
 package dev.shelfmark.tool.audit;
 
 import dev.shelfmark.catalogue.rules.DeletionMark;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.admin.CatalogueListing;
@@ -23,22 +23,22 @@ import org.jspecify.annotations.Nullable;
 record PartitionFacts(
         int number,
         @Nullable PartitionLog log,
-        PartitionHead head,
+        PartitionSummary summary,
         List<SegmentRecord> live,
         UploadProgress uploads,
         boolean damaged) {
 
     static PartitionFacts read(CatalogueListing listing, PartitionKey key, @Nullable PartitionLog log) {
 
-        PartitionHead head = listing.head(key);
+        PartitionSummary summary = listing.summary(key);
         List<SegmentRecord> rows = new ArrayList<>();
-        listing.segments(key, Kept.LIVE).forEach(row -> rows.add(DeletionMark.applyTo(row, head)));
+        listing.segments(key, Kept.LIVE).forEach(row -> rows.add(DeletionMark.applyTo(row, summary)));
         List<SegmentRecord> live = List.copyOf(rows);
         listing.segments(key, Kept.DELETED).forEach(rows::add);
         // A commit between the reads changes the count too.
         boolean damaged =
-                head.liveSegments() != live.size() && listing.head(key).version() == head.version();
-        return new PartitionFacts(key.partition(), log, head, live, new UploadProgress(head, rows, log), damaged);
+                summary.liveSegments() != live.size() && listing.summary(key).version() == summary.version();
+        return new PartitionFacts(key.partition(), log, summary, live, new UploadProgress(summary, rows, log), damaged);
     }
 
     /** Returns the live segments in a state, by start offset. */

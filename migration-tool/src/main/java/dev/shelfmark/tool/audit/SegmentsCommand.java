@@ -9,7 +9,7 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.audit.OffsetLookup.Candidate;
 import dev.shelfmark.tool.storage.bucket.SegmentLayout;
 import dev.shelfmark.tool.storage.bucket.SegmentName;
@@ -166,7 +166,7 @@ public final class SegmentsCommand extends InspectCommand {
 
     private void printLookup(CatalogueReader reader, Table<Row> rows) {
         boolean answered = false;
-        for (PartitionSummary partition : reader.partitions(filter())) {
+        for (ListedPartition partition : reader.partitions(filter())) {
             for (Candidate found : lookUp(reader.listing(), partition)) {
                 rows.add(row(partition, found.segment(), found));
                 answered |= found.answer();
@@ -180,7 +180,7 @@ public final class SegmentsCommand extends InspectCommand {
     }
 
     /** As for a broker, a deleted partition has no answer, and an unreadable row is an error. */
-    private List<Candidate> lookUp(CatalogueListing listing, PartitionSummary partition) {
+    private List<Candidate> lookUp(CatalogueListing listing, ListedPartition partition) {
         if (partition.deletion() == PartitionDeletion.DELETE_PARTITION_FINISHED) {
             return List.of();
         }
@@ -211,7 +211,7 @@ public final class SegmentsCommand extends InspectCommand {
         }
     }
 
-    private Row row(PartitionSummary partition, SegmentRecord segment, @Nullable Candidate candidate) {
+    private Row row(ListedPartition partition, SegmentRecord segment, @Nullable Candidate candidate) {
         return new Row(
                 partition.key(),
                 partition.topicName(),
@@ -228,7 +228,7 @@ public final class SegmentsCommand extends InspectCommand {
         return Base64.getEncoder().encodeToString(segment.customMetadata().bytes());
     }
 
-    private @Nullable List<String> objectKeys(PartitionSummary partition, SegmentRecord segment) {
+    private @Nullable List<String> objectKeys(ListedPartition partition, SegmentRecord segment) {
         if (layout == null) {
             return null;
         }

@@ -102,7 +102,7 @@ record TopicExplainer(
         TopicIdPartition id = new TopicIdPartition(KafkaMapping.uuid(key.topicId()), log.partition());
         TieredOffsets ofLeader = new TieredOffsets(log.localStart(), latestTiered.get(log.partition()));
         Function<LogRange, List<Coverage.Gap>> gapsIn = range ->
-                Coverage.gaps(id, range, Coverage.expectedBy(ofLeader, partition.head(), range), partition.live());
+                Coverage.gaps(id, range, Coverage.expectedBy(ofLeader, partition.summary(), range), partition.live());
         if (gapsIn.apply(new LogRange(log.start(), -1, Long.MAX_VALUE)).isEmpty()) {
             return List.of();
         }

@@ -4,7 +4,7 @@ import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cluster.SourceOfTruthNotice;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -80,11 +80,11 @@ record TopicLookup(
     private Topic inCatalogue(String nameOrId, Instant now) {
         PartitionFilter filter =
                 new PartitionFilter(brokers == null ? cluster : brokers.clusterId(), nameOrId, Set.of());
-        List<PartitionSummary> found = new ArrayList<>();
+        List<ListedPartition> found = new ArrayList<>();
         Set<String> names = new HashSet<>();
         Set<String> ids = new TreeSet<>();
         for (String clusterId : filter.clusters(listing)) {
-            for (PartitionSummary partition : listing.partitions(clusterId)) {
+            for (ListedPartition partition : listing.partitions(clusterId)) {
                 names.add(partition.topicName());
                 if (filter.selects(partition.key(), partition.topicName())) {
                     found.add(partition);
@@ -108,7 +108,7 @@ record TopicLookup(
         }
         return new Topic(
                 found.get(0).topicName(),
-                found.stream().map(PartitionSummary::key).toList(),
+                found.stream().map(ListedPartition::key).toList(),
                 Map.of());
     }
 }

@@ -2,7 +2,7 @@ package dev.shelfmark.tool.audit;
 
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.TopicStatus;
 import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
@@ -25,13 +25,13 @@ public final class TopicPresence {
     }
 
     /** Asks the brokers, if there are any, about the topics of these partitions. */
-    public static TopicPresence ask(@Nullable Brokers brokers, List<PartitionSummary> partitions) {
+    public static TopicPresence ask(@Nullable Brokers brokers, List<ListedPartition> partitions) {
         if (brokers == null) {
             return new TopicPresence("", Map.of());
         }
         String clusterId = brokers.clusterId();
         Map<Uuid, String> names = new HashMap<>();
-        for (PartitionSummary partition : partitions) {
+        for (ListedPartition partition : partitions) {
             if (partition.key().clusterId().equals(clusterId)) {
                 names.put(KafkaMapping.uuid(partition.key().topicId()), partition.topicName());
             }

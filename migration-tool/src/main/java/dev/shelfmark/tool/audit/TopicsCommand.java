@@ -3,7 +3,7 @@ package dev.shelfmark.tool.audit;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.storage.bucket.Bucket;
 import dev.shelfmark.tool.storage.bucket.BucketOptions;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
@@ -123,7 +123,7 @@ public final class TopicsCommand extends InspectCommand {
         output.require(COLUMNS);
         try (Brokers cluster = brokers.connect(context(), null)) {
             noteIfUnregistered(cluster);
-            List<PartitionSummary> partitions = reader.partitions(filter());
+            List<ListedPartition> partitions = reader.partitions(filter());
             TopicPresence presence = TopicPresence.ask(cluster, partitions);
             if (bucket.given() || storedSize == SizeSource.BUCKET) {
                 printWithBucket(reader, partitions, presence);
@@ -136,7 +136,7 @@ public final class TopicsCommand extends InspectCommand {
     }
 
     private void printWithCustomMetadata(
-            CatalogueReader reader, List<PartitionSummary> partitions, TopicPresence presence) {
+            CatalogueReader reader, List<ListedPartition> partitions, TopicPresence presence) {
         List<Row> rows = sumUp(reader, partitions, presence, StoredSizes.FROM_CUSTOM_METADATA);
         output.print(COLUMNS, rows, out());
         long unknown = rows.stream().filter(row -> row.storedBytes() == null).count();
@@ -146,7 +146,7 @@ public final class TopicsCommand extends InspectCommand {
         }
     }
 
-    private void printWithBucket(CatalogueReader reader, List<PartitionSummary> partitions, TopicPresence presence) {
+    private void printWithBucket(CatalogueReader reader, List<ListedPartition> partitions, TopicPresence presence) {
         try (Bucket opened = bucket.open();
                 BucketSizes sizes = new BucketSizes(bucket.workDirectory())) {
             opened.list(segment -> {
@@ -172,7 +172,7 @@ public final class TopicsCommand extends InspectCommand {
 
     /** Returns the rows, the biggest first. */
     private List<Row> sumUp(
-            CatalogueReader reader, List<PartitionSummary> partitions, TopicPresence presence, StoredSizes sizes) {
+            CatalogueReader reader, List<ListedPartition> partitions, TopicPresence presence, StoredSizes sizes) {
         Map<PartitionKey, Row> rows = new LinkedHashMap<>();
         reader.readSegments(partitions, segments.statesOr(Set.of(SegmentTotals.COUNTED_STATE)), (partition, found) -> {
             PartitionKey key = partition.key();
@@ -202,14 +202,14 @@ public final class TopicsCommand extends InspectCommand {
         private long knownStoredBytes;
         private long unknownStoredSizes;
 
-        Row(PartitionSummary first, Optional<TopicStatus.Presence> presence) {
+        Row(ListedPartition first, Optional<TopicStatus.Presence> presence) {
             this.key = first.key();
             this.topic = first.topicName();
             this.presence = presence;
         }
 
         void add(
-                PartitionSummary partition,
+                ListedPartition partition,
                 Iterable<SegmentRecord> selected,
                 Function<SegmentRecord, OptionalLong> sizeOf) {
             partitions++;

@@ -46,7 +46,7 @@ public final class CheckRun {
     private record Evaluation(PartitionSnapshot snapshot, List<Finding> findings) {
 
         long version() {
-            return snapshot.rows().head().version();
+            return snapshot.rows().summary().version();
         }
 
         boolean missesObjects() {
@@ -87,7 +87,7 @@ public final class CheckRun {
     /** Passes on the findings of one partition after another, each in the order of their kinds. */
     CheckSummary run(Consumer<List<Finding>> found) {
         forEachPartition(partition -> found.accept(partition.findings()));
-        unreadableSummaries(reportedAsDamaged).forEach(head -> found.accept(List.of(head)));
+        unreadableSummaries(reportedAsDamaged).forEach(summary -> found.accept(List.of(summary)));
         recordHiddenTopics();
         reader.whySizesWereNotCompared().ifPresent(reason -> omit(Unexamined.SIZES, reason));
         return new CheckSummary(partitions, segments, omissions);
@@ -204,7 +204,7 @@ public final class CheckRun {
         }
         findings.addAll(RowRules.evaluate(snapshot));
         List<Quarantine> quarantines =
-                topics.quarantinesAt(snapshot.key(), snapshot.rows().head().version());
+                topics.quarantinesAt(snapshot.key(), snapshot.rows().summary().version());
         if (scope.mode() == CatalogueMode.IN_USE && !quarantines.isEmpty()) {
             findings.add(Finding.ofQuarantines(snapshot.place(), quarantines));
         }
@@ -227,16 +227,16 @@ public final class CheckRun {
      */
     private List<Finding> unreadableSummaries(Set<PartitionKey> alreadyReported) {
         List<Finding> findings = new ArrayList<>();
-        for (Finding head : topics.unreadable()) {
-            Finding.Place place = head.place();
+        for (Finding summary : topics.unreadable()) {
+            Finding.Place place = summary.place();
             boolean hasKey = place.partition() != null;
             if (!isInScope(place) || (hasKey && alreadyReported.contains(place.key()))) {
                 continue;
             }
             if (hasKey && sources.filter().selects(place.key(), topics.name(place.key()))) {
-                findings.add(head.withAction(new Finding.DiscardUnreadable()));
+                findings.add(summary.withAction(new Finding.DiscardUnreadable()));
             } else {
-                findings.add(head);
+                findings.add(summary);
             }
         }
         return findings;

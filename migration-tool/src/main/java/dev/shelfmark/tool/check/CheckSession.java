@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.check;
 
 import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.storage.bucket.Bucket;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.StoreHandle;
@@ -134,7 +134,7 @@ public final class CheckSession implements AutoCloseable {
                         .allMatch(checker -> checker.topics().selected().isEmpty())) {
             throw filter.noMatch(checkers.stream()
                     .flatMap(checker -> checker.topics().listed().values().stream())
-                    .map(PartitionSummary::topicName)
+                    .map(ListedPartition::topicName)
                     .collect(Collectors.toCollection(TreeSet::new)));
         }
     }

@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.check;
 
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.cluster.Quarantine;
@@ -73,7 +73,7 @@ public record Finding(
     public record PutRow(@Nullable SegmentRecord before, SegmentRecord after) implements Action {}
 
     /** Replaces a summary that is still at the version at which its rows were read. */
-    public record PutSummary(long expectedVersion, PartitionHead head) implements Action {}
+    public record PutSummary(long expectedVersion, PartitionSummary summary) implements Action {}
 
     /** Removes what the store cannot read of a partition. The next run finds those rows missing. */
     public record DiscardUnreadable() implements Action {}

@@ -94,7 +94,7 @@ final class GapRules {
             return List.of();
         }
         TieredOffsets tiered = Coverage.expectedBy(
-                Objects.requireNonNull(snapshot.tiered()), snapshot.rows().head(), snapshot.log());
+                Objects.requireNonNull(snapshot.tiered()), snapshot.rows().summary(), snapshot.log());
         return Coverage.gaps(snapshot.partition(), snapshot.log(), tiered, coverage.segments()).stream()
                 .map(gap -> finding(causeAt(gap.position()), snapshot, gap, null))
                 .toList();

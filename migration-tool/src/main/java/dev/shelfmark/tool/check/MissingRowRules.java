@@ -147,7 +147,7 @@ final class MissingRowRules {
      */
     private static boolean mayHaveExpired(PartitionSnapshot snapshot, SegmentRecord row) {
         long highestFinished = snapshot.rows()
-                .head()
+                .summary()
                 .highestOffsets()
                 .getOrDefault(row.leaderEpochs().lastEpoch(), -1L);
         return snapshot.log().start() < 0 && row.finishedVersion() == 0 && highestFinished >= row.endOffset();

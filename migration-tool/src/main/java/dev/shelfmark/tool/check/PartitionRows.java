@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.check;
 
 import dev.shelfmark.catalogue.rules.DeletionMark;
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StoreException;
@@ -21,26 +21,26 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the catalogue has of one partition.
  *
- * @param head read after the rows, so at least as new as the rows
- * @param headError why the summary cannot be read or does not match its last commit; null normally. After such an error,
- *     {@code head} has only a version
+ * @param summary read after the rows, so at least as new as the rows
+ * @param summaryError why the summary cannot be read or does not match its last commit; null normally. After such an error,
+ *     {@code summary} has only a version
  * @param byId the live rows by start offset, then the deleted rows
  * @param byState the same rows in the same order, by their states
  * @param unreadable why rows cannot be read, by the ids of their segments. An unreadable summary has the empty id
  */
 public record PartitionRows(
-        PartitionHead head,
-        @Nullable String headError,
+        PartitionSummary summary,
+        @Nullable String summaryError,
         Map<UUID, SegmentRecord> byId,
         Map<SegmentState, List<SegmentRecord>> byState,
         Map<String, String> unreadable) {
 
     PartitionRows(
-            PartitionHead head,
-            @Nullable String headError,
+            PartitionSummary summary,
+            @Nullable String summaryError,
             Map<UUID, SegmentRecord> byId,
             Map<String, String> unreadable) {
-        this(head, headError, byId, groupByState(byId.values()), unreadable);
+        this(summary, summaryError, byId, groupByState(byId.values()), unreadable);
     }
 
     private static Map<SegmentState, List<SegmentRecord>> groupByState(Collection<SegmentRecord> rows) {
@@ -66,23 +66,24 @@ public record PartitionRows(
                     .onUnreadable(row -> unreadable.put(row.id(), row.reason()))
                     .forEach(row -> rows.put(row.segmentId(), row));
         }
-        String headError = null;
+        String summaryError = null;
         // Twice, so that a commit that is being applied does not pass for damage.
         for (int attempt = 0; attempt < 2; attempt++) {
             try {
-                PartitionHead head = partition.head();
-                rows.replaceAll((id, row) -> DeletionMark.applyTo(row, head));
-                return new PartitionRows(head, null, rows, unreadable);
+                PartitionSummary summary = partition.summary();
+                rows.replaceAll((id, row) -> DeletionMark.applyTo(row, summary));
+                return new PartitionRows(summary, null, rows, unreadable);
             } catch (StoreException.Corrupt | StoreException.PartialCommit e) {
-                headError = String.valueOf(e.getMessage());
+                summaryError = String.valueOf(e.getMessage());
                 // A store may read the segments of the last commit with the summary, and fail because one of those
                 // segments is unreadable.
                 if (e instanceof StoreException.Corrupt && unreadable.isEmpty()) {
-                    unreadable.put("", headError);
+                    unreadable.put("", summaryError);
                 }
             }
         }
-        return new PartitionRows(PartitionHead.NEW.with(listedVersion, new TreeMap<>()), headError, rows, unreadable);
+        return new PartitionRows(
+                PartitionSummary.NEW.with(listedVersion, new TreeMap<>()), summaryError, rows, unreadable);
     }
 
     Collection<SegmentRecord> all() {
@@ -106,7 +107,7 @@ public record PartitionRows(
 
     /** The highest version of the summary and the rows. */
     long newestVersion() {
-        long newest = head.version();
+        long newest = summary.version();
         for (SegmentRecord row : all()) {
             newest = Math.max(newest, row.version());
         }
@@ -115,7 +116,7 @@ public record PartitionRows(
 
     /** The highest offset that the summary keeps for its last leader epoch, or -1. */
     long highestOffset() {
-        Map.Entry<Integer, Long> ofLastEpoch = head.highestOffsets().lastEntry();
+        Map.Entry<Integer, Long> ofLastEpoch = summary.highestOffsets().lastEntry();
         return ofLastEpoch == null ? -1 : ofLastEpoch.getValue();
     }
 }

@@ -36,7 +36,7 @@ final class StalledUploadCheck {
             return findings;
         }
         UploadProgress uploads =
-                new UploadProgress(snapshot.rows().head(), snapshot.rows().all(), logs.get(snapshot.partition()));
+                new UploadProgress(snapshot.rows().summary(), snapshot.rows().all(), logs.get(snapshot.partition()));
 
         UploadProgress.Stall stall = uploads.stall(snapshot.now(), snapshot.options().stalledAfter, brokers)
                 .orElse(null);

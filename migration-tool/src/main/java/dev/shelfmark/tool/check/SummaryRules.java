@@ -3,7 +3,7 @@ package dev.shelfmark.tool.check;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 
 import dev.shelfmark.store.LeaderEpochs;
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,41 +43,41 @@ final class SummaryRules {
 
     /** Compares a summary with the rows of its partition, all of which must be readable. */
     static List<Finding> evaluate(PartitionRows rows, Finding.Place place) {
-        PartitionHead head = rows.head();
+        PartitionSummary summary = rows.summary();
         Totals totals = Totals.of(rows);
         NavigableMap<Integer, Long> offsetsToRaise = offsetsToRaise(rows);
         List<Finding> findings = new ArrayList<>();
 
-        Optional<String> mismatch = Optional.ofNullable(rows.headError()).or(() -> mismatch(head, totals));
+        Optional<String> mismatch = Optional.ofNullable(rows.summaryError()).or(() -> mismatch(summary, totals));
         if (mismatch.isPresent()) {
-            PartitionHead recounted = new PartitionHead(
-                    Math.max(head.version(), totals.newestVersion()) + VERSION_JUMP,
+            PartitionSummary recounted = new PartitionSummary(
+                    Math.max(summary.version(), totals.newestVersion()) + VERSION_JUMP,
                     place.topic(),
                     totals.liveSegments(),
-                    Math.max(head.maxOffsetSpan(), totals.widestSpan()),
-                    head.deletion(),
+                    Math.max(summary.maxOffsetSpan(), totals.widestSpan()),
+                    summary.deletion(),
                     offsetsToRaise);
             findings.add(Finding.of(FindingCause.HEAD_MISMATCH, place, mismatch.get())
-                    .withAction(new Finding.PutSummary(head.version(), recounted)));
+                    .withAction(new Finding.PutSummary(summary.version(), recounted)));
         }
-        boolean headExists = rows.headError() == null && head.version() > 0;
-        if (headExists) {
-            offsetsToRaise.forEach((epoch, end) -> findings.add(highestOffsetTooLow(place, head, epoch, end)));
+        boolean summaryExists = rows.summaryError() == null && summary.version() > 0;
+        if (summaryExists) {
+            offsetsToRaise.forEach((epoch, end) -> findings.add(highestOffsetTooLow(place, summary, epoch, end)));
         }
         return findings;
     }
 
-    private static Optional<String> mismatch(PartitionHead head, Totals totals) {
-        if (totals.liveSegments() != head.liveSegments()) {
-            return Optional.of("the partition summary counts " + head.liveSegments() + " live segments, but there are "
-                    + totals.liveSegments());
+    private static Optional<String> mismatch(PartitionSummary summary, Totals totals) {
+        if (totals.liveSegments() != summary.liveSegments()) {
+            return Optional.of("the partition summary counts " + summary.liveSegments()
+                    + " live segments, but there are " + totals.liveSegments());
         }
-        if (totals.widestSpan() > head.maxOffsetSpan()) {
-            return Optional.of("the partition summary says that the largest segment spans " + head.maxOffsetSpan()
+        if (totals.widestSpan() > summary.maxOffsetSpan()) {
+            return Optional.of("the partition summary says that the largest segment spans " + summary.maxOffsetSpan()
                     + " offsets, but one segment spans " + totals.widestSpan());
         }
-        if (totals.newestVersion() > head.version()) {
-            return Optional.of("the partition summary is at version " + head.version()
+        if (totals.newestVersion() > summary.version()) {
+            return Optional.of("the partition summary is at version " + summary.version()
                     + ", but one segment is at version " + totals.newestVersion());
         }
         return Optional.empty();
@@ -85,7 +85,7 @@ final class SummaryRules {
 
     /** The last finished offset of each leader epoch for which the summary keeps a lower offset, or no offset. */
     private static NavigableMap<Integer, Long> offsetsToRaise(PartitionRows rows) {
-        NavigableMap<Integer, Long> highestOffsets = rows.head().highestOffsets();
+        NavigableMap<Integer, Long> highestOffsets = rows.summary().highestOffsets();
         NavigableMap<Integer, Long> ends = new TreeMap<>();
         for (SegmentRecord row : rows.in(COPY_SEGMENT_FINISHED)) {
             LeaderEpochs epochs = row.leaderEpochs();
@@ -100,8 +100,8 @@ final class SummaryRules {
         return ends;
     }
 
-    private static Finding highestOffsetTooLow(Finding.Place place, PartitionHead head, int epoch, long end) {
-        Long kept = head.highestOffsets().get(epoch);
+    private static Finding highestOffsetTooLow(Finding.Place place, PartitionSummary summary, int epoch, long end) {
+        Long kept = summary.highestOffsets().get(epoch);
         String detail =
                 "the recorded highest offset is " + Objects.toString(kept, "none") + ", but a segment ends at " + end;
         return Finding.of(FindingCause.HIGHEST_OFFSET_TOO_LOW, place, detail)

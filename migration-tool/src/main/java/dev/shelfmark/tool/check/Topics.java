@@ -6,8 +6,8 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.PartitionScan;
-import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.tool.storage.bucket.ObjectName;
@@ -67,7 +67,7 @@ public final class Topics {
     private final boolean ownsAllTopics;
     private final QuarantineStatus quarantineStatus;
     private final Map<UUID, Topic> topics = new HashMap<>();
-    private final Map<PartitionKey, PartitionSummary> partitions = new LinkedHashMap<>();
+    private final Map<PartitionKey, ListedPartition> partitions = new LinkedHashMap<>();
     private final Set<UUID> ofOtherClusters = new HashSet<>();
     private final Set<UUID> hidden = new HashSet<>();
     private final Set<UUID> deletedCompletely = new HashSet<>();
@@ -87,7 +87,7 @@ public final class Topics {
         CatalogueListing listing = sources.listing();
         for (ClusterRecord cluster : listing.clusters()) {
             String id = cluster.clusterId();
-            for (PartitionSummary partition : listing.partitions(id).onUnreadable(row -> addUnreadable(id, row))) {
+            for (ListedPartition partition : listing.partitions(id).onUnreadable(row -> addUnreadable(id, row))) {
                 if (id.equals(sources.clusterId())) {
                     partitions.put(partition.key(), partition);
                 } else {
@@ -185,7 +185,7 @@ public final class Topics {
 
     /** A recent change in any partition means that the deletion is in progress, or that a copy of the cluster has the topic. */
     private void markRecentIfChanged(PartitionScan.Partition partition, Instant lately) {
-        PartitionSummary summary = Objects.requireNonNull(partitions.get(partition.key()));
+        ListedPartition summary = Objects.requireNonNull(partitions.get(partition.key()));
         for (Kept kept : Kept.values()) {
             for (SegmentRecord row : partition.segments(kept).onUnreadable(reportedLater -> {})) {
                 long changedMs = DeletionMarks.applyTo(row, summary).eventTimestampMs();
@@ -258,7 +258,7 @@ public final class Topics {
     }
 
     /** The partitions that the catalogue lists. */
-    public Map<PartitionKey, PartitionSummary> listed() {
+    public Map<PartitionKey, ListedPartition> listed() {
         return partitions;
     }
 

@@ -2,8 +2,8 @@ package dev.shelfmark.tool.migrate;
 
 import dev.shelfmark.store.BatchVersionReader;
 import dev.shelfmark.store.CatalogueStore;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.admin.PartitionLoad;
@@ -41,7 +41,7 @@ final class ImportedSegments {
     private final BitSet loadedIds = new BitSet();
 
     /** The current summary of each partition all of whose segments are in {@link #loadedIds}. */
-    private final Map<PartitionKey, PartitionHead> heads = new HashMap<>();
+    private final Map<PartitionKey, PartitionSummary> summaries = new HashMap<>();
 
     /** The loads of the last step, each of which the store may or may not have yet. */
     private final Map<PartitionKey, PartitionLoad> lastStep = new HashMap<>();
@@ -56,11 +56,13 @@ final class ImportedSegments {
             return;
         }
         List<PartitionKey> unknown = partitions.stream()
-                .filter(key -> !heads.containsKey(key) && !lastStep.containsKey(key))
+                .filter(key -> !summaries.containsKey(key) && !lastStep.containsKey(key))
                 .toList();
         for (List<PartitionKey> batch : KafkaClients.batches(unknown, BatchVersionReader.MAX_PARTITIONS)) {
             Set<PartitionKey> written = reader.versions(clusterId, batch).keySet();
-            batch.stream().filter(key -> !written.contains(key)).forEach(key -> heads.put(key, PartitionHead.NEW));
+            batch.stream()
+                    .filter(key -> !written.contains(key))
+                    .forEach(key -> summaries.put(key, PartitionSummary.NEW));
         }
     }
 
@@ -69,8 +71,8 @@ final class ImportedSegments {
      *
      * @throws CommandException if the store shows that someone else changes the partition
      */
-    PartitionHead read(PartitionKey key, Collection<UUID> ids, Consumer<SegmentRecord> segments) {
-        PartitionHead known = heads.get(key);
+    PartitionSummary read(PartitionKey key, Collection<UUID> ids, Consumer<SegmentRecord> segments) {
+        PartitionSummary known = summaries.get(key);
         if (known != null && known.version() == 0) {
             return known;
         }
@@ -89,13 +91,13 @@ final class ImportedSegments {
         if (known != null && wanted.isEmpty()) {
             return known;
         }
-        PartitionHead head = readFromStore(key, List.copyOf(wanted), segments);
+        PartitionSummary summary = readFromStore(key, List.copyOf(wanted), segments);
         if (known != null) {
-            requireVersion(key, head, known.version());
-        } else if (head.version() == 0) {
-            heads.put(key, head);
+            requireVersion(key, summary, known.version());
+        } else if (summary.version() == 0) {
+            summaries.put(key, summary);
         }
-        return head;
+        return summary;
     }
 
     /**
@@ -106,7 +108,9 @@ final class ImportedSegments {
         lastStep.clear();
         for (PartitionLoad load : step) {
             lastStep.put(load.key(), load);
-            if (heads.computeIfPresent(load.key(), (key, before) -> load.head().after(before)) != null) {
+            if (summaries.computeIfPresent(
+                            load.key(), (key, before) -> load.summary().after(before))
+                    != null) {
                 load.added().forEach(segment -> loadedIds.set(bit(segment.segmentId())));
             }
         }
@@ -114,36 +118,36 @@ final class ImportedSegments {
 
     /** Frees the memory for the partitions so far, when no more of their events are expected. They can still be read. */
     void forgetPartitions() {
-        heads.clear();
+        summaries.clear();
         loadedIds.clear();
     }
 
-    private PartitionHead readFromStore(PartitionKey key, List<UUID> ids, Consumer<SegmentRecord> segments) {
+    private PartitionSummary readFromStore(PartitionKey key, List<UUID> ids, Consumer<SegmentRecord> segments) {
         int most = store.maxSegmentsPerCommit();
-        PartitionHead first = afterLastStep(key, store.read(key, page(ids, 0, most), segments));
+        PartitionSummary first = afterLastStep(key, store.read(key, page(ids, 0, most), segments));
         for (int from = most; first.version() > 0 && from < ids.size(); from += most) {
             requireVersion(key, afterLastStep(key, store.read(key, page(ids, from, most), segments)), first.version());
         }
         return first;
     }
 
-    private PartitionHead afterLastStep(PartitionKey key, PartitionHead stored) {
+    private PartitionSummary afterLastStep(PartitionKey key, PartitionSummary stored) {
         PartitionLoad last = lastStep.get(key);
         if (last == null) {
             return stored;
         }
-        PartitionHead head =
-                stored.version() == last.expectedVersion() ? last.head().after(stored) : stored;
-        requireVersion(key, head, last.head().version());
-        return head;
+        PartitionSummary summary =
+                stored.version() == last.expectedVersion() ? last.summary().after(stored) : stored;
+        requireVersion(key, summary, last.summary().version());
+        return summary;
     }
 
     private static Selection page(List<UUID> ids, int from, int size) {
         return new Selection.ById(Set.copyOf(ids.subList(from, Math.min(ids.size(), from + size))));
     }
 
-    private static void requireVersion(PartitionKey key, PartitionHead head, long expected) {
-        if (head.version() != expected) {
+    private static void requireVersion(PartitionKey key, PartitionSummary summary, long expected) {
+        if (summary.version() != expected) {
             throw CommandException.refused("another process is changing partition " + key
                     + " during the import. Find out what is writing to this catalogue, then run the"
                     + " same command again");

@@ -2,7 +2,7 @@ package dev.shelfmark.tool.migrate;
 
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -65,8 +65,8 @@ final class MissingEvents {
      * @param records the live segments that the catalogue has of the partition
      * @throws CommandException if the topic has something that the catalogue lacks
      */
-    List<RemoteLogMetadata> find(PartitionHead head, Collection<SegmentRecord> records) {
-        boolean over = head.deletion() == PartitionDeletion.DELETE_PARTITION_FINISHED;
+    List<RemoteLogMetadata> find(PartitionSummary summary, Collection<SegmentRecord> records) {
+        boolean over = summary.deletion() == PartitionDeletion.DELETE_PARTITION_FINISHED;
         if (kafka.deleted()) {
             if (!over) {
                 throw ahead("the partition as deleted");
@@ -82,8 +82,8 @@ final class MissingEvents {
                 .forEach(this::delete);
         records.stream()
                 .sorted(AS_FINISHED)
-                .forEach(ours -> addEventsFor(head, ours, theirs.get(KafkaMapping.uuid(ours.segmentId()))));
-        head.highestOffsets().forEach(this::raiseHighestOffset);
+                .forEach(ours -> addEventsFor(summary, ours, theirs.get(KafkaMapping.uuid(ours.segmentId()))));
+        summary.highestOffsets().forEach(this::raiseHighestOffset);
         if (over) {
             add(new RemotePartitionDeleteMetadata(
                     partition, RemotePartitionDeleteState.DELETE_PARTITION_FINISHED, 0, 0));
@@ -92,7 +92,8 @@ final class MissingEvents {
     }
 
     /** Takes a segment from its state in the topic to that in the catalogue. */
-    private void addEventsFor(PartitionHead head, SegmentRecord ours, @Nullable RemoteLogSegmentMetadata inTopic) {
+    private void addEventsFor(
+            PartitionSummary summary, SegmentRecord ours, @Nullable RemoteLogSegmentMetadata inTopic) {
         RemoteLogSegmentMetadata wanted = KafkaMapping.segment(partition, ours);
         RemoteLogSegmentMetadata now = inTopic;
         if (now == null) {
@@ -111,16 +112,16 @@ final class MissingEvents {
         }
         boolean finishedMeanwhile =
                 now.state() == RemoteLogSegmentState.COPY_SEGMENT_STARTED && ours.finishedVersion() > 0;
-        if (finishedMeanwhile && ours.state() == SegmentState.DELETE_SEGMENT_STARTED && isCountedBy(head, ours)) {
+        if (finishedMeanwhile && ours.state() == SegmentState.DELETE_SEGMENT_STARTED && isCountedBy(summary, ours)) {
             add(update(wanted, RemoteLogSegmentState.COPY_SEGMENT_FINISHED));
         }
         add(ours.state() == SegmentState.COPY_SEGMENT_STARTED ? wanted : update(wanted, wanted.state()));
     }
 
     /** A deletion mark withdraws the highest offsets while its segments are live. The topic must not raise them again. */
-    private static boolean isCountedBy(PartitionHead head, SegmentRecord segment) {
+    private static boolean isCountedBy(PartitionSummary summary, SegmentRecord segment) {
         return segment.epochRanges().stream()
-                .allMatch(range -> head.highestOffsets().getOrDefault(range.epoch(), -1L) >= range.end());
+                .allMatch(range -> summary.highestOffsets().getOrDefault(range.epoch(), -1L) >= range.end());
     }
 
     private void delete(RemoteLogSegmentMetadata segment) {

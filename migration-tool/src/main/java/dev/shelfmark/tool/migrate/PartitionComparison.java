@@ -5,8 +5,8 @@ import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -52,21 +52,21 @@ final class PartitionComparison {
     }
 
     void compare() {
-        PartitionHead head = catalogue.head();
-        boolean deleted = head.deletion() == PartitionDeletion.DELETE_PARTITION_FINISHED;
+        PartitionSummary summary = catalogue.summary();
+        boolean deleted = summary.deletion() == PartitionDeletion.DELETE_PARTITION_FINISHED;
         if (deleted || kafka.deleted()) {
             expectSame("deleted", kafka.deleted(), deleted);
             return;
         }
-        if (DeletionMark.isOn(head)) {
+        if (DeletionMark.isOn(summary)) {
             // The rows may still match, but brokers would delete every segment.
             recordDifference("all segments in deletion", false, true);
             return;
         }
-        head.requireNotLost(key);
+        summary.requireNotLost(key);
         catalogue.requireAllSegments(key);
         Map<Uuid, RemoteLogSegmentMetadata> theirs = kafka.segments();
-        Set<Integer> epochs = new TreeSet<>(head.highestOffsets().keySet());
+        Set<Integer> epochs = new TreeSet<>(summary.highestOffsets().keySet());
         catalogue.list(this::mapped).forEachRemaining(ours -> {
             expectSame("a segment", theirs.remove(id(ours)), ours);
             epochs.addAll(ours.segmentLeaderEpochs().keySet());

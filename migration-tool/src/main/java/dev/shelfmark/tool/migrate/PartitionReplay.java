@@ -6,8 +6,8 @@ import dev.shelfmark.catalogue.rules.MetadataEvent.UpdateSegment;
 import dev.shelfmark.catalogue.rules.PartitionUpdate;
 import dev.shelfmark.catalogue.rules.WriteOutcome;
 import dev.shelfmark.store.CustomMetadata;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.admin.BulkLoader;
@@ -48,7 +48,7 @@ final class PartitionReplay {
 
     private final PartitionKey key;
     private final List<Event> events = new ArrayList<>();
-    private final PartitionHead base;
+    private final PartitionSummary base;
     private final PartitionUpdate update;
 
     /** The store's records of the segments that the events name, except those in {@link #deleted}. */
@@ -145,15 +145,15 @@ final class PartitionReplay {
                 added.add(segment);
             }
         }
-        PartitionHead head = raised(update.head());
+        PartitionSummary summary = raised(update.summary());
         MetadataRecord last = events.get(events.size() - 1).record();
         return new PartitionLoad(
-                key, base.version(), head, added, replaced, removed, last.partition(), last.offset() + 1);
+                key, base.version(), summary, added, replaced, removed, last.partition(), last.offset() + 1);
     }
 
-    private PartitionHead raised(PartitionHead head) {
-        NavigableMap<Integer, Long> raised = new TreeMap<>(head.storedOffsets());
+    private PartitionSummary raised(PartitionSummary summary) {
+        NavigableMap<Integer, Long> raised = new TreeMap<>(summary.storedOffsets());
         raised.entrySet().removeAll(base.storedOffsets().entrySet());
-        return head.with(head.version(), raised);
+        return summary.with(summary.version(), raised);
     }
 }

@@ -4,8 +4,8 @@ import com.google.common.collect.Lists;
 import dev.shelfmark.catalogue.index.IndexEditor;
 import dev.shelfmark.catalogue.index.PartitionIndex;
 import dev.shelfmark.store.CatalogueStore;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.Selection;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,9 +43,9 @@ final class PartitionSets {
     Set<PartitionKey> readEach(List<PartitionKey> keys, BiConsumer<PartitionKey, PartitionIndex> each) {
         Set<PartitionKey> changed = new HashSet<>();
         for (List<PartitionKey> batch : Lists.partition(keys, CatalogueStore.MAX_SET_SIZE)) {
-            Map<PartitionKey, PartitionHead> before = heads(batch);
+            Map<PartitionKey, PartitionSummary> before = summaries(batch);
             setsBySize(before).forEach(set -> readSegments(set, each));
-            heads(batch).forEach((key, after) -> {
+            summaries(batch).forEach((key, after) -> {
                 if (after.version() != Objects.requireNonNull(before.get(key)).version()) {
                     changed.add(key);
                 }
@@ -55,24 +55,25 @@ final class PartitionSets {
     }
 
     /** Returns the summary of each partition, in the order of the keys. */
-    Map<PartitionKey, PartitionHead> heads(List<PartitionKey> keys) {
-        Map<PartitionKey, PartitionHead> heads = new LinkedHashMap<>();
+    Map<PartitionKey, PartitionSummary> summaries(List<PartitionKey> keys) {
+        Map<PartitionKey, PartitionSummary> summaries = new LinkedHashMap<>();
         for (List<PartitionKey> set : Lists.partition(keys, CatalogueStore.MAX_SET_SIZE)) {
             beforeEachRequest.run();
-            Map<PartitionKey, PartitionHead> found =
-                    store.readSet(select(set, new Selection.HeadOnly()), (key, segment) -> {});
+            Map<PartitionKey, PartitionSummary> found =
+                    store.readSet(select(set, new Selection.SummaryOnly()), (key, segment) -> {});
             for (PartitionKey key : set) {
-                PartitionHead head = found.get(key);
-                heads.put(key, head != null ? head : store.read(key, new Selection.HeadOnly(), segment -> {}));
+                PartitionSummary summary = found.get(key);
+                summaries.put(
+                        key, summary != null ? summary : store.read(key, new Selection.SummaryOnly(), segment -> {}));
             }
         }
-        return heads;
+        return summaries;
     }
 
-    private static List<List<PartitionKey>> setsBySize(Map<PartitionKey, PartitionHead> heads) {
+    private static List<List<PartitionKey>> setsBySize(Map<PartitionKey, PartitionSummary> summaries) {
         List<List<PartitionKey>> sets = new ArrayList<>();
         long segmentsOfLastSet = 0;
-        for (Map.Entry<PartitionKey, PartitionHead> partition : heads.entrySet()) {
+        for (Map.Entry<PartitionKey, PartitionSummary> partition : summaries.entrySet()) {
             long segments = partition.getValue().liveSegments();
             if (sets.isEmpty() || segmentsOfLastSet + segments > MAX_SEGMENTS) {
                 sets.add(new ArrayList<>());
@@ -92,23 +93,25 @@ final class PartitionSets {
         }
         beforeEachRequest.run();
         Map<PartitionKey, IndexEditor> segments = new HashMap<>();
-        Map<PartitionKey, PartitionHead> heads = store.readSet(
+        Map<PartitionKey, PartitionSummary> summaries = store.readSet(
                 select(set, new Selection.All()),
                 (key, segment) -> segments.computeIfAbsent(key, unused -> new IndexEditor())
                         .put(segment));
         for (PartitionKey key : set) {
-            PartitionHead head = heads.get(key);
+            PartitionSummary summary = summaries.get(key);
             each.accept(
                     key,
-                    head != null ? segments.getOrDefault(key, new IndexEditor()).index(head) : readAlone(key));
+                    summary != null
+                            ? segments.getOrDefault(key, new IndexEditor()).index(summary)
+                            : readAlone(key));
         }
     }
 
     private PartitionIndex readAlone(PartitionKey key) {
         beforeEachRequest.run();
         IndexEditor segments = new IndexEditor();
-        PartitionHead head = store.read(key, new Selection.All(), segments::put);
-        return segments.index(head);
+        PartitionSummary summary = store.read(key, new Selection.All(), segments::put);
+        return segments.index(summary);
     }
 
     private static Map<PartitionKey, Selection.InSet> select(List<PartitionKey> keys, Selection.InSet selection) {

@@ -4,11 +4,11 @@ import dev.shelfmark.catalogue.index.PartitionIndex;
 import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.retry.Deadline;
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.support.cluster.DeletionMarks;
 import dev.shelfmark.tool.support.console.Formats;
@@ -133,14 +133,14 @@ final class Rollback implements Switchover.Work {
         compared = topic.ends();
         Map<Uuid, TopicInfo> topics = run.kafka.topics();
         Map<Integer, List<TopicIdPartition>> partitions = new HashMap<>();
-        for (PartitionSummary summary : run.store.listing().partitions(run.clusterId)) {
-            if (DeletionMarks.isOn(summary)) {
-                liftDeletionMark(summary);
+        for (ListedPartition listed : run.store.listing().partitions(run.clusterId)) {
+            if (DeletionMarks.isOn(listed)) {
+                liftDeletionMark(listed);
             }
             // Kafka's cache tells partitions apart by the topic's name too, which the catalogue may not know.
-            Uuid id = KafkaMapping.uuid(summary.key().topicId());
-            String name = topics.containsKey(id) ? topics.get(id).name() : summary.topicName();
-            TopicIdPartition partition = new TopicIdPartition(id, summary.key().partition(), name);
+            Uuid id = KafkaMapping.uuid(listed.key().topicId());
+            String name = topics.containsKey(id) ? topics.get(id).name() : listed.topicName();
+            TopicIdPartition partition = new TopicIdPartition(id, listed.key().partition(), name);
             partitions
                     .computeIfAbsent(topic.partitionOf(partition), unused -> new ArrayList<>())
                     .add(partition);
@@ -164,7 +164,7 @@ final class Rollback implements Switchover.Work {
     }
 
     /** The topic has no such mark, and no broker writes to the catalogue while a rollback drains. */
-    private void liftDeletionMark(PartitionSummary partition) {
+    private void liftDeletionMark(ListedPartition partition) {
         try {
             DeletionMarks.lift(run.store, partition.key(), run.cancellation::check);
         } catch (StoreException.Unavailable e) {
@@ -188,21 +188,21 @@ final class Rollback implements Switchover.Work {
             boolean exists,
             @Nullable KafkaCache cache,
             Verification verification) {
-        PartitionHead head = catalogue.head();
-        if (DeletionMark.isOn(head)) {
+        PartitionSummary summary = catalogue.summary();
+        if (DeletionMark.isOn(summary)) {
             // The next export lifts the mark.
             uncompared.add(partition);
             return List.of();
         }
-        if (cache == null && head.liveSegments() == 0 && !exists) {
+        if (cache == null && summary.liveSegments() == 0 && !exists) {
             return List.of();
         }
         KafkaCache inTopic = cache == null ? new KafkaCache(partition) : cache;
         List<RemoteLogMetadata> missing =
-                new MissingEvents(partition, inTopic).find(head, Utils.toList(catalogue.list(Function.identity())));
+                new MissingEvents(partition, inTopic).find(summary, Utils.toList(catalogue.list(Function.identity())));
         if (cache != null && missing.isEmpty()) {
             verification.compare(cache, partition, catalogue);
-        } else if (!missing.isEmpty() || head.liveSegments() > 0) {
+        } else if (!missing.isEmpty() || summary.liveSegments() > 0) {
             uncompared.add(partition);
         }
         return missing;

@@ -4,7 +4,7 @@ import dev.shelfmark.catalogue.index.PartitionIndex;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.MetadataReader;
@@ -97,7 +97,7 @@ final class Verification {
     /** A partition without events differs if it has segments, or highest offsets that a broker may ask for. */
     private void findPartitionsWithoutEvents(Set<PartitionKey> withEvents, Set<Uuid> topics) {
         List<PartitionKey> empty = new ArrayList<>();
-        for (PartitionSummary partition :
+        for (ListedPartition partition :
                 run.store.listing().partitions(run.clusterId).beforeEachPage(checkCancelled)) {
             PartitionKey key = partition.key();
             if (withEvents.contains(key)) {
@@ -110,9 +110,9 @@ final class Verification {
                 empty.add(key);
             }
         }
-        sets.heads(empty).forEach((key, head) -> {
-            if (!head.highestOffsets().isEmpty()) {
-                recordWithoutEvents(key, head.topicName(), 0);
+        sets.summaries(empty).forEach((key, summary) -> {
+            if (!summary.highestOffsets().isEmpty()) {
+                recordWithoutEvents(key, summary.topicName(), 0);
             }
         });
     }

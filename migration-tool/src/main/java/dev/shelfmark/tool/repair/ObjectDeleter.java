@@ -1,8 +1,8 @@
 package dev.shelfmark.tool.repair;
 
 import com.google.common.collect.Lists;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
@@ -82,12 +82,12 @@ record ObjectDeleter(ConsistencyChecker checker, Bucket bucket, Workers requests
         CatalogueListing listing = checker.sources().listing();
         PartitionKey key = new PartitionKey(cluster, name.topicId(), name.partition());
         AtomicBoolean live = new AtomicBoolean();
-        PartitionHead head = listing.read(
+        PartitionSummary summary = listing.read(
                 key,
                 new Selection.ById(Set.of(name.segmentId())),
                 row -> live.set(row.state().live()));
         return live.get()
-                || !quarantineStatus.quarantinesAt(key, head.version()).isEmpty();
+                || !quarantineStatus.quarantinesAt(key, summary.version()).isEmpty();
     }
 
     /**

@@ -2,8 +2,8 @@ package dev.shelfmark.tool.repair;
 
 import com.google.common.collect.Lists;
 import dev.shelfmark.store.Generations;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.Quarantine;
@@ -251,8 +251,8 @@ final class PartitionRepair implements Repair {
         // The new generation carries this time. Brokers keep relying on later changes, which the proof may not cover.
         Instant proofBegan = checker.now();
         // The summaries are read first, so a commit during the proof is a conflict afterwards.
-        Map<PartitionKey, PartitionHead> heads = new HashMap<>();
-        keys.forEach(key -> readHead(key).ifPresent(head -> heads.put(key, head)));
+        Map<PartitionKey, PartitionSummary> summaries = new HashMap<>();
+        keys.forEach(key -> readSummary(key).ifPresent(summary -> summaries.put(key, summary)));
         checker.reloadTopics();
         List<Finding.Place> complete = new ArrayList<>();
         checker.checkEach(
@@ -265,9 +265,10 @@ final class PartitionRepair implements Repair {
         QuarantineStatus status = readStatus();
         Set<PartitionKey> proved = new HashSet<>();
         for (Finding.Place place : complete) {
-            PartitionHead head = heads.get(place.key());
-            if (head != null
-                    && executor.beginGeneration(place, head, resumingVersion(status, place.key(), head, proofBegan))) {
+            PartitionSummary summary = summaries.get(place.key());
+            if (summary != null
+                    && executor.beginGeneration(
+                            place, summary, resumingVersion(status, place.key(), summary, proofBegan))) {
                 proved.add(place.key());
             } else {
                 addFailure(
@@ -304,9 +305,9 @@ final class PartitionRepair implements Repair {
                 .reasonToStayPaused(partition.place().clusterId());
     }
 
-    private Optional<PartitionHead> readHead(PartitionKey key) {
+    private Optional<PartitionSummary> readSummary(PartitionKey key) {
         try {
-            return Optional.of(checker.sources().listing().head(key));
+            return Optional.of(checker.sources().listing().summary(key));
         } catch (StoreException.Corrupt | StoreException.PartialCommit e) {
             // The proof finds the damage too, and names it.
             return Optional.empty();
@@ -315,9 +316,9 @@ final class PartitionRepair implements Repair {
 
     /** Returns the version that ends all quarantines of a partition, also those that brokers have not listed. */
     private static long resumingVersion(
-            QuarantineStatus status, PartitionKey key, PartitionHead head, Instant proofBegan) {
-        long version = Generations.begin(head.version(), proofBegan);
-        for (Quarantine quarantine : status.quarantinesAt(key, head.version())) {
+            QuarantineStatus status, PartitionKey key, PartitionSummary summary, Instant proofBegan) {
+        long version = Generations.begin(summary.version(), proofBegan);
+        for (Quarantine quarantine : status.quarantinesAt(key, summary.version())) {
             version = Math.max(version, quarantine.requiredVersion());
         }
         return version;

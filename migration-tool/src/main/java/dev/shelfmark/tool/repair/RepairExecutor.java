@@ -14,8 +14,8 @@ import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
@@ -77,7 +77,7 @@ final class RepairExecutor {
         for (Finding finding : findings) {
             PartitionKey key = finding.place().key();
             if (finding.action() instanceof Finding.PutSummary put) {
-                if (!putHead(key, put)) {
+                if (!putSummary(key, put)) {
                     return Set.copyOf(findings);
                 }
             } else if (finding.action() instanceof Finding.RaiseHighestOffset raise) {
@@ -97,15 +97,15 @@ final class RepairExecutor {
     /**
      * Replaces a summary with a recounted one, and returns whether the change was applied.
      */
-    private boolean putHead(PartitionKey key, Finding.PutSummary put) {
-        PartitionHead head = put.head();
+    private boolean putSummary(PartitionKey key, Finding.PutSummary put) {
+        PartitionSummary summary = put.summary();
         retry(() -> {
-            send(key, new PartitionCommit(put.expectedVersion(), head, List.of(), List.of()));
-            commitNothingAfter(key, head);
+            send(key, new PartitionCommit(put.expectedVersion(), summary, List.of(), List.of()));
+            commitNothingAfter(key, summary);
         });
         // A conflict may come from an earlier attempt whose answer was lost, so only a read shows the outcome.
         try {
-            return store.listing().head(key).version() > head.version();
+            return store.listing().summary(key).version() > summary.version();
         } catch (StoreException.Corrupt | StoreException.PartialCommit e) {
             // The partition is still damaged, and is reported. Other partitions are repaired all the same.
             return false;
@@ -120,7 +120,7 @@ final class RepairExecutor {
      * have such versions, so the count would never match. No row is newer than the recounted summary, so for the empty
      * commit the count does match.
      */
-    private void commitNothingAfter(PartitionKey key, PartitionHead recounted) {
+    private void commitNothingAfter(PartitionKey key, PartitionSummary recounted) {
         send(key, advance(recounted, Map.of()));
     }
 
@@ -130,8 +130,8 @@ final class RepairExecutor {
      * @param proved the summary at which the partition was proved complete
      * @return false if the partition has changed since
      */
-    boolean beginGeneration(Finding.Place place, PartitionHead proved, long version) {
-        PartitionHead next = new PartitionHead(
+    boolean beginGeneration(Finding.Place place, PartitionSummary proved, long version) {
+        PartitionSummary next = new PartitionSummary(
                 version,
                 proved.version() == 0 ? place.topic() : proved.topicName(),
                 proved.liveSegments(),
@@ -140,19 +140,19 @@ final class RepairExecutor {
                 Collections.emptyNavigableMap());
         // A conflict may come from an earlier attempt whose answer was lost, so only a read shows the outcome.
         retry(() -> send(place.key(), new PartitionCommit(proved.lastCommit(), next, List.of(), List.of())));
-        return store.listing().head(place.key()).version() >= version;
+        return store.listing().summary(place.key()).version() >= version;
     }
 
     private void raiseHighestOffset(PartitionKey key, Finding.RaiseHighestOffset raise) {
-        PartitionHead head = store.listing().head(key);
-        if (head.highestOffsets().getOrDefault(raise.epoch(), -1L) < raise.offset()) {
-            commit(key, advance(head, Map.of(raise.epoch(), raise.offset())));
+        PartitionSummary summary = store.listing().summary(key);
+        if (summary.highestOffsets().getOrDefault(raise.epoch(), -1L) < raise.offset()) {
+            commit(key, advance(summary, Map.of(raise.epoch(), raise.offset())));
         }
     }
 
-    private static PartitionCommit advance(PartitionHead head, Map<Integer, Long> raised) {
-        PartitionHead next = head.with(head.version() + 1, new TreeMap<>(raised));
-        return new PartitionCommit(head.lastCommit(), next, List.of(), List.of());
+    private static PartitionCommit advance(PartitionSummary summary, Map<Integer, Long> raised) {
+        PartitionSummary next = summary.with(summary.version() + 1, new TreeMap<>(raised));
+        return new PartitionCommit(summary.lastCommit(), next, List.of(), List.of());
     }
 
     private void putRows(List<Finding> batch, Set<Finding> failed) {
@@ -174,17 +174,18 @@ final class RepairExecutor {
         Set<UUID> ids =
                 batch.stream().map(finding -> put(finding).after().segmentId()).collect(Collectors.toSet());
         Map<UUID, SegmentRecord> rows = new HashMap<>();
-        PartitionHead head = store.read(place.key(), new Selection.ById(ids), row -> rows.put(row.segmentId(), row));
-        if (DeletionMark.isOn(head)
+        PartitionSummary summary =
+                store.read(place.key(), new Selection.ById(ids), row -> rows.put(row.segmentId(), row));
+        if (DeletionMark.isOn(summary)
                 && batch.stream().anyMatch(finding -> put(finding).after().finished())) {
             // A partition with a deletion mark accepts no finished row, so the mark is lifted first.
             DeletionMarks.lift(store, place.key(), beforeCommit);
             commitRows(place, batch, failed);
             return;
         }
-        rows.replaceAll((id, row) -> DeletionMark.applyTo(row, head));
+        rows.replaceAll((id, row) -> DeletionMark.applyTo(row, summary));
         // Kafka's rules do not let a deleted segment come back, so a retired row is hidden from them.
-        PartitionUpdate update = new PartitionUpdate(head, id -> live(rows.get(id)) ? rows.get(id) : null);
+        PartitionUpdate update = new PartitionUpdate(summary, id -> live(rows.get(id)) ? rows.get(id) : null);
         for (Finding finding : batch) {
             SegmentRecord after = put(finding).after();
             SegmentRecord row = rows.get(after.segmentId());
@@ -246,7 +247,7 @@ final class RepairExecutor {
                 changes.add(change);
             }
         }
-        return new PartitionCommit(commit.expected(), commit.head(), commit.segments(), changes);
+        return new PartitionCommit(commit.expected(), commit.summary(), commit.segments(), changes);
     }
 
     /** Commits, and throws after a conflict so that {@link #retry} tries again. */

@@ -4,7 +4,7 @@ import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.tool.check.CheckSession;
 import dev.shelfmark.tool.check.ConsistencyChecker;
@@ -40,33 +40,33 @@ record SummaryRemoval(CheckSession session, ConsistencyChecker checker) {
     private static final int PAGE = 100;
 
     void preview() {
-        for (List<PartitionSummary> topic : removableTopics()) {
+        for (List<ListedPartition> topic : removableTopics()) {
             session.print("would remove " + describe(topic.size(), topic.get(0)) + "; add --yes to do so");
         }
     }
 
     void apply() {
         StoreAdministration administration = checker.sources().administration();
-        for (List<PartitionSummary> topic : removableTopics()) {
+        for (List<ListedPartition> topic : removableTopics()) {
             checker.requireReady();
             int removed = 0;
-            for (PartitionSummary partition : topic) {
+            for (ListedPartition partition : topic) {
                 checker.requireRunning();
-                removed += administration.removeHead(partition.key(), partition.version()) ? 1 : 0;
+                removed += administration.removeSummary(partition.key(), partition.version()) ? 1 : 0;
             }
             session.print("removed " + describe(removed, topic.get(0)));
         }
     }
 
-    private static String describe(int heads, PartitionSummary partition) {
-        return "the summaries of " + Formats.count(heads, "partition") + " of the deleted topic "
+    private static String describe(int summaries, ListedPartition partition) {
+        return "the summaries of " + Formats.count(summaries, "partition") + " of the deleted topic "
                 + partition.topicName() + " (" + TextualId.of(partition.key().topicId()) + ")";
     }
 
     /** Returns the partitions of each topic whose summaries may go. A topic is selected as a whole or not at all. */
-    private Collection<List<PartitionSummary>> removableTopics() {
+    private Collection<List<ListedPartition>> removableTopics() {
         Topics topics = checker.topics();
-        Map<UUID, List<PartitionSummary>> byTopic = topics.listed().values().stream()
+        Map<UUID, List<ListedPartition>> byTopic = topics.listed().values().stream()
                 .filter(partition -> topics.isDeletedCompletely(partition.key()))
                 .collect(Collectors.groupingBy(
                         partition -> partition.key().topicId(), LinkedHashMap::new, Collectors.toList()));
@@ -77,7 +77,7 @@ record SummaryRemoval(CheckSession session, ConsistencyChecker checker) {
         return byTopic.values();
     }
 
-    private boolean isBeyondHorizon(PartitionSummary partition) {
+    private boolean isBeyondHorizon(ListedPartition partition) {
         Instant generation = Instant.ofEpochSecond(Generations.of(partition.version()));
         return generation.plus(JOURNAL_HORIZON).isBefore(checker.now());
     }

@@ -1,10 +1,10 @@
 package dev.shelfmark.tool.restore;
 
 import dev.shelfmark.kafka.KafkaMapping;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.storage.reader.Lineage;
 import dev.shelfmark.tool.storage.reader.OffsetRange;
 import dev.shelfmark.tool.support.cluster.RetentionLimits;
@@ -144,7 +144,7 @@ final class Planner {
     }
 
     /** Adds a partition of the catalogue. */
-    void add(PartitionSummary partition, TieredLog log) {
+    void add(ListedPartition partition, TieredLog log) {
         int number = partition.key().partition();
         Source source = sources.computeIfAbsent(
                 TextualId.of(partition.key().topicId()), id -> new Source(id, partition.topicName(), null, 0));
@@ -313,7 +313,7 @@ final class Planner {
     private Plan.Partition partition(Source source, int number, int replicas) {
         Backup.Log saved = source.savedLog(number);
         Plan.Log log = source.logs.computeIfAbsent(
-                number, untiered -> new TieredLog(PartitionHead.NEW, new Lineage(List.of(), saved.start())).plan());
+                number, untiered -> new TieredLog(PartitionSummary.NEW, new Lineage(List.of(), saved.start())).plan());
         if (log.segments() == 0 && !source.lastSegments.isEmpty()) {
             note("partitions that will be empty, because they have no readable segment", source.name + "-" + number);
         }

@@ -7,14 +7,14 @@ import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
@@ -161,7 +161,7 @@ final class RowTransfer {
             if (other.clusterId().equals(owner) || neverReadyOrReplaced) {
                 continue;
             }
-            for (PartitionSummary partition : store.listing().partitions(other.clusterId())) {
+            for (ListedPartition partition : store.listing().partitions(other.clusterId())) {
                 if (topics.contains(partition.key().topicId())) {
                     throw CommandException.refused(
                             "cluster " + other.clusterId() + " uses the segments of topic " + partition.topicName()
@@ -174,7 +174,7 @@ final class RowTransfer {
     /** Gives every partition of a cluster to the planner. Only a few partitions' segments are in memory at a time. */
     void read(String clusterId, Planner planner) {
         try (Workers workers = new Workers(THREADS, 4 * THREADS, context.stopped())) {
-            for (PartitionSummary partition : store.listing().partitions(clusterId)) {
+            for (ListedPartition partition : store.listing().partitions(clusterId)) {
                 if (partition.deletion() == PartitionDeletion.NONE) {
                     workers.start(() -> examine(partition.key(), planner), found -> {
                         planner.add(partition, found.log());
@@ -240,14 +240,14 @@ final class RowTransfer {
 
     private TieredLog read(PartitionKey key, Planner planner) {
         Map<UUID, SegmentRecord> rows = new HashMap<>();
-        PartitionHead head = store.read(key, new Selection.All(), row -> rows.put(row.segmentId(), row));
+        PartitionSummary summary = store.read(key, new Selection.All(), row -> rows.put(row.segmentId(), row));
         rows.values().removeIf(row -> !row.state().live());
-        if (rows.size() != head.liveSegments()) {
-            throw CommandException.refused("the catalogue has " + rows.size() + " of the " + head.liveSegments()
-                    + " segments of " + head.topicName() + "-" + key.partition()
+        if (rows.size() != summary.liveSegments()) {
+            throw CommandException.refused("the catalogue has " + rows.size() + " of the " + summary.liveSegments()
+                    + " segments of " + summary.topicName() + "-" + key.partition()
                     + "; run 'shelfmark repair' with the bucket first");
         }
-        return new TieredLog(head, new Lineage(rows.values(), planner.logStart(key)));
+        return new TieredLog(summary, new Lineage(rows.values(), planner.logStart(key)));
     }
 
     /** Returns the copies that earlier restores of a cluster have made, and that never became ready. */
@@ -332,14 +332,15 @@ final class RowTransfer {
             catalogue.writer().write(key, partition.topic(), batch, Deadline.in(COMMIT_LIMIT));
         }
         return log.plan().equals(partition.log())
-                && store.listing().head(key).liveSegments() == partition.log().segments();
+                && store.listing().summary(key).liveSegments()
+                        == partition.log().segments();
     }
 
     /** Fails if the new cluster lacks planned rows, as after a run that was killed. */
     void requireCopied(Plan plan) {
         for (Plan.Partition partition : plan.tiered()) {
             var key = new PartitionKey(plan.clusterId(), TextualId.parse(partition.topicId()), partition.number());
-            long copied = store.listing().head(key).liveSegments();
+            long copied = store.listing().summary(key).liveSegments();
             if (copied < partition.log().segments()) {
                 throw CommandException.refused("the catalogue has " + copied + " of the "
                         + partition.log().segments() + " planned segments of " + partition.name()

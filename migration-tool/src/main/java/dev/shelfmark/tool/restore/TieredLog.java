@@ -1,13 +1,13 @@
 package dev.shelfmark.tool.restore;
 
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.storage.reader.Lineage;
 import java.util.List;
 import java.util.NavigableMap;
 
 /** What the catalogue has of a lost partition: its summary, and the log that its segments form. */
-record TieredLog(PartitionHead head, Lineage lineage) {
+record TieredLog(PartitionSummary summary, Lineage lineage) {
     /**
      * How far the new leader epoch lies above the last tiered epoch. Kafka drops every epoch of a log that is not below
      * the leader's epoch. The margin also covers the epochs of records that were never tiered, so that no pair of epoch
@@ -20,13 +20,13 @@ record TieredLog(PartitionHead head, Lineage lineage) {
         NavigableMap<Integer, Long> epochs = lineage.epochs();
         List<SegmentRecord> segments = lineage.segments();
         SegmentRecord last = lineage.last().orElse(null);
-        var highest = head.highestOffsets().lastEntry();
+        var highest = summary.highestOffsets().lastEntry();
         int leaderEpoch = EPOCH_MARGIN
                 + Math.max(highest == null ? 0 : highest.getKey(), epochs.isEmpty() ? 0 : epochs.lastKey());
         if (last == null) {
             // Offsets continue, even if retention has deleted every segment.
             long end = Math.max(lineage.logStart(), highest == null ? 0 : highest.getValue() + 1);
-            return new Plan.Log(end, end, epochs, leaderEpoch, 0, 0, head.version());
+            return new Plan.Log(end, end, epochs, leaderEpoch, 0, 0, summary.version());
         }
         long bytes = segments.stream().mapToLong(SegmentRecord::sizeInBytes).sum();
         return new Plan.Log(
@@ -36,6 +36,6 @@ record TieredLog(PartitionHead head, Lineage lineage) {
                 leaderEpoch,
                 segments.size(),
                 bytes,
-                head.version());
+                summary.version());
     }
 }

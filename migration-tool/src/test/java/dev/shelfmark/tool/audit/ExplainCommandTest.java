@@ -108,7 +108,7 @@ final class ExplainCommandTest {
         partition(0, 20);
         assertThat(explain("")).doesNotContain("DAMAGED");
 
-        AuditFixture.of(shell.store(), "orders", 0).headOf(4, 99, Map.of());
+        AuditFixture.of(shell.store(), "orders", 0).summaryOf(4, 99, Map.of());
         assertThat(explain(""))
                 .contains("Partition 0: DAMAGED", "shelfmark check")
                 .doesNotContain("active segment");

@@ -7,7 +7,7 @@ import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.TextualId;
@@ -162,7 +162,7 @@ final class InspectionCommandsTest {
     @Test
     void noLookupInAPartitionThatIsDeleted() {
         orders.commit(
-                new PartitionHead(9, "orders", 3, 99, PartitionDeletion.DELETE_PARTITION_FINISHED, new TreeMap<>()));
+                new PartitionSummary(9, "orders", 3, 99, PartitionDeletion.DELETE_PARTITION_FINISHED, new TreeMap<>()));
         assertThat(lookup("--timestamp", "2h").exits(1).err()).contains("no segment matches");
     }
 

@@ -7,8 +7,8 @@ import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -168,13 +168,13 @@ final class CheckBoundariesTest {
     }
 
     @Test
-    void headWithTooLowASegmentCountIsFound() {
+    void summaryWithTooLowASegmentCountIsFound() {
         commit(2, 1, Map.of(1, 19L), at(1, AuditFixture.finished(1, 0, 9)), at(2, AuditFixture.finished(1, 10, 19)));
         assertThat(check()).singleElement().asString().endsWith(",HEAD_MISMATCH");
     }
 
     @Test
-    void aHeadThatIsOlderThanASegment() {
+    void aSummaryThatIsOlderThanASegment() {
         commit(1, 1, Map.of(1, 9L), at(2, AuditFixture.finished(1, 0, 9)));
         assertThat(check())
                 .singleElement()
@@ -184,7 +184,7 @@ final class CheckBoundariesTest {
     }
 
     @Test
-    void aHeadThatIsOlderThanADeletedSegment() {
+    void aSummaryThatIsOlderThanADeletedSegment() {
         commit(1, 0, Map.of(1, 9L), at(2, deleted(0, 9, MINUTE)));
         assertThat(check())
                 .singleElement()
@@ -213,7 +213,7 @@ final class CheckBoundariesTest {
 
     private void commit(long version, long live, Map<Integer, Long> highest, SegmentRecord... segments) {
         orders.commit(
-                new PartitionHead(version, "orders", live, 9, PartitionDeletion.NONE, new TreeMap<>(highest)),
+                new PartitionSummary(version, "orders", live, 9, PartitionDeletion.NONE, new TreeMap<>(highest)),
                 segments);
     }
 }

@@ -6,7 +6,7 @@ import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.TextualId;
@@ -147,24 +147,24 @@ final class CheckCommandTest {
     @Test
     void aHighestOffsetThatIsTooLow() {
         AuditFixture isOurs = healthy();
-        PartitionHead head = isOurs.head();
-        isOurs.headOf(head.liveSegments(), head.maxOffsetSpan(), Map.of(3, 555L));
+        PartitionSummary summary = isOurs.summary();
+        isOurs.summaryOf(summary.liveSegments(), summary.maxOffsetSpan(), Map.of(3, 555L));
         finds(FindingCause.HIGHEST_OFFSET_TOO_LOW, ",555,599,3,");
     }
 
     @Test
-    void headWithAWrongSegmentCountIsFound() {
+    void summaryWithAWrongSegmentCountIsFound() {
         AuditFixture isOurs = healthy();
-        PartitionHead head = isOurs.head();
-        isOurs.headOf(head.liveSegments() + 1, head.maxOffsetSpan(), Map.of());
+        PartitionSummary summary = isOurs.summary();
+        isOurs.summaryOf(summary.liveSegments() + 1, summary.maxOffsetSpan(), Map.of());
         finds(FindingCause.HEAD_MISMATCH, "counts 7 live segments, but there are 6");
     }
 
     @Test
-    void headWithTooSmallAnOffsetSpanIsFound() {
+    void summaryWithTooSmallAnOffsetSpanIsFound() {
         AuditFixture isOurs = healthy();
-        PartitionHead head = isOurs.head();
-        isOurs.headOf(head.liveSegments(), 42, Map.of());
+        PartitionSummary summary = isOurs.summary();
+        isOurs.summaryOf(summary.liveSegments(), 42, Map.of());
         finds(FindingCause.HEAD_MISMATCH, "spans 42 offsets");
     }
 

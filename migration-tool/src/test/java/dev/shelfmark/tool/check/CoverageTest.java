@@ -62,7 +62,7 @@ final class CoverageTest extends TieredCluster {
     @Test
     void offsetsDeletedByDisablingTieringAreOnlyLocalAlsoAfterTheNextUpload() {
         row(at(Shell.NOW, in(DELETE_SEGMENT_FINISHED, segment(0, 69))));
-        orders.headOf(0, 69, Map.of(2, 69L));
+        orders.summaryOf(0, 69, Map.of(2, 69L));
         shell.logStart(TOPIC, 7, 30, 2);
         localStart(30);
         assertThat(check("").exits(1).terminal())
@@ -91,7 +91,7 @@ final class CoverageTest extends TieredCluster {
     @Test
     void offsetsTruncatedByAnUncleanElectionAreNoGap() {
         whole(segment(0, 99));
-        orders.headOf(1, 99, Map.of(2, 199L));
+        orders.summaryOf(1, 99, Map.of(2, 199L));
         localStart(100);
         shell.logEnd(TOPIC, 7, 150);
         latestTiered(99);

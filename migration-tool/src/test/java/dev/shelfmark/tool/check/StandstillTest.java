@@ -110,7 +110,7 @@ final class StandstillTest extends TieredCluster {
                         "another broker closes the cluster: " + kind,
                         FindingCause.REFUSED_BY_BROKER,
                         REASON,
-                        test -> test.report(2, BrokerStatus.of(ID).withClosure(refusal))));
+                        test -> test.report(2, BrokerStatus.of(ID).withPause(refusal))));
     }
 
     private static Way ofQuarantine(Quarantine.Cause cause) {
@@ -209,7 +209,7 @@ final class StandstillTest extends TieredCluster {
         for (int broker = 1; broker <= 3; broker++) {
             report(
                     broker,
-                    BrokerStatus.of(ID).withClosure(new Refusal(Refusal.Kind.OLDER_CATALOGUE, ID, Set.of(), REASON)));
+                    BrokerStatus.of(ID).withPause(new Refusal(Refusal.Kind.OLDER_CATALOGUE, ID, Set.of(), REASON)));
         }
         bridgeHeartbeat(null, "tiered storage to resume: " + REASON);
 

@@ -187,7 +187,7 @@ public abstract class TieredCluster {
     protected void brokerRefuses() {
         shell.store().initCatalogueId(Shell.CLUSTER, "found");
         BrokerStatus regression = BrokerStatus.of("found")
-                .withClosure(new Refusal(
+                .withPause(new Refusal(
                         Refusal.Kind.OLDER_CATALOGUE,
                         "found",
                         Set.of("seen"),

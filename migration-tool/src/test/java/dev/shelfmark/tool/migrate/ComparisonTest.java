@@ -10,8 +10,8 @@ import dev.shelfmark.servers.PostgresServer;
 import dev.shelfmark.servers.StoreProviders;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
@@ -77,9 +77,11 @@ final class ComparisonTest {
     @Nested
     final class Strictness {
 
-        private BiFunction<PartitionHead, List<SegmentRecord>, PartitionHead> tampering = (head, rows) -> head;
+        private BiFunction<PartitionSummary, List<SegmentRecord>, PartitionSummary> tampering =
+                (summary, rows) -> summary;
 
-        private ImportFixture imported(BiFunction<PartitionHead, List<SegmentRecord>, PartitionHead> afterImport) {
+        private ImportFixture imported(
+                BiFunction<PartitionSummary, List<SegmentRecord>, PartitionSummary> afterImport) {
             tier(0, 3, 2);
             ImportFixture catalogue = new ImportFixture(topic, directory, tampered(ImportFixture.storeInMemory()));
             catalogue.runAll(100);
@@ -98,10 +100,10 @@ final class ComparisonTest {
                     return method.invoke(store, arguments);
                 }
                 List<SegmentRecord> rows = new ArrayList<>();
-                PartitionHead head = tampering.apply(
+                PartitionSummary summary = tampering.apply(
                         store.read((PartitionKey) arguments[0], (Selection) arguments[1], rows::add), rows);
                 rows.forEach((Consumer<SegmentRecord>) arguments[2]);
-                return head;
+                return summary;
             };
             return (CatalogueStore)
                     Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {CatalogueStore.class}, handler);
@@ -109,9 +111,9 @@ final class ComparisonTest {
 
         @Test
         void aSegmentWithAnotherSizeIsADifference() {
-            ImportFixture catalogue = imported((head, rows) -> {
+            ImportFixture catalogue = imported((summary, rows) -> {
                 rows.replaceAll(row -> row.toBuilder().sizeInBytes(1).build());
-                return head;
+                return summary;
             });
 
             assertThatThrownBy(catalogue::verify)
@@ -122,15 +124,20 @@ final class ComparisonTest {
         @Test
         void aHighestOffsetBeyondTheTopicsIsADifference() {
             ImportFixture catalogue =
-                    imported((head, rows) -> head.with(head.version(), new TreeMap<>(Map.of(0, 99L))));
+                    imported((summary, rows) -> summary.with(summary.version(), new TreeMap<>(Map.of(0, 99L))));
 
             assertThatThrownBy(catalogue::verify).hasMessageContaining("orders-1, highest offset of epoch 0");
         }
 
         @Test
-        void aHeadThatCountsOtherSegmentsFails() {
-            ImportFixture catalogue = imported((head, rows) -> new PartitionHead(
-                    head.version(), "orders", 3, head.maxOffsetSpan(), head.deletion(), head.storedOffsets()));
+        void aSummaryThatCountsOtherSegmentsFails() {
+            ImportFixture catalogue = imported((summary, rows) -> new PartitionSummary(
+                    summary.version(),
+                    "orders",
+                    3,
+                    summary.maxOffsetSpan(),
+                    summary.deletion(),
+                    summary.storedOffsets()));
 
             assertThatThrownBy(catalogue::verify).hasMessageContaining("has 2 live segments, but its summary counts 3");
             assertThatThrownBy(() -> rollbackPass(catalogue)).hasMessageContaining("its summary counts 3");
@@ -138,11 +145,11 @@ final class ComparisonTest {
 
         @Test
         void aDeletionMarkIsADifference() {
-            ImportFixture catalogue = imported((head, rows) -> new PartitionHead(
-                    head.version(),
+            ImportFixture catalogue = imported((summary, rows) -> new PartitionSummary(
+                    summary.version(),
                     "orders",
-                    head.liveSegments(),
-                    head.maxOffsetSpan(),
+                    summary.liveSegments(),
+                    summary.maxOffsetSpan(),
                     PartitionDeletion.ALL_SEGMENTS_IN_DELETION,
                     new TreeMap<>()));
 
@@ -150,19 +157,19 @@ final class ComparisonTest {
         }
 
         @Test
-        void aLostHeadFails() {
-            ImportFixture catalogue = imported((head, rows) -> head.with(0, head.storedOffsets()));
+        void aLostSummaryFails() {
+            ImportFixture catalogue = imported((summary, rows) -> summary.with(0, summary.storedOffsets()));
 
             assertThatThrownBy(catalogue::verify).hasMessageContaining("has segments, but no partition summary");
         }
 
         @Test
         void anUnreadableRowFails() {
-            ImportFixture catalogue = imported((head, rows) -> {
+            ImportFixture catalogue = imported((summary, rows) -> {
                 if (!rows.isEmpty()) {
                     throw new StoreException.Corrupt("a row is inconsistent", null);
                 }
-                return head;
+                return summary;
             });
 
             assertThatThrownBy(catalogue::verify).hasMessage("a row is inconsistent");
@@ -172,8 +179,8 @@ final class ComparisonTest {
         @Test
         void aWriteAfterTheSegmentsWereReadIsNoticed() {
             AtomicLong writes = new AtomicLong();
-            ImportFixture catalogue = imported((head, rows) ->
-                    head.with(head.version() + writes.getAndAdd(rows.isEmpty() ? 0 : 1), head.storedOffsets()));
+            ImportFixture catalogue = imported((summary, rows) -> summary.with(
+                    summary.version() + writes.getAndAdd(rows.isEmpty() ? 0 : 1), summary.storedOffsets()));
 
             assertThatThrownBy(catalogue::verify).hasMessageContaining("orders-1, which another process is writing to");
             assertThat(rollbackPass(catalogue)).isFalse();
@@ -243,7 +250,7 @@ final class ComparisonTest {
                     .contains(backEnd));
         }
 
-        /** The four are a page of the list of partitions, their heads, their segments, and their heads again. */
+        /** The four are a page of the list of partitions, their summaries, their segments, and their summaries again. */
         @Test
         void onPostgresAThousandSmallPartitionsCostFourStatements() {
             assumeNotSkipped("postgres");

@@ -3,8 +3,8 @@ package dev.shelfmark.tool.migrate;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.store.CatalogueStore;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
@@ -63,7 +63,7 @@ final class ImportFixture {
     }
 
     /** All that is kept of a partition. */
-    record Kept(PartitionHead head, List<SegmentRecord> segments) {}
+    record Kept(PartitionSummary summary, List<SegmentRecord> segments) {}
 
     BulkLoader claim() {
         return ((LoadClaim.Granted) store.administration().claimLoad(CLUSTER, ClusterState.IMPORTING, "test", TERM))
@@ -112,9 +112,9 @@ final class ImportFixture {
         for (TopicIdPartition partition : partitions) {
             PartitionKey key = KafkaMapping.key(CLUSTER, partition);
             List<SegmentRecord> segments = new ArrayList<>();
-            PartitionHead head = store.read(key, new Selection.All(), segments::add);
+            PartitionSummary summary = store.read(key, new Selection.All(), segments::add);
             segments.sort(Comparator.comparing(SegmentRecord::segmentId));
-            all.put(key, new Kept(head, segments));
+            all.put(key, new Kept(summary, segments));
         }
         return all;
     }

@@ -9,8 +9,8 @@ import dev.shelfmark.store.BatchVersionReader;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionCommit;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
@@ -54,7 +54,8 @@ class ImportedSegmentsTest {
         BatchVersionReader versions = (clusterId, keys) -> keys.stream()
                 .map(key -> Map.entry(
                         key,
-                        store.read(key, new Selection.HeadOnly(), unused -> {}).lastCommit()))
+                        store.read(key, new Selection.SummaryOnly(), unused -> {})
+                                .lastCommit()))
                 .filter(commit -> commit.getValue().version() > 0)
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
         return (CatalogueStore) Proxy.newProxyInstance(
@@ -79,7 +80,7 @@ class ImportedSegmentsTest {
 
     private static PartitionLoad load(PartitionCommit commit) {
         return new PartitionLoad(
-                KEY, commit.expectedVersion(), commit.head(), commit.segments(), List.of(), Set.of(), 0, 1);
+                KEY, commit.expectedVersion(), commit.summary(), commit.segments(), List.of(), Set.of(), 0, 1);
     }
 
     /** Adds a segment to the store, and returns that change as a load. */
@@ -112,10 +113,10 @@ class ImportedSegmentsTest {
         requests.set(0);
 
         List<SegmentRecord> found = new ArrayList<>();
-        PartitionHead head = imported.read(KEY, Set.of(id(1), id(2)), found::add);
+        PartitionSummary summary = imported.read(KEY, Set.of(id(1), id(2)), found::add);
 
         assertThat(found).extracting(SegmentRecord::segmentId).containsExactly(id(1));
-        assertThat(head.version()).isEqualTo(1);
+        assertThat(summary.version()).isEqualTo(1);
         assertThat(requests).hasValue(0);
     }
 
@@ -127,10 +128,10 @@ class ImportedSegmentsTest {
 
         imported.findEmpty(KEY.clusterId(), Set.of(KEY));
         List<SegmentRecord> found = new ArrayList<>();
-        PartitionHead head = imported.read(KEY, Set.of(id(1)), found::add);
+        PartitionSummary summary = imported.read(KEY, Set.of(id(1)), found::add);
 
         assertThat(found).extracting(SegmentRecord::segmentId).containsExactly(id(1));
-        assertThat(head.version()).isEqualTo(1);
+        assertThat(summary.version()).isEqualTo(1);
     }
 
     @Test

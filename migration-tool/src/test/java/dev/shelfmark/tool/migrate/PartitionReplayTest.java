@@ -70,8 +70,8 @@ class PartitionReplayTest {
         PartitionLoad load = load(ADD, DELETING, DELETED);
 
         assertThat(load.size()).isZero();
-        assertThat(load.head().version()).isEqualTo(3);
-        assertThat(load.head().liveSegments()).isZero();
+        assertThat(load.summary().version()).isEqualTo(3);
+        assertThat(load.summary().liveSegments()).isZero();
     }
 
     @Test
@@ -82,7 +82,7 @@ class PartitionReplayTest {
 
         assertThat(load.replaced()).extracting(SegmentRecord::segmentId).containsExactly(ID);
         assertThat(load.size()).isOne();
-        assertThat(load.head().liveSegments()).isOne();
+        assertThat(load.summary().liveSegments()).isOne();
     }
 
     @Test

@@ -366,7 +366,7 @@ class RollbackCommandTest extends MigratingCluster {
                             .putBrokerRecord(
                                     Shell.CLUSTER,
                                     new BrokerRecord(
-                                            broker, 0, BrokerStatus.of(id).withClosure(refusal)));
+                                            broker, 0, BrokerStatus.of(id).withPause(refusal)));
                 }
             }
         };
@@ -383,7 +383,7 @@ class RollbackCommandTest extends MigratingCluster {
     void aDatabaseThatBrokersRefuseIsLeftAlone() {
         shell.store().initCatalogueId(Shell.CLUSTER, "older");
         var notice = BrokerStatus.of("older")
-                .withClosure(new Refusal(
+                .withPause(new Refusal(
                         Refusal.Kind.OLDER_CATALOGUE,
                         "older",
                         Set.of(),

@@ -305,7 +305,7 @@ final class CleanCommandTest extends TieredCluster {
         AuditFixture later = AuditFixture.of(shell.store(), TOPIC, 8);
         later.put(upload(later, segment(0, 99)));
         clean("").exits(0);
-        later.headOf(5, 99, Map.of());
+        later.summaryOf(5, 99, Map.of());
 
         assertThat(clean(" --yes").exits(1).err()).contains("OUTDATED_ROWS");
         assertThat(exists(orphan)).isTrue();
@@ -437,7 +437,7 @@ final class CleanCommandTest extends TieredCluster {
         // Between the pass that looks for an old catalogue and the one that deletes, the later partition is damaged.
         shell.brokers.onLogRanges = () -> shell.brokers.onLogRanges = () -> shell.brokers.onLogRanges = () -> {
             shell.brokers.onLogRanges = () -> {};
-            later.headOf(5, 99, Map.of());
+            later.summaryOf(5, 99, Map.of());
         };
 
         assertThat(clean(" --yes").exits(1).err())

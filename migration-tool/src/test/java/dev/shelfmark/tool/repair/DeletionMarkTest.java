@@ -50,7 +50,7 @@ class DeletionMarkTest extends TieredCluster {
         clean(" --yes").exits(0);
 
         assertThat(rows()).extracting(SegmentRecord::state).containsOnly(DELETE_SEGMENT_FINISHED);
-        assertThat(orders.head().deletion()).isEqualTo(PartitionDeletion.NONE);
+        assertThat(orders.summary().deletion()).isEqualTo(PartitionDeletion.NONE);
         assertThat(object(orders, withObjects, "log")).doesNotExist();
     }
 
@@ -62,7 +62,7 @@ class DeletionMarkTest extends TieredCluster {
         repair(" --yes --retire orders").exits(0);
 
         assertThat(state(withoutObjects)).isEqualTo(COPY_SEGMENT_FINISHED);
-        assertThat(orders.head().highestOffsets()).isEmpty();
+        assertThat(orders.summary().highestOffsets()).isEmpty();
     }
 
     /** The catalogue is a backup from the time of the mark, and tiering was turned on again since. */
@@ -76,7 +76,7 @@ class DeletionMarkTest extends TieredCluster {
 
         repair(" --yes").exits(0);
 
-        assertThat(orders.head().deletion()).isEqualTo(PartitionDeletion.NONE);
+        assertThat(orders.summary().deletion()).isEqualTo(PartitionDeletion.NONE);
         assertThat(state(later)).isEqualTo(COPY_SEGMENT_FINISHED);
         assertThat(state(withoutObjects)).isNotEqualTo(COPY_SEGMENT_FINISHED);
     }

@@ -76,7 +76,7 @@ final class PartitionRepairTest extends TieredCluster {
     }
 
     private long version(PartitionKey key) {
-        return shell.store().listing().head(key).version();
+        return shell.store().listing().summary(key).version();
     }
 
     /** Broker 1 reads the fence, and writes its notice. */
@@ -209,7 +209,7 @@ final class PartitionRepairTest extends TieredCluster {
         quarantine(orders, BEHIND);
         shell.brokers.onLogRanges = () -> {
             if (!everFenced.isEmpty()) {
-                orders.headOf(1, 99, Map.of());
+                orders.summaryOf(1, 99, Map.of());
             }
         };
 

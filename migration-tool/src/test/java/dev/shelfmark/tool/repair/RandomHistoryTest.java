@@ -3,7 +3,7 @@ package dev.shelfmark.tool.repair;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.CatalogueStore;
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
@@ -125,7 +125,7 @@ final class RandomHistoryTest {
         return kinds;
     }
 
-    private static PartitionHead read(
+    private static PartitionSummary read(
             RandomHistory history, CatalogueStore store, int partition, Map<UUID, SegmentRecord> rows) {
         return store.read(history.key(partition), new Selection.ChangedSince(0), row -> rows.put(row.segmentId(), row));
     }
@@ -163,8 +163,8 @@ final class RandomHistoryTest {
         for (int partition = 0; partition < 2; partition++) {
             Map<UUID, SegmentRecord> before = new HashMap<>();
             Map<UUID, SegmentRecord> after = new HashMap<>();
-            PartitionHead headBefore = read(history, original, partition, before);
-            PartitionHead headAfter = read(history, rebuilt, partition, after);
+            PartitionSummary summaryBefore = read(history, original, partition, before);
+            PartitionSummary summaryAfter = read(history, rebuilt, partition, after);
             List<List<Object>> expected =
                     finished(before).stream().map(RandomHistoryTest::fields).toList();
             List<List<Object>> found = finished(after).stream()
@@ -177,11 +177,11 @@ final class RandomHistoryTest {
                     .isEqualTo(expected);
             assertThat(after.keySet()).doesNotContainAnyElementsOf(history.gone);
             assertThat(after.values()).allMatch(row -> row.state() == SegmentState.COPY_SEGMENT_FINISHED);
-            assertThat(headAfter.liveSegments()).isEqualTo(after.size());
-            headAfter
+            assertThat(summaryAfter.liveSegments()).isEqualTo(after.size());
+            summaryAfter
                     .highestOffsets()
                     .forEach((epoch, highest) -> assertThat(
-                                    headBefore.highestOffsets().get(epoch))
+                                    summaryBefore.highestOffsets().get(epoch))
                             .as("of epoch %s", epoch)
                             .satisfiesAnyOf(
                                     known -> assertThat(known).isNotNull().isGreaterThanOrEqualTo(highest),
@@ -205,11 +205,12 @@ final class RandomHistoryTest {
         CatalogueStore original = store();
         RandomHistory history = new RandomHistory(seed, original).play(STEPS);
         Map<UUID, SegmentRecord> before = new HashMap<>();
-        List<PartitionHead> heads = List.of(read(history, original, 0, before), read(history, original, 1, before));
+        List<PartitionSummary> summaries =
+                List.of(read(history, original, 0, before), read(history, original, 1, before));
         Set<FindingCause> kinds = rebuild(history, original);
         Map<UUID, SegmentRecord> after = new HashMap<>();
         assertThat(List.of(read(history, original, 0, after), read(history, original, 1, after)))
-                .isEqualTo(heads);
+                .isEqualTo(summaries);
         assertThat(after).isEqualTo(before);
         assertThat(kinds)
                 .doesNotContain(

@@ -425,7 +425,7 @@ final class RecoveryTest extends TieredCluster {
                         .err())
                 .contains("repaired 1", "remains paused");
 
-        assertThat(orders.head().topicName()).isEqualTo(TOPIC);
+        assertThat(orders.summary().topicName()).isEqualTo(TOPIC);
         assertThat(shell.store().cluster(Shell.CLUSTER).orElseThrow())
                 .returns(ClusterState.RESTORING, ClusterRecord::state)
                 .returns(CatalogueCondition.RECONCILED, ClusterRecord::condition);
@@ -527,7 +527,7 @@ final class RecoveryTest extends TieredCluster {
         shell.brokers.leaderless.clear();
         assertThat(repair(" --yes").exits(0).err()).contains("verified 1 partition");
         assertThat(isQuarantined(scratch)).isFalse();
-        assertThat(scratch.head().liveSegments()).isEqualTo(1);
+        assertThat(scratch.summary().liveSegments()).isEqualTo(1);
     }
 
     @Test

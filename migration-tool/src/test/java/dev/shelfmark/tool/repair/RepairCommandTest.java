@@ -50,7 +50,7 @@ final class RepairCommandTest extends TieredCluster {
     void aRowThatComesBackIsCountedOnce() {
         upload(segment(100, 199));
         whole(segment(200, 299));
-        orders.headOf(3, 99, Map.of());
+        orders.summaryOf(3, 99, Map.of());
         assertThat(causes()).containsExactly("HEAD_MISMATCH", "MISSING_ROW");
         shell.runConfigured("repair --yes").exits(1);
         offline("repair --yes").exits(1);
@@ -61,7 +61,7 @@ final class RepairCommandTest extends TieredCluster {
                 .contains("is paused in cluster", "is ready")
                 .doesNotContain("not every broker");
 
-        assertThat(orders.head().liveSegments()).isEqualTo(3);
+        assertThat(orders.summary().liveSegments()).isEqualTo(3);
         check("").exits(0);
     }
 
@@ -207,7 +207,7 @@ final class RepairCommandTest extends TieredCluster {
 
         check("").exits(0);
         repair(" --yes --retire twin").exits(0);
-        assertThat(quiet.head().liveSegments()).isEqualTo(1);
+        assertThat(quiet.summary().liveSegments()).isEqualTo(1);
     }
 
     @Test
@@ -221,10 +221,10 @@ final class RepairCommandTest extends TieredCluster {
 
     @Test
     void aHighestOffsetIsRaisedWhileBrokersWork() {
-        orders.headOf(1, 99, Map.of(2, 50L));
+        orders.summaryOf(1, 99, Map.of(2, 50L));
 
         assertThat(shell.runConfigured("repair --yes").exits(0).err()).doesNotContain("closed");
-        assertThat(orders.head().highestOffsets()).containsEntry(2, 99L);
+        assertThat(orders.summary().highestOffsets()).containsEntry(2, 99L);
     }
 
     @Test
@@ -407,7 +407,7 @@ final class RepairCommandTest extends TieredCluster {
         AuditFixture emptied = AuditFixture.of(shell.store(), "emptied", 0);
         upload(emptied, segment(0, 99));
         emptied.put(at(Shell.NOW, in(DELETE_SEGMENT_FINISHED, segment(100, 199))));
-        emptied.headOf(0, 99, Map.of(2, 199L));
+        emptied.summaryOf(0, 99, Map.of(2, 199L));
 
         assertThat(offline("check").exits(0).err()).contains("no brokers are configured", "assumed to have expired");
 
@@ -422,12 +422,13 @@ final class RepairCommandTest extends TieredCluster {
     void anOutageIsNoFindingButHalfACommitIs() {
         StoreException outage = new StoreException.Unavailable("throttled", null);
 
-        assertThatThrownBy(() -> readWhileHeadsFail(outage)).isSameAs(outage);
-        assertThat(readWhileHeadsFail(new StoreException.PartialCommit("half")).headError())
+        assertThatThrownBy(() -> readWhileSummariesFail(outage)).isSameAs(outage);
+        assertThat(readWhileSummariesFail(new StoreException.PartialCommit("half"))
+                        .summaryError())
                 .isEqualTo("half");
     }
 
-    private PartitionRows readWhileHeadsFail(StoreException failure) {
+    private PartitionRows readWhileSummariesFail(StoreException failure) {
         CatalogueListing listing = (CatalogueListing) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {CatalogueListing.class}, (proxy, method, arguments) -> {
                     if (method.getName().equals("head")) {

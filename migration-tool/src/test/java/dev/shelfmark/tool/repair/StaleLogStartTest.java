@@ -46,7 +46,7 @@ final class StaleLogStartTest extends TieredCluster {
     /** Gives a segment a finished row, and returns it with its versions. */
     private SegmentRecord finish(SegmentRecord segment) {
         row(segment);
-        return segment.toBuilder().finishedVersion(orders.head().version()).build();
+        return segment.toBuilder().finishedVersion(orders.summary().version()).build();
     }
 
     private void delete(SegmentRecord segment) {

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.StateChange;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code shelfmark repair} removes the heads of topics that are long gone, and no others. */
+/** {@code shelfmark repair} removes the summaries of topics that are long gone, and no others. */
 class SummaryRemovalTest extends TieredCluster {
     private final AuditFixture gone = AuditFixture.of(shell.store(), "gone", 0);
     private final AuditFixture neighbour = AuditFixture.of(shell.store(), "gone", 1);
@@ -30,7 +30,7 @@ class SummaryRemovalTest extends TieredCluster {
         super(directory);
         shell.registered();
         whole(segment(0, 99));
-        gone.headOf(0, 99, Map.of(2, 99L));
+        gone.summaryOf(0, 99, Map.of(2, 99L));
     }
 
     @Test
@@ -39,12 +39,12 @@ class SummaryRemovalTest extends TieredCluster {
 
         assertThat(repair("").exits(0).err())
                 .contains("would remove the summaries of 2 partitions of the deleted topic gone");
-        assertThat(gone.head().version()).isOne();
+        assertThat(gone.summary().version()).isOne();
         assertThat(repair(" --yes").exits(0).err())
                 .contains("removed the summaries of 2 partitions of the deleted topic gone");
 
-        assertThat(List.of(gone.head(), neighbour.head())).containsOnly(PartitionHead.NEW);
-        assertThat(orders.head().liveSegments()).isOne();
+        assertThat(List.of(gone.summary(), neighbour.summary())).containsOnly(PartitionSummary.NEW);
+        assertThat(orders.summary().liveSegments()).isOne();
         check("").exits(0);
     }
 
@@ -66,39 +66,39 @@ class SummaryRemovalTest extends TieredCluster {
     }
 
     @Test
-    void aRowThatIsNotPurgedKeepsAllHeadsOfItsTopic() {
+    void aRowThatIsNotPurgedKeepsAllSummariesOfItsTopic() {
         neighbour.put(in(DELETE_SEGMENT_FINISHED, segment(0, 99)));
 
         assertSummaryStays(repair(" --yes").exits(0));
     }
 
     @Test
-    void historyKeepsTheHeads() {
+    void historyKeepsTheSummaries() {
         StateChange change =
                 new StateChange.OfPartition(1, PartitionDeletion.NONE, PartitionDeletion.DELETE_PARTITION_MARKED, 1, 1);
-        PartitionHead head =
-                new PartitionHead(1, "gone", 0, 0, PartitionDeletion.DELETE_PARTITION_MARKED, new TreeMap<>());
-        shell.store().commit(neighbour.key(), new PartitionCommit(0, head, List.of(), List.of(change)));
+        PartitionSummary summary =
+                new PartitionSummary(1, "gone", 0, 0, PartitionDeletion.DELETE_PARTITION_MARKED, new TreeMap<>());
+        shell.store().commit(neighbour.key(), new PartitionCommit(0, summary, List.of(), List.of(change)));
 
         assertSummaryStays(repair(" --yes").exits(0));
     }
 
     @Test
-    void aDeletionThatAJournalMayStillHaveKeepsTheHeads() {
+    void aDeletionThatAJournalMayStillHaveKeepsTheSummaries() {
         beginGeneration(neighbour, Shell.NOW.minus(Duration.ofHours(5)));
 
         assertSummaryStays(repair(" --yes").exits(0));
     }
 
     @Test
-    void anObjectKeepsTheHeads() {
+    void anObjectKeepsTheSummaries() {
         upload(gone, segment(0, 99));
 
         assertSummaryStays(repair(" --yes"));
     }
 
     private static void beginGeneration(AuditFixture partition, Instant when) {
-        partition.commit(new PartitionHead(
+        partition.commit(new PartitionSummary(
                 Generations.begin(0, when), partition.topic(), 0, 0, PartitionDeletion.NONE, new TreeMap<>()));
     }
 
@@ -107,6 +107,6 @@ class SummaryRemovalTest extends TieredCluster {
                 .as("the repair has run to its end")
                 .contains("repaired ")
                 .doesNotContain("removed");
-        assertThat(gone.head().highestOffsets()).containsEntry(2, 99L);
+        assertThat(gone.summary().highestOffsets()).containsEntry(2, 99L);
     }
 }

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.storage.reader.Lineage;
 import java.time.Instant;
 import java.util.Collections;
@@ -34,7 +34,7 @@ class PlannerTest {
     }
 
     private static TieredLog tiered(long logStart, SegmentRecord... rows) {
-        return new TieredLog(PartitionHead.NEW, new Lineage(List.of(rows), logStart));
+        return new TieredLog(PartitionSummary.NEW, new Lineage(List.of(rows), logStart));
     }
 
     @Test
@@ -96,7 +96,8 @@ class PlannerTest {
 
     @Test
     void offsetsAndEpochsContinueAboveTheRestoredLog() {
-        var expired = new PartitionHead(9, "orders", 0, 0, PartitionDeletion.NONE, new TreeMap<>(Map.of(5_000, 99L)));
+        var expired =
+                new PartitionSummary(9, "orders", 0, 0, PartitionDeletion.NONE, new TreeMap<>(Map.of(5_000, 99L)));
         Plan.Log log = new TieredLog(expired, new Lineage(List.of(), 0)).plan();
 
         assertThat(log.end()).isEqualTo(100);
@@ -133,7 +134,7 @@ class PlannerTest {
 
     private static Proposal propose(Planner planner, UUID topicId, long uploadedMs) {
         var partition =
-                new PartitionSummary(new PartitionKey("lost", topicId, 0), "orders", 2, 1, PartitionDeletion.NONE);
+                new ListedPartition(new PartitionKey("lost", topicId, 0), "orders", 2, 1, PartitionDeletion.NONE);
         planner.add(
                 partition,
                 tiered(

@@ -276,7 +276,7 @@ class RestoreClusterCommandTest {
                                 3,
                                 0,
                                 BrokerStatus.of("older")
-                                        .withClosure(new Refusal(
+                                        .withPause(new Refusal(
                                                 Refusal.Kind.OLDER_CATALOGUE,
                                                 "older",
                                                 Set.of(),

@@ -1,6 +1,6 @@
 package dev.shelfmark.catalogue.index;
 
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentIdOrder;
 import dev.shelfmark.store.SegmentRecord;
 import java.util.ArrayDeque;
@@ -64,9 +64,9 @@ public final class IndexEditor {
     }
 
     /** Returns an index of the current segments. */
-    public PartitionIndex index(PartitionHead head) {
+    public PartitionIndex index(PartitionSummary summary) {
         merge();
-        return new PartitionIndex(head, chunks.toArray(new SegmentChunk[0]), size);
+        return new PartitionIndex(summary, chunks.toArray(new SegmentChunk[0]), size);
     }
 
     /** Returns how many chunks were searched for ids so far. */

@@ -1,7 +1,7 @@
 package dev.shelfmark.catalogue.index;
 
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.StoreException;
 import java.util.Collections;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PartitionIndex {
 
-    private final PartitionHead head;
+    private final PartitionSummary summary;
     private final SegmentChunk[] chunks;
 
     /** The first start offset of each chunk, for the binary search. */
@@ -30,8 +30,8 @@ public final class PartitionIndex {
     /** Computed when first needed. */
     private volatile @Nullable Map<Integer, Long> highestOffsets;
 
-    PartitionIndex(PartitionHead head, SegmentChunk[] chunks, int size) {
-        this.head = head;
+    PartitionIndex(PartitionSummary summary, SegmentChunk[] chunks, int size) {
+        this.summary = summary;
         this.chunks = chunks;
         this.size = size;
         this.firstStartOffsets = new long[chunks.length];
@@ -41,15 +41,15 @@ public final class PartitionIndex {
     }
 
     /** Returns the summary as the store has it. */
-    public PartitionHead head() {
-        return head;
+    public PartitionSummary summary() {
+        return summary;
     }
 
     /** Returns the summary's highest offsets by epoch, raised to the end of any finished segment that exceeds them. */
     public Map<Integer, Long> highestOffsets() {
         Map<Integer, Long> known = highestOffsets;
         if (known == null) {
-            Map<Integer, Long> highest = new TreeMap<>(head.highestOffsets());
+            Map<Integer, Long> highest = new TreeMap<>(summary.highestOffsets());
             for (SegmentChunk chunk : chunks) {
                 chunk.raiseHighestOffsets(highest);
             }
@@ -70,10 +70,10 @@ public final class PartitionIndex {
      * @throws StoreException.Corrupt which names the partition
      */
     public void requireAllSegments(PartitionKey key) {
-        if (size != head.liveSegments()) {
+        if (size != summary.liveSegments()) {
             throw new StoreException.Corrupt(
                     "partition " + key + " has " + size + " live segments, but its summary counts "
-                            + head.liveSegments() + " at version " + head.version()
+                            + summary.liveSegments() + " at version " + summary.version()
                             + ". Run 'shelfmark repair' (docs/guides/repair.md)",
                     null);
         }
@@ -88,7 +88,7 @@ public final class PartitionIndex {
         SegmentChunk bestChunk = null;
         int best = -1;
         // A segment that holds the offset starts at most the largest span below it.
-        long lowestStart = offset - head.maxOffsetSpan();
+        long lowestStart = offset - summary.maxOffsetSpan();
         for (int c = SegmentChunk.floor(firstStartOffsets, offset);
                 c >= 0 && chunks[c].lastStartOffset() >= lowestStart;
                 c--) {
@@ -114,7 +114,7 @@ public final class PartitionIndex {
      * at or after the offset.
      */
     public <T> Optional<T> nextWithTxnIndex(int epoch, long offset, Function<SegmentRecord, T> mapper) {
-        for (int c = Math.max(0, SegmentChunk.floor(firstStartOffsets, offset - head.maxOffsetSpan() - 1));
+        for (int c = Math.max(0, SegmentChunk.floor(firstStartOffsets, offset - summary.maxOffsetSpan() - 1));
                 c < chunks.length;
                 c++) {
             SegmentChunk chunk = chunks[c];

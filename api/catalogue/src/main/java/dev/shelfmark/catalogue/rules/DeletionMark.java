@@ -2,7 +2,7 @@ package dev.shelfmark.catalogue.rules;
 
 import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StateChangeReason;
@@ -27,13 +27,13 @@ public final class DeletionMark {
     private DeletionMark() {}
 
     /** Whether a partition is marked. */
-    public static boolean isOn(PartitionHead head) {
-        return head.deletion() == PartitionDeletion.ALL_SEGMENTS_IN_DELETION;
+    public static boolean isOn(PartitionSummary summary) {
+        return summary.deletion() == PartitionDeletion.ALL_SEGMENTS_IN_DELETION;
     }
 
     /** Returns a segment as it counts under its partition's summary: in deletion since the mark, if there is one. */
-    public static SegmentRecord applyTo(SegmentRecord segment, PartitionHead head) {
-        return isOn(head) ? covered(segment, head.version()) : segment;
+    public static SegmentRecord applyTo(SegmentRecord segment, PartitionSummary summary) {
+        return isOn(summary) ? covered(segment, summary.version()) : segment;
     }
 
     /** Returns a segment as it counts in a partition that was marked at this version. */
@@ -59,19 +59,19 @@ public final class DeletionMark {
      * @param commit commits an update and returns the summary after it; throws if the partition has changed
      * @return the summary after the last commit
      */
-    public static PartitionHead lift(
-            PartitionHead marked,
+    public static PartitionSummary lift(
+            PartitionSummary marked,
             Map<UUID, SegmentRecord> segments,
             int brokerId,
             int maxSegmentsPerCommit,
             int maxCommits,
-            Function<PartitionUpdate, PartitionHead> commit) {
+            Function<PartitionUpdate, PartitionSummary> commit) {
         Iterator<SegmentRecord> covered = segments.values().stream()
                 .filter(segment -> !segment.state().inDeletion())
                 .iterator();
-        PartitionHead head = marked;
-        for (int commits = 0; commits < maxCommits && isOn(head); commits++) {
-            PartitionUpdate update = new PartitionUpdate(head, segments::get);
+        PartitionSummary summary = marked;
+        for (int commits = 0; commits < maxCommits && isOn(summary); commits++) {
+            PartitionUpdate update = new PartitionUpdate(summary, segments::get);
             for (int rows = 0; rows < maxSegmentsPerCommit && covered.hasNext(); rows++) {
                 SegmentRecord segment = covered.next();
                 update.apply(
@@ -87,8 +87,8 @@ public final class DeletionMark {
             if (!covered.hasNext()) {
                 update.removeDeletionMark();
             }
-            head = commit.apply(update);
+            summary = commit.apply(update);
         }
-        return head;
+        return summary;
     }
 }

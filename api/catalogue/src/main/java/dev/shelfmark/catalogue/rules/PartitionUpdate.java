@@ -8,7 +8,7 @@ import dev.shelfmark.catalogue.rules.SegmentLifecycle.Decision;
 import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StateChange;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PartitionUpdate {
 
-    private final PartitionHead base;
+    private final PartitionSummary base;
     private final Function<UUID, @Nullable SegmentRecord> stored;
     private final Map<UUID, SegmentRecord> changed = new LinkedHashMap<>();
     private final RaisedOffsets raised;
@@ -49,19 +49,19 @@ public final class PartitionUpdate {
     /**
      * Starts from a partition's current state.
      *
-     * @param head the summary, with all highest offsets
+     * @param summary the summary, with all highest offsets
      * @param stored returns a segment's record at the summary's version, or null. It may return null for a deleted segment
      *     whose record the store still has; the store then rejects the commit
      */
-    public PartitionUpdate(PartitionHead head, Function<UUID, @Nullable SegmentRecord> stored) {
-        this.base = head;
-        this.raised = new RaisedOffsets(head);
+    public PartitionUpdate(PartitionSummary summary, Function<UUID, @Nullable SegmentRecord> stored) {
+        this.base = summary;
+        this.raised = new RaisedOffsets(summary);
         this.stored = stored;
-        this.topicName = head.topicName();
-        this.version = head.version();
-        this.liveSegments = head.liveSegments();
-        this.maxOffsetSpan = head.maxOffsetSpan();
-        this.deletion = head.deletion();
+        this.topicName = summary.topicName();
+        this.version = summary.version();
+        this.liveSegments = summary.liveSegments();
+        this.maxOffsetSpan = summary.maxOffsetSpan();
+        this.deletion = summary.deletion();
     }
 
     /** Decides on an event, given all events before it. */
@@ -238,7 +238,7 @@ public final class PartitionUpdate {
     /**
      * Drops the record that the events have made for a segment, so that later events start from the stored records again.
      * The summary keeps its version, count and highest offsets. This is for a bulk load, which keeps no deleted segments and
-     * writes {@link #head} and {@link #segments}. Do not {@link #commit} afterwards.
+     * writes {@link #summary} and {@link #segments}. Do not {@link #commit} afterwards.
      *
      * @return the record; null if no event has changed the segment
      */
@@ -252,7 +252,7 @@ public final class PartitionUpdate {
     }
 
     /** Returns the summary that the update started from. */
-    public PartitionHead base() {
+    public PartitionSummary base() {
         return base;
     }
 
@@ -277,10 +277,10 @@ public final class PartitionUpdate {
     }
 
     /** Returns the summary after the events, with all highest offsets. */
-    public PartitionHead head() {
+    public PartitionSummary summary() {
         NavigableMap<Integer, Long> all = new TreeMap<>(base.storedOffsets());
         all.putAll(raised.byEpoch());
-        return head(all);
+        return summary(all);
     }
 
     /**
@@ -306,11 +306,11 @@ public final class PartitionUpdate {
     /** Returns the commit, or empty if nothing changes. */
     public Optional<PartitionCommit> commit() {
         return changesSomething()
-                ? Optional.of(new PartitionCommit(base.lastCommit(), head(raised.byEpoch()), segments(), changes))
+                ? Optional.of(new PartitionCommit(base.lastCommit(), summary(raised.byEpoch()), segments(), changes))
                 : Optional.empty();
     }
 
-    private PartitionHead head(NavigableMap<Integer, Long> highestOffsets) {
-        return new PartitionHead(version, topicName, liveSegments, maxOffsetSpan, deletion, highestOffsets);
+    private PartitionSummary summary(NavigableMap<Integer, Long> highestOffsets) {
+        return new PartitionSummary(version, topicName, liveSegments, maxOffsetSpan, deletion, highestOffsets);
     }
 }

@@ -1,7 +1,7 @@
 package dev.shelfmark.catalogue.rules;
 
 import dev.shelfmark.store.LeaderEpochs;
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -9,11 +9,11 @@ import java.util.TreeMap;
 /** The highest offsets of leader epochs that one commit raises above those of a partition's summary. Not thread-safe. */
 final class RaisedOffsets {
 
-    private final PartitionHead base;
+    private final PartitionSummary base;
     private final NavigableMap<Integer, Long> raised = new TreeMap<>();
 
     /** Starts from a summary with all its highest offsets. */
-    RaisedOffsets(PartitionHead base) {
+    RaisedOffsets(PartitionSummary base) {
         this.base = base;
     }
 
@@ -38,7 +38,7 @@ final class RaisedOffsets {
     /** Withdraws the highest offset of every epoch. A segment that finishes later raises them again. */
     void withdrawAll() {
         raised.putAll(base.highestOffsets());
-        raised.replaceAll((epoch, offset) -> PartitionHead.WITHDRAWN);
+        raised.replaceAll((epoch, offset) -> PartitionSummary.WITHDRAWN);
     }
 
     /** Returns the raised and withdrawn offsets only. */

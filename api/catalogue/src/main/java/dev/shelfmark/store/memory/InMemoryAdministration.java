@@ -90,8 +90,8 @@ public class InMemoryAdministration implements StoreAdministration {
     }
 
     @Override
-    public boolean removeHead(PartitionKey key, long version) {
-        return of(key.clusterId()).removeHead(key, version);
+    public boolean removeSummary(PartitionKey key, long version) {
+        return of(key.clusterId()).removeSummary(key, version);
     }
 
     @Override

@@ -86,7 +86,7 @@ final class InMemoryBulkLoader implements BulkLoader {
     private boolean write(PartitionLoad load) {
         load.requireAtMost(maxSegmentsPerLoad());
         CommitId expected = new CommitId(load.expectedVersion(), CommitId.NO_STAMP);
-        if (!cluster.write(load.key(), expected, load.head(), load.added())) {
+        if (!cluster.write(load.key(), expected, load.summary(), load.added())) {
             return false;
         }
         InMemoryCluster.Partition partition = cluster.partition(load.key());

@@ -3,8 +3,8 @@ package dev.shelfmark.store.memory;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
@@ -13,7 +13,7 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.ZeroPadded;
 import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
@@ -98,9 +98,9 @@ public final class InMemoryCatalogueStore implements CatalogueStore, CatalogueLi
         }
 
         /** Removes a partition's summary and leaves its segments, as a restore that ended half way does. */
-        public void loseHead(PartitionKey key) {
+        public void loseSummary(PartitionKey key) {
             synchronized (of(key.clusterId())) {
-                of(key.clusterId()).partition(key).head = PartitionHead.NEW;
+                of(key.clusterId()).partition(key).summary = PartitionSummary.NEW;
             }
         }
     }
@@ -125,22 +125,22 @@ public final class InMemoryCatalogueStore implements CatalogueStore, CatalogueLi
     }
 
     @Override
-    public PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
-        PartitionHead head;
+    public PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
+        PartitionSummary summary;
         List<SegmentRecord> selected;
         InMemoryCluster cluster = database.of(key.clusterId());
         synchronized (cluster) {
-            head = cluster.partition(key).head;
+            summary = cluster.partition(key).summary;
             selected = select(cluster.partition(key).segments, selection).toList();
         }
         request("read", selected.size());
         selected.forEach(segments);
-        return head;
+        return summary;
     }
 
     private static Stream<SegmentRecord> select(Map<UUID, SegmentRecord> byIds, Selection selection) {
         Stream<SegmentRecord> all = byIds.values().stream();
-        if (selection instanceof Selection.HeadOnly) {
+        if (selection instanceof Selection.SummaryOnly) {
             return Stream.empty();
         } else if (selection instanceof Selection.All) {
             return all.filter(segment -> segment.state().live());
@@ -174,7 +174,7 @@ public final class InMemoryCatalogueStore implements CatalogueStore, CatalogueLi
         InMemoryCluster cluster = request("commit", size + history.size()).of(key.clusterId());
         synchronized (cluster) {
             if (commit.newSegments().stream().anyMatch(cluster.partition(key).segments::containsKey)
-                    || !cluster.write(key, commit.expected(), commit.head(), commit.segments())) {
+                    || !cluster.write(key, commit.expected(), commit.summary(), commit.segments())) {
                 return new CommitResult.VersionConflict();
             }
             Partition partition = cluster.partition(key);
@@ -266,9 +266,9 @@ public final class InMemoryCatalogueStore implements CatalogueStore, CatalogueLi
     }
 
     @Override
-    public Page<PartitionSummary> partitions(String clusterId, @Nullable String after, int limit) {
+    public Page<ListedPartition> partitions(String clusterId, @Nullable String after, int limit) {
         // One more than a page, which tells whether another page follows.
-        NavigableMap<String, PartitionSummary> next =
+        NavigableMap<String, ListedPartition> next =
                 database.of(clusterId).partitionsAfter(after, Math.min(limit, MAX_PAGE) + 1);
         return page("list.partitions", next, after, limit);
     }

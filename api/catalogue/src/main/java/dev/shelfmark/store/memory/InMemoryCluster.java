@@ -1,13 +1,13 @@
 package dev.shelfmark.store.memory;
 
 import dev.shelfmark.store.CommitId;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.ZeroPadded;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerRecord;
@@ -56,7 +56,7 @@ final class InMemoryCluster {
     private final Map<PartitionKey, NavigableMap<String, SegmentRecord>> lastListed = new HashMap<>();
 
     static final class Partition {
-        PartitionHead head = PartitionHead.NEW;
+        PartitionSummary summary = PartitionSummary.NEW;
         final Map<UUID, SegmentRecord> segments = new LinkedHashMap<>();
         final Map<UUID, Instant> deletedAt = new HashMap<>();
 
@@ -70,13 +70,13 @@ final class InMemoryCluster {
     }
 
     /** Returns up to so many partitions by their position in a listing, after a position or from the start. */
-    synchronized NavigableMap<String, PartitionSummary> partitionsAfter(@Nullable String after, int count) {
-        NavigableMap<String, PartitionSummary> found = new TreeMap<>();
+    synchronized NavigableMap<String, ListedPartition> partitionsAfter(@Nullable String after, int count) {
+        NavigableMap<String, ListedPartition> found = new TreeMap<>();
         Map.Entry<String, PartitionKey> next =
                 after == null ? listingOrder.firstEntry() : listingOrder.higherEntry(after);
         while (next != null && found.size() < count) {
             PartitionKey key = next.getValue();
-            found.put(next.getKey(), PartitionSummary.of(key, partition(key).head));
+            found.put(next.getKey(), ListedPartition.of(key, partition(key).summary));
             next = listingOrder.higherEntry(next.getKey());
         }
         return found;
@@ -90,16 +90,16 @@ final class InMemoryCluster {
     }
 
     /** Writes a summary and segments if the partition is at the expected commit, and returns whether it was. */
-    boolean write(PartitionKey key, CommitId expected, PartitionHead head, List<SegmentRecord> segments) {
+    boolean write(PartitionKey key, CommitId expected, PartitionSummary summary, List<SegmentRecord> segments) {
         Partition partition = partition(key);
-        if (!partition.head.lastCommit().matches(expected)) {
+        if (!partition.summary.lastCommit().matches(expected)) {
             return false;
         }
         lastListed.remove(key);
         if (partitions.put(key, partition) == null) {
             listingOrder.put(positionOf(key), key);
         }
-        partition.head = head.after(partition.head);
+        partition.summary = summary.after(partition.summary);
         segments.forEach(segment -> partition.segments.put(segment.segmentId(), segment));
         return true;
     }
@@ -108,9 +108,9 @@ final class InMemoryCluster {
         return TextualId.of(key.topicId()) + ZeroPadded.of(key.partition(), ZeroPadded.LONG);
     }
 
-    synchronized boolean removeHead(PartitionKey key, long version) {
+    synchronized boolean removeSummary(PartitionKey key, long version) {
         Partition partition = partitions.get(key);
-        if (partition == null || partition.head.version() != version || !partition.segments.isEmpty()) {
+        if (partition == null || partition.summary.version() != version || !partition.segments.isEmpty()) {
             return false;
         }
         partitions.remove(key);

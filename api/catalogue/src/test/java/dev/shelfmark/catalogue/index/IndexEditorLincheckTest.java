@@ -1,7 +1,7 @@
 package dev.shelfmark.catalogue.index;
 
 import dev.shelfmark.catalogue.Segments;
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import java.util.Iterator;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 public class IndexEditorLincheckTest {
 
     private final IndexEditor editor = new IndexEditor();
-    private volatile PartitionIndex published = editor.index(PartitionHead.NEW);
+    private volatile PartitionIndex published = editor.index(PartitionSummary.NEW);
 
     private void put(int number, SegmentState state) {
         SegmentRecord started = Segments.segment(number, number * 10L, number * 10L + 9, Map.of(0, number * 10L));
@@ -35,7 +35,7 @@ public class IndexEditorLincheckTest {
                 started.eventTimestampMs(),
                 number,
                 number));
-        published = editor.index(PartitionHead.NEW);
+        published = editor.index(PartitionSummary.NEW);
     }
 
     @Operation(nonParallelGroup = "editor")

@@ -7,7 +7,7 @@ import dev.shelfmark.catalogue.Segments;
 import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ class PartitionIndexTest {
         for (int number = 0; number < segments; number++) {
             editor.put(Segments.segment(number, number, number, Map.of(0, (long) number)));
         }
-        assertThat(editor.index(PartitionHead.NEW).size()).isEqualTo(segments);
+        assertThat(editor.index(PartitionSummary.NEW).size()).isEqualTo(segments);
         long before = editor.scannedChunks();
 
         int perCommit = 10;
@@ -56,7 +56,7 @@ class PartitionIndexTest {
             }
         }
 
-        assertThat(editor.index(PartitionHead.NEW).size()).isZero();
+        assertThat(editor.index(PartitionSummary.NEW).size()).isZero();
         assertThat(editor.scannedChunks() - before).isLessThan(3L * segments);
     }
 
@@ -83,16 +83,17 @@ class PartitionIndexTest {
                     plain.remove(next.segmentId());
                 }
             }
-            PartitionHead head =
-                    new PartitionHead(round + 1, "t", plain.size(), span, PartitionDeletion.NONE, new TreeMap<>());
-            compare(editor, editor.index(head), plain, random, ids, offsets);
+            PartitionSummary summary =
+                    new PartitionSummary(round + 1, "t", plain.size(), span, PartitionDeletion.NONE, new TreeMap<>());
+            compare(editor, editor.index(summary), plain, random, ids, offsets);
         }
     }
 
     private static PartitionIndex index(SegmentRecord... segments) {
         IndexEditor editor = new IndexEditor();
         List.of(segments).forEach(editor::put);
-        return editor.index(new PartitionHead(9, "t", segments.length, 100, PartitionDeletion.NONE, new TreeMap<>()));
+        return editor.index(
+                new PartitionSummary(9, "t", segments.length, 100, PartitionDeletion.NONE, new TreeMap<>()));
     }
 
     private static SegmentRecord finished(int number, long start, long end, int version, Map<Integer, Long> epochs) {

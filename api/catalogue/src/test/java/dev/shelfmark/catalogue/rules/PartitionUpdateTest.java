@@ -16,7 +16,7 @@ import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.PartitionCommit;
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.StateChange;
 import java.util.HashMap;
@@ -30,7 +30,7 @@ final class PartitionUpdateTest {
 
     private final Map<UUID, SegmentRecord> stored = new HashMap<>();
     private final PartitionUpdate update =
-            new PartitionUpdate(new PartitionHead(40, TOPIC, 1, 9, NONE, new TreeMap<>()), stored::get);
+            new PartitionUpdate(new PartitionSummary(40, TOPIC, 1, 9, NONE, new TreeMap<>()), stored::get);
 
     private PartitionCommit commitOf(MetadataEvent... events) {
         for (MetadataEvent event : events) {
@@ -43,7 +43,7 @@ final class PartitionUpdateTest {
     void eachVersionHasAStateChangeEvenTwoOfOneSegment() {
         PartitionCommit commit = commitOf(add(1, 0, 9), add(2, 10, 19), finish(1));
         assertThat(commit.segments()).hasSize(2);
-        assertThat(commit.head().version()).isEqualTo(43);
+        assertThat(commit.summary().version()).isEqualTo(43);
         assertThat(commit.changes())
                 .containsExactly(
                         new StateChange.OfSegment(41, id(1), null, COPY_SEGMENT_STARTED, 1, 5_001),

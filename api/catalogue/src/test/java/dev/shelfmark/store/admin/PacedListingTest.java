@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
@@ -56,7 +56,7 @@ final class PacedListingTest {
                     new PartitionKey("c", new UUID(1, i), 0),
                     new PartitionCommit(
                             0,
-                            new PartitionHead(1, "t", 0, 0, PartitionDeletion.NONE, new TreeMap<>()),
+                            new PartitionSummary(1, "t", 0, 0, PartitionDeletion.NONE, new TreeMap<>()),
                             List.of(),
                             List.of()));
         }

@@ -134,7 +134,7 @@ public final class CatalogueReads {
                 metrics.recordFailure(read.label);
                 throw KafkaExceptions.notReady(refusal.get());
             }
-            return query.apply(gate.prepare(partition));
+            return query.apply(gate.keyAfterLocalLogCheck(partition));
         } catch (CatalogueException.PartitionDeleted e) {
             // As in Kafka's own manager.
             throw new RemoteResourceNotFoundException(recordFailure(read, e));

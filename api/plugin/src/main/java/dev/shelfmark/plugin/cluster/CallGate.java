@@ -85,7 +85,7 @@ public final class CallGate {
      * Returns the catalogue's key for a call that is not refused. The first call for a partition reads Kafka's files of it, so
      * that its watermark covers the records that this broker has dropped.
      */
-    public PartitionKey prepare(TopicIdPartition partition) {
+    public PartitionKey keyAfterLocalLogCheck(TopicIdPartition partition) {
         PartitionKey key = KafkaMapping.key(clusterId, partition);
         failover.compareWithLocalLog(key, partition.topic());
         return key;

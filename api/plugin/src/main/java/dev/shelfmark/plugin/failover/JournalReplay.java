@@ -15,8 +15,8 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.PartitionCommit;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
@@ -79,26 +79,26 @@ final class JournalReplay {
         this.environment = environment;
     }
 
-    PartitionHead readHead(PartitionKey key) {
+    PartitionSummary readSummary(PartitionKey key) {
         return read(key, new Selection.ById(Set.of()), new HashMap<>());
     }
 
-    private PartitionHead read(PartitionKey key, Selection selection, Map<UUID, SegmentRecord> into) {
+    private PartitionSummary read(PartitionKey key, Selection selection, Map<UUID, SegmentRecord> into) {
         return trust.read(() -> store.read(key, selection, row -> into.put(row.segmentId(), row)));
     }
 
     /** Replays uploads until the catalogue has reached the watermark, or no entry helps. Returns the summary afterwards. */
-    PartitionHead replayUploads(PartitionKey key, Watermark watermark, PartitionHead start) {
+    PartitionSummary replayUploads(PartitionKey key, Watermark watermark, PartitionSummary start) {
         List<JournalEntry.Uploads> entries = journal.uploads(key);
-        PartitionHead head = start;
-        while (!watermark.isReachedBy(head)) {
-            Batch batch = nextBatch(entries, head);
-            if (batch.highestOffsets().equals(head.storedOffsets())) {
+        PartitionSummary summary = start;
+        while (!watermark.isReachedBy(summary)) {
+            Batch batch = nextBatch(entries, summary);
+            if (batch.highestOffsets().equals(summary.storedOffsets())) {
                 break;
             }
-            head = commitAgain(key, updateFor(key, batch, head));
+            summary = commitAgain(key, updateFor(key, batch, summary));
         }
-        return head;
+        return summary;
     }
 
     /**
@@ -112,12 +112,12 @@ final class JournalReplay {
      * An entry is taken only if the catalogue has reached its start, so no hole is covered up. A row is taken only if the
      * catalogue has not passed it, so nothing comes back that was deleted since.
      */
-    private Batch nextBatch(List<JournalEntry.Uploads> entries, PartitionHead head) {
-        Batch batch = new Batch(new ArrayList<>(), new TreeMap<>(head.storedOffsets()));
+    private Batch nextBatch(List<JournalEntry.Uploads> entries, PartitionSummary summary) {
+        Batch batch = new Batch(new ArrayList<>(), new TreeMap<>(summary.storedOffsets()));
         Map<Integer, Long> highest = batch.highestOffsets();
         for (JournalEntry.Uploads entry : entries) {
             Watermark end = entry.watermark();
-            boolean isOfThisHistory = end.minVersion() <= head.version() && !end.isVoidAt(head.version());
+            boolean isOfThisHistory = end.minVersion() <= summary.version() && !end.isVoidAt(summary.version());
             if (!isOfThisHistory
                     || Watermark.reach(highest, end.offsets())
                     || !Watermark.reach(highest, entry.from())) {
@@ -143,13 +143,13 @@ final class JournalReplay {
                 .collect(Collectors.toMap(SegmentRecord.EpochRange::epoch, SegmentRecord.EpochRange::end));
     }
 
-    private PartitionUpdate updateFor(PartitionKey key, Batch batch, PartitionHead head) {
+    private PartitionUpdate updateFor(PartitionKey key, Batch batch, PartitionSummary summary) {
         Set<UUID> ids = batch.segments().stream().map(SegmentRecord::segmentId).collect(Collectors.toSet());
         Map<UUID, SegmentRecord> stored = new HashMap<>();
         read(key, new Selection.ById(ids), stored);
         // If the partition has changed since its summary was read, the commit fails.
-        PartitionUpdate update = new PartitionUpdate(head, stored::get);
-        String topic = topicName(key, head);
+        PartitionUpdate update = new PartitionUpdate(summary, stored::get);
+        String topic = topicName(key, summary);
         for (SegmentRecord segment : batch.segments()) {
             if (!stored.containsKey(segment.segmentId())) {
                 update.apply(
@@ -165,7 +165,7 @@ final class JournalReplay {
     }
 
     /** Writes a deletion mark into some more of its rows, and removes it with the last of them. */
-    void liftMark(PartitionKey key, PartitionHead marked) {
+    void liftMark(PartitionKey key, PartitionSummary marked) {
         DeletionMark.lift(
                 marked,
                 readAll(key, marked),
@@ -181,7 +181,7 @@ final class JournalReplay {
      * <p>It names the segments, because tiering may be on again and another leader may have uploaded since. In that case the
      * partition stays below the generation that the deletion had begun.
      */
-    PartitionHead replayDeletions(PartitionKey key, PartitionHead start) {
+    PartitionSummary replayDeletions(PartitionKey key, PartitionSummary start) {
         if (start.version() == 0 && !assignments.isAssigned(key)) {
             // There is nothing to delete, and the summary of a deleted topic must not come back after its removal.
             return start;
@@ -197,14 +197,15 @@ final class JournalReplay {
         }
         Map<UUID, SegmentRecord> stored = readAll(key, start);
         long firstOffset = end.map(last -> firstOffset(entries, last)).orElse(0L);
-        PartitionHead head = commitInBatches(key, start, stored, lostDeletions(entries, firstOffset, stored.values()));
+        PartitionSummary summary =
+                commitInBatches(key, start, stored, lostDeletions(entries, firstOffset, stored.values()));
         if (end.isPresent()
                 && stored.values().stream().allMatch(row -> row.state().inDeletion())) {
-            PartitionUpdate update = new PartitionUpdate(head, stored::get);
+            PartitionUpdate update = new PartitionUpdate(summary, stored::get);
             update.withdrawOffsets(end.get().watermark().minVersion());
-            head = commitAgain(key, update);
+            summary = commitAgain(key, update);
         }
-        return head;
+        return summary;
     }
 
     /** Returns where the segments began when the tiering ended. Retention had deleted all segments before that offset. */
@@ -217,7 +218,7 @@ final class JournalReplay {
     }
 
     /** Reads the live segments of a partition that must still have this summary. */
-    private Map<UUID, SegmentRecord> readAll(PartitionKey key, PartitionHead expected) {
+    private Map<UUID, SegmentRecord> readAll(PartitionKey key, PartitionSummary expected) {
         Map<UUID, SegmentRecord> stored = new LinkedHashMap<>();
         if (!read(key, new Selection.All(), stored).lastCommit().matches(expected.lastCommit())) {
             throw conflict(key);
@@ -226,22 +227,22 @@ final class JournalReplay {
     }
 
     /** Commits the events of each segment together, and keeps {@code stored} current. Returns the summary afterwards. */
-    private PartitionHead commitInBatches(
+    private PartitionSummary commitInBatches(
             PartitionKey key,
-            PartitionHead start,
+            PartitionSummary start,
             Map<UUID, SegmentRecord> stored,
             List<List<MetadataEvent>> eventsBySegment) {
-        PartitionHead head = start;
+        PartitionSummary summary = start;
         for (int from = 0; from < eventsBySegment.size(); from += store.maxSegmentsPerCommit()) {
-            PartitionUpdate update = new PartitionUpdate(head, stored::get);
-            String topic = topicName(key, head);
+            PartitionUpdate update = new PartitionUpdate(summary, stored::get);
+            String topic = topicName(key, summary);
             eventsBySegment
                     .subList(from, Math.min(eventsBySegment.size(), from + store.maxSegmentsPerCommit()))
                     .forEach(events -> events.forEach(event -> update.apply(topic, event)));
-            head = commitAgain(key, update);
+            summary = commitAgain(key, update);
             update.segments().forEach(row -> stored.put(row.segmentId(), row));
         }
-        return head;
+        return summary;
     }
 
     /** Returns, for each row whose deletion is lost, the events that repeat it. */
@@ -278,20 +279,20 @@ final class JournalReplay {
                 StateChangeReason.WRITTEN_AGAIN);
     }
 
-    private String topicName(PartitionKey key, PartitionHead head) {
-        return assignments.isAssigned(key) ? assignments.topicNameOf(key) : head.topicName();
+    private String topicName(PartitionKey key, PartitionSummary summary) {
+        return assignments.isAssigned(key) ? assignments.topicNameOf(key) : summary.topicName();
     }
 
     /** Commits what the catalogue has lost. Returns the summary after the commit. */
-    private PartitionHead commitAgain(PartitionKey key, PartitionUpdate update) {
-        PartitionHead head = commit(key, update);
+    private PartitionSummary commitAgain(PartitionKey key, PartitionUpdate update) {
+        PartitionSummary summary = commit(key, update);
         update.commit()
                 .ifPresent(commit -> changesReplayed.addAndGet(commit.changes().size()));
-        return head;
+        return summary;
     }
 
     /** Returns the summary after the commit. */
-    private PartitionHead commit(PartitionKey key, PartitionUpdate update) {
+    private PartitionSummary commit(PartitionKey key, PartitionUpdate update) {
         Optional<PartitionCommit> change = update.commit();
         if (change.isEmpty()) {
             return update.base();
@@ -304,7 +305,7 @@ final class JournalReplay {
         if (store.commit(key, commit) instanceof CommitResult.VersionConflict) {
             throw conflict(key);
         }
-        return commit.head().after(update.base());
+        return commit.summary().after(update.base());
     }
 
     private static StoreException conflict(PartitionKey key) {

@@ -5,8 +5,8 @@ import dev.shelfmark.catalogue.KnownSegments;
 import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.catalogue.rules.PartitionUpdate;
 import dev.shelfmark.store.Generations;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
@@ -79,11 +79,11 @@ final class JournalWriter {
     }
 
     /** A leader's upload continues its watermark, as a rule, and then no other row lies between. */
-    private void journalUpload(PartitionKey key, SegmentRecord upload, PartitionHead head) {
+    private void journalUpload(PartitionKey key, SegmentRecord upload, PartitionSummary summary) {
         int epoch = lastEpochOf(upload);
         Map<Integer, Long> from = watermarkUpTo(epoch, journal.watermark(key));
         if (upload.holds(offsetOf(from) + 1)) {
-            Watermark next = Watermark.of(head.version(), epoch, upload.endOffset(), clock.instant());
+            Watermark next = Watermark.of(summary.version(), epoch, upload.endOffset(), clock.instant());
             journal.append(key, new JournalEntry.Uploads(next, from, List.of(upload)));
         } else {
             beforeAnswering(key, upload);
@@ -115,12 +115,12 @@ final class JournalWriter {
     }
 
     /** Returns where the rows begin that the journal needs if Kafka learns the offset of a summary's latest epoch; empty for none. */
-    Optional<Long> firstOffsetToJournal(PartitionKey key, PartitionHead head) {
+    Optional<Long> firstOffsetToJournal(PartitionKey key, PartitionSummary summary) {
         Watermark current = journal.watermark(key);
-        return Optional.ofNullable(head.highestOffsets().lastEntry())
+        return Optional.ofNullable(summary.highestOffsets().lastEntry())
                 .filter(latest -> !current.covers(latest.getKey(), latest.getValue()))
                 .map(latest ->
-                        offsetBeforeRows(watermarkUpTo(latest.getKey(), current), latest.getValue(), () -> head));
+                        offsetBeforeRows(watermarkUpTo(latest.getKey(), current), latest.getValue(), () -> summary));
     }
 
     /** After an unclean election the log continues below the watermark, and that is like a first sight. */
@@ -129,11 +129,11 @@ final class JournalWriter {
     }
 
     /** Returns the offset after which the rows of an entry begin: the watermark's, or at a first sight a recent one. */
-    private static long offsetBeforeRows(Map<Integer, Long> previous, long offset, Supplier<PartitionHead> head) {
+    private static long offsetBeforeRows(Map<Integer, Long> previous, long offset, Supplier<PartitionSummary> summary) {
         if (continues(previous, offset)) {
             return offsetOf(previous);
         }
-        long longestRow = head.get().maxOffsetSpan();
+        long longestRow = summary.get().maxOffsetSpan();
         return longestRow < offset / ROWS_AT_FIRST_SIGHT ? offset - ROWS_AT_FIRST_SIGHT * (longestRow + 1) : -1;
     }
 
@@ -141,8 +141,8 @@ final class JournalWriter {
     private Optional<KnownSegments> knownUpTo(PartitionKey key, int epoch, long offset) {
         long minVersion = journal.watermark(key).minVersion();
         return inMemory.apply(key)
-                .filter(known -> known.head().version() >= minVersion)
-                .filter(known -> Watermark.reach(known.head().storedOffsets(), Map.of(epoch, offset)));
+                .filter(known -> known.summary().version() >= minVersion)
+                .filter(known -> Watermark.reach(known.summary().storedOffsets(), Map.of(epoch, offset)));
     }
 
     /** Reads the rows between the watermark and an offset. */
@@ -152,26 +152,26 @@ final class JournalWriter {
         long below = offsetBeforeRows(
                 previous,
                 offset,
-                () -> known.map(KnownSegments::head)
-                        .orElseGet(() -> reads.read(key, new Selection.HeadOnly(), unused -> {})));
+                () -> known.map(KnownSegments::summary)
+                        .orElseGet(() -> reads.read(key, new Selection.SummaryOnly(), unused -> {})));
         Selection.Overlapping range = new Selection.Overlapping(below, offset);
         Map<UUID, SegmentRecord> found = new HashMap<>();
         Consumer<SegmentRecord> collect = row -> found.put(row.segmentId(), row);
-        PartitionHead head = known.isPresent() && known.get().covers(range)
+        PartitionSummary summary = known.isPresent() && known.get().covers(range)
                 ? known.get().read(range, collect)
                 : reads.read(key, range, collect);
-        if (DeletionMark.isOn(head)) {
+        if (DeletionMark.isOn(summary)) {
             throw new StoreException.Unavailable(
                     "the deletion of all segments of partition " + key + " has just begun", null);
         }
-        Watermark next = Watermark.of(head.version(), epoch, offset, clock.instant());
+        Watermark next = Watermark.of(summary.version(), epoch, offset, clock.instant());
         List<SegmentRecord> rows = found.values().stream()
                 .filter(SegmentRecord::finished)
                 .sorted(Comparator.comparingLong(SegmentRecord::endOffset))
                 .toList();
-        if (!next.isReachedBy(head) && !epochsAt(offset, rows).containsKey(epoch)) {
+        if (!next.isReachedBy(summary) && !epochsAt(offset, rows).containsKey(epoch)) {
             throw new StoreException.Unavailable(
-                    "the database has just lost commits of partition " + key + ": " + next.describeLoss(head), null);
+                    "the database has just lost commits of partition " + key + ": " + next.describeLoss(summary), null);
         }
         int maxRows = continues ? MAX_ROWS : ROWS_AT_FIRST_SIGHT;
         long boundary =
@@ -205,7 +205,7 @@ final class JournalWriter {
             firstOffset = Math.min(firstOffset, segment.startOffset());
         }
         long generation = Generations.of(update.base().version());
-        long version = update.head().version();
+        long version = update.summary().version();
         Watermark begun = Generations.of(version) > generation
                 ? Watermark.atVersion(Generations.firstVersionOf(version))
                 : Watermark.NONE;

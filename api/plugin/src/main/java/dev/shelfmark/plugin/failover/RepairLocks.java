@@ -1,7 +1,7 @@
 package dev.shelfmark.plugin.failover;
 
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.store.cluster.RepairLock;
 import java.util.HashMap;
@@ -31,12 +31,12 @@ final class RepairLocks {
     }
 
     /** Whether a partition is locked at a summary that was just read. */
-    boolean isLockedAt(PartitionKey key, PartitionHead head) {
+    boolean isLockedAt(PartitionKey key, PartitionSummary summary) {
         Quarantine lock = locks.get(key);
         if (lock == null) {
             return false;
         }
-        if (lock.endsAt(head.version())) {
+        if (lock.endsAt(summary.version())) {
             ended.put(key, lock);
             return false;
         }

@@ -4,8 +4,8 @@ import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.Generations;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.Quarantine;
 import java.time.Duration;
@@ -108,8 +108,8 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
 
     /** Takes note of a partition in which a read has found lost commits. Returns whether a replay follows. */
     @Override
-    public boolean onLostCommits(PartitionKey key, Watermark watermark, PartitionHead head) {
-        if (!isResponsible(key, watermark, head) || quarantines.containsKey(key)) {
+    public boolean onLostCommits(PartitionKey key, Watermark watermark, PartitionSummary summary) {
+        if (!isResponsible(key, watermark, summary) || quarantines.containsKey(key)) {
             return false;
         }
         if (due.add(key)) {
@@ -126,8 +126,8 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
     }
 
     /** Whether this broker must replay or quarantine a partition that has lost commits. Other followers wait for the leader. */
-    private boolean isResponsible(PartitionKey key, Watermark watermark, PartitionHead head) {
-        return assignments.isLed(key) || (assignments.isAssigned(key) && head.version() < watermark.minVersion());
+    private boolean isResponsible(PartitionKey key, Watermark watermark, PartitionSummary summary) {
+        return assignments.isLed(key) || (assignments.isAssigned(key) && summary.version() < watermark.minVersion());
     }
 
     /** Compares these partitions with the catalogue, without waiting for a read of Kafka's. */
@@ -206,7 +206,7 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
         }
         Watermark watermark = journal.watermark(key);
         try {
-            PartitionHead found = replay.readHead(key);
+            PartitionSummary found = replay.readSummary(key);
             if (locks.isLockedAt(key, found)) {
                 return true;
             }
@@ -227,7 +227,7 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
     }
 
     /** Lifts a part of a deletion mark. The rest comes after the other partitions that are due, because it may take hours. */
-    private void liftMark(PartitionKey key, PartitionHead marked) {
+    private void liftMark(PartitionKey key, PartitionSummary marked) {
         // Kafka's thread would lose each race with these commits, and it does not repeat a failed deletion.
         if (!assignments.isBeingDeleted(key)) {
             replay.liftMark(key, marked);
@@ -236,39 +236,40 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
         }
     }
 
-    private PartitionHead replay(PartitionKey key, Watermark watermark, PartitionHead found) {
-        PartitionHead head = replay.replayDeletions(key, found);
-        return assignments.isLed(key) ? replay.replayUploads(key, watermark, head) : head;
+    private PartitionSummary replay(PartitionKey key, Watermark watermark, PartitionSummary found) {
+        PartitionSummary summary = replay.replayDeletions(key, found);
+        return assignments.isLed(key) ? replay.replayUploads(key, watermark, summary) : summary;
     }
 
-    private void recordOutcome(PartitionKey key, Watermark watermark, PartitionHead found, PartitionHead head) {
-        if (head.version() != found.version()) {
+    private void recordOutcome(
+            PartitionKey key, Watermark watermark, PartitionSummary found, PartitionSummary summary) {
+        if (summary.version() != found.version()) {
             onReplayed.accept(key);
             LOG.info(
                     "Cluster {}: the database had lost commits of {}-{} ({}), and this broker has replayed its journal",
                     clusterId,
-                    head.topicName(),
+                    summary.topicName(),
                     key.partition(),
                     key);
         }
         // A broker without tiered partitions gets no announcement, so a removed summary must not count as a loss
         // either.
-        boolean isRemoved = head.version() == 0 && watermark.offsets().isEmpty() && !assignments.isAssigned(key);
-        if (watermark.isReachedBy(head) || assignments.isUnassigned(key) || isRemoved) {
+        boolean isRemoved = summary.version() == 0 && watermark.offsets().isEmpty() && !assignments.isAssigned(key);
+        if (watermark.isReachedBy(summary) || assignments.isUnassigned(key) || isRemoved) {
             journal.onReached(key);
         } else {
             journal.onLostCommits(key);
-            if (isResponsible(key, watermark, head)) {
+            if (isResponsible(key, watermark, summary)) {
                 quarantine(
                         key,
-                        Math.max(watermark.voidingVersion(), Generations.firstVersionAfter(head.version())),
-                        watermark.describeLoss(head));
+                        Math.max(watermark.voidingVersion(), Generations.firstVersionAfter(summary.version())),
+                        watermark.describeLoss(summary));
                 return;
             }
         }
 
         if (quarantines.remove(key) != null) {
-            LOG.info("Cluster {}: the quarantine of {}-{} has ended", clusterId, head.topicName(), key.partition());
+            LOG.info("Cluster {}: the quarantine of {}-{} has ended", clusterId, summary.topicName(), key.partition());
         }
     }
 

@@ -2,7 +2,7 @@ package dev.shelfmark.plugin.failover;
 
 import dev.shelfmark.plugin.broker.EpochOffset;
 import dev.shelfmark.store.Generations;
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionSummary;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Map;
@@ -105,16 +105,18 @@ record Watermark(long minVersion, NavigableMap<Integer, Long> offsets, long rais
      * Whether the catalogue has all that was acknowledged. Otherwise the database has lost commits. Only the watermark's own epochs
      * count: after an unclean election, another epoch may have higher offsets that are not in this replica's log.
      */
-    boolean isReachedBy(PartitionHead head) {
-        return isVoidAt(head.version()) || (head.version() >= minVersion && reach(head.storedOffsets(), offsets));
+    boolean isReachedBy(PartitionSummary summary) {
+        return isVoidAt(summary.version())
+                || (summary.version() >= minVersion && reach(summary.storedOffsets(), offsets));
     }
 
     /** Says what a partition lacks to reach this watermark, as a sentence without a full stop. */
-    String describeLoss(PartitionHead head) {
-        if (head.version() < minVersion) {
-            return "the partition is at version " + head.version() + ", but this broker has seen version " + minVersion;
+    String describeLoss(PartitionSummary summary) {
+        if (summary.version() < minVersion) {
+            return "the partition is at version " + summary.version() + ", but this broker has seen version "
+                    + minVersion;
         }
-        Map<Integer, Long> found = new TreeMap<>(head.highestOffsets());
+        Map<Integer, Long> found = new TreeMap<>(summary.highestOffsets());
         found.keySet().retainAll(offsets.keySet());
         return "its highest offset in each leader epoch is " + found + ", but this broker has seen " + offsets;
     }

@@ -3,8 +3,8 @@ package dev.shelfmark.plugin.failover;
 import dev.shelfmark.catalogue.PartitionGuard;
 import dev.shelfmark.catalogue.rules.PartitionUpdate;
 import dev.shelfmark.store.Generations;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.StoreException;
 import java.util.Optional;
 
@@ -28,7 +28,7 @@ final class WatermarkGuard implements PartitionGuard {
     /** Learns of partitions that are refused. */
     interface Listener {
         /** Returns whether a replay follows, so that waiting helps. Never blocks. */
-        boolean onLostCommits(PartitionKey key, Watermark watermark, PartitionHead head);
+        boolean onLostCommits(PartitionKey key, Watermark watermark, PartitionSummary summary);
 
         /** Learns of a partition with the deletion mark. Never blocks. */
         void onDeletionMark(PartitionKey key);
@@ -47,36 +47,36 @@ final class WatermarkGuard implements PartitionGuard {
         Watermark watermark = journal.watermark(key);
         return new Check() {
             @Override
-            public void requireUnlocked(PartitionHead head) {
-                if (!compare(key, watermark, head)) {
-                    listener.onLostCommits(key, watermark, head);
+            public void requireUnlocked(PartitionSummary summary) {
+                if (!compare(key, watermark, summary)) {
+                    listener.onLostCommits(key, watermark, summary);
                 }
             }
 
             @Override
-            public void requireComplete(PartitionHead head) {
-                if (!compare(key, watermark, head)) {
-                    throw refusal(key, watermark, head);
+            public void requireComplete(PartitionSummary summary) {
+                if (!compare(key, watermark, summary)) {
+                    throw refusal(key, watermark, summary);
                 }
             }
         };
     }
 
     /** Returns whether a summary has reached a watermark. */
-    private boolean compare(PartitionKey key, Watermark watermark, PartitionHead head) {
-        if (locks.isLockedAt(key, head)) {
+    private boolean compare(PartitionKey key, Watermark watermark, PartitionSummary summary) {
+        if (locks.isLockedAt(key, summary)) {
             throw new StoreException.Corrupt(
                     "partition " + key
                             + " is quarantined, because its repair has not finished. If no repair is running, run 'shelfmark repair' again (docs/guides/repair.md)",
                     null);
         }
 
-        if (Generations.of(head.version()) > watermark.generation()) {
+        if (Generations.of(summary.version()) > watermark.generation()) {
             // From now on, this broker notices if the database loses this generation.
             journal.append(
-                    key, new JournalEntry.Position(Watermark.atVersion(Generations.firstVersionOf(head.version()))));
+                    key, new JournalEntry.Position(Watermark.atVersion(Generations.firstVersionOf(summary.version()))));
         }
-        if (!watermark.isReachedBy(head)) {
+        if (!watermark.isReachedBy(summary)) {
             journal.onLostCommits(key);
             return false;
         }
@@ -84,9 +84,9 @@ final class WatermarkGuard implements PartitionGuard {
         return true;
     }
 
-    private StoreException refusal(PartitionKey key, Watermark watermark, PartitionHead head) {
-        String what = "the database has lost commits of partition " + key + ": " + watermark.describeLoss(head);
-        if (listener.onLostCommits(key, watermark, head)) {
+    private StoreException refusal(PartitionKey key, Watermark watermark, PartitionSummary summary) {
+        String what = "the database has lost commits of partition " + key + ": " + watermark.describeLoss(summary);
+        if (listener.onLostCommits(key, watermark, summary)) {
             return new StoreException.Unavailable(what + "; this broker is replaying them", null);
         }
         return new StoreException.Corrupt(
@@ -96,8 +96,8 @@ final class WatermarkGuard implements PartitionGuard {
     }
 
     @Override
-    public Optional<Long> firstOffsetNeededAfterPoll(PartitionKey key, PartitionHead head) {
-        return writer.firstOffsetToJournal(key, head);
+    public Optional<Long> firstOffsetNeededAfterPoll(PartitionKey key, PartitionSummary summary) {
+        return writer.firstOffsetToJournal(key, summary);
     }
 
     @Override

@@ -61,7 +61,7 @@ final class AdmissionRules {
                     : new Admission.PauseCluster(contradiction.get());
         }
         for (BrokerRecord broker : coordination.brokers()) {
-            Optional<Refusal> pause = coordination.statusOf(broker.brokerId()).closedBecause();
+            Optional<Refusal> pause = coordination.statusOf(broker.brokerId()).pausedBecause();
             if (pause.isPresent()) {
                 return follow(broker, pause.get());
             }

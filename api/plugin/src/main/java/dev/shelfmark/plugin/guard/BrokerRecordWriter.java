@@ -46,7 +46,7 @@ final class BrokerRecordWriter {
         write(
                 coordination,
                 coordination.broker(id).counter(),
-                coordination.statusOf(id).withClosure(refusal));
+                coordination.statusOf(id).withPause(refusal));
     }
 
     /** Writes the status of a working broker, and raises its counter after commits. */

@@ -199,7 +199,7 @@ public final class CatalogueGuard {
     }
 
     private Verdict pauseCluster(Refusal refusal, Observation now) {
-        if (now.coordination().statusOf(broker.brokerId()).closedBecause().isEmpty()) {
+        if (now.coordination().statusOf(broker.brokerId()).pausedBecause().isEmpty()) {
             tryToPublish(() -> writePause(refusal, now));
         }
         return new Verdict.Paused(refusal.reason());

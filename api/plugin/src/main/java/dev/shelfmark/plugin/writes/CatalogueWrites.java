@@ -71,7 +71,7 @@ public final class CatalogueWrites {
     private CompletableFuture<Void> queue(WriteRequest request, Duration limit) {
         return gate.writeRefusal(ticker.nanoTime())
                 .map(reason -> fail(request, reason))
-                .orElseGet(() -> queues.submit(gate.prepare(request.partition()), request, limit));
+                .orElseGet(() -> queues.submit(gate.keyAfterLocalLogCheck(request.partition()), request, limit));
     }
 
     private void onCommitted(WriteRequest request) {

@@ -378,7 +378,7 @@ final class BridgeTest {
         RemoteLogSegmentMetadata segment = started(0);
         done(broker.addRemoteLogSegmentMetadata(segment));
         done(broker.updateRemoteLogSegmentMetadata(finished(segment)));
-        server.database.loseHead(KafkaMapping.key(cluster, partition));
+        server.database.loseSummary(KafkaMapping.key(cluster, partition));
 
         move(ClusterState.DRAINING_TO_BRIDGED);
 
@@ -396,7 +396,7 @@ final class BridgeTest {
         done(broker.addRemoteLogSegmentMetadata(segment));
         done(broker.updateRemoteLogSegmentMetadata(finished(segment)));
         broker.close();
-        server.database.loseHead(KafkaMapping.key(cluster, partition));
+        server.database.loseSummary(KafkaMapping.key(cluster, partition));
         move(ClusterState.DRAINING_TO_BRIDGED);
 
         try (CatalogueRemoteLogMetadataManager restarted = Plugins.probing(() -> probed)) {
@@ -531,7 +531,7 @@ final class BridgeTest {
 
         onMetadataThread(() -> reportAll(listedSegments(), RemoteLogSegmentState.DELETE_SEGMENT_STARTED));
 
-        assertThat(store.listing().head(KafkaMapping.key(cluster, partition)).deletion())
+        assertThat(store.listing().summary(KafkaMapping.key(cluster, partition)).deletion())
                 .isEqualTo(PartitionDeletion.ALL_SEGMENTS_IN_DELETION);
     }
 

@@ -4,8 +4,8 @@ import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreContext;
@@ -114,7 +114,7 @@ public final class SwitchableProvider implements StoreProvider {
         }
 
         @Override
-        public PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
+        public PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
             ensureUp();
             return store.read(key, selection, segments);
         }

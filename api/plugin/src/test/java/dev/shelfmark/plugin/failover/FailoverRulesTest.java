@@ -13,8 +13,8 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionCommit;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
@@ -87,8 +87,8 @@ class FailoverRulesTest {
         return Watermark.of(Generations.firstVersion(generation), epoch, offset, Instant.ofEpochSecond(SECOND));
     }
 
-    private static PartitionHead head(long generation, int epoch, long offset) {
-        return PartitionHead.NEW.with(Generations.firstVersion(generation), new TreeMap<>(Map.of(epoch, offset)));
+    private static PartitionSummary summary(long generation, int epoch, long offset) {
+        return PartitionSummary.NEW.with(Generations.firstVersion(generation), new TreeMap<>(Map.of(epoch, offset)));
     }
 
     /** Returns a finished segment of ten offsets. */
@@ -115,8 +115,8 @@ class FailoverRulesTest {
                         Map.of(segment(0).segmentId(), SegmentState.DELETE_SEGMENT_FINISHED)));
     }
 
-    private PartitionHead stored() {
-        return store.listing().head(ORDERS);
+    private PartitionSummary stored() {
+        return store.listing().summary(ORDERS);
     }
 
     private List<Long> storedStartOffsets() {
@@ -126,7 +126,7 @@ class FailoverRulesTest {
     }
 
     private void repairTo(long version) {
-        PartitionHead repaired = stored().with(version, stored().storedOffsets());
+        PartitionSummary repaired = stored().with(version, stored().storedOffsets());
         store.commit(ORDERS, new PartitionCommit(stored().lastCommit(), repaired, List.of(), List.of()));
     }
 
@@ -154,9 +154,9 @@ class FailoverRulesTest {
         "77, 4, 98, false",
         "78, 4, 0, true"
     })
-    void aHeadMustHaveTheOffsetInItsEpochUnlessALaterRepairHasVoidedIt(
+    void aSummaryMustHaveTheOffsetInItsEpochUnlessALaterRepairHasVoidedIt(
             long generation, int epoch, long offset, boolean isReached) {
-        assertThat(watermark(5, 4, 99).isReachedBy(head(generation, epoch, offset)))
+        assertThat(watermark(5, 4, 99).isReachedBy(summary(generation, epoch, offset)))
                 .isEqualTo(isReached);
     }
 
@@ -174,20 +174,21 @@ class FailoverRulesTest {
         journalUpload(0, 0);
         PartitionGuard.Check check = guard.beforeRead(ORDERS);
 
-        check.requireUnlocked(head(0, 4, 8));
+        check.requireUnlocked(summary(0, 4, 8));
         assertThat(journal.partitionsWithLostCommits()).containsExactly(ORDERS);
         assertThat(scheduler.isIdle()).isFalse();
-        assertThatThrownBy(() -> check.requireComplete(head(0, 4, 8))).isInstanceOf(StoreException.Unavailable.class);
+        assertThatThrownBy(() -> check.requireComplete(summary(0, 4, 8)))
+                .isInstanceOf(StoreException.Unavailable.class);
 
-        check.requireComplete(head(0, 4, 9));
+        check.requireComplete(summary(0, 4, 9));
         assertThat(journal.partitionsWithLostCommits()).isEmpty();
     }
 
     @Test
     void aGenerationThatWasSeenOnceMustNotBeLost() {
-        guard.beforeRead(ORDERS).requireUnlocked(head(5, 4, 9));
+        guard.beforeRead(ORDERS).requireUnlocked(summary(5, 4, 9));
 
-        assertThatThrownBy(() -> guard.beforeRead(ORDERS).requireComplete(head(4, 4, 9)))
+        assertThatThrownBy(() -> guard.beforeRead(ORDERS).requireComplete(summary(4, 4, 9)))
                 .hasMessageContaining("has lost commits");
     }
 
@@ -197,13 +198,13 @@ class FailoverRulesTest {
         lockUntil(Generations.firstVersion(80));
 
         examine();
-        assertThat(stored()).isEqualTo(PartitionHead.NEW);
-        assertThatThrownBy(() -> guard.beforeRead(ORDERS).requireUnlocked(head(0, 4, 9)))
+        assertThat(stored()).isEqualTo(PartitionSummary.NEW);
+        assertThatThrownBy(() -> guard.beforeRead(ORDERS).requireUnlocked(summary(0, 4, 9)))
                 .hasMessageContaining("its repair has not finished");
         assertThat(locks.isLocked(ORDERS)).isTrue();
         assertThat(locks.all()).containsOnlyKeys(ORDERS);
 
-        guard.beforeRead(ORDERS).requireComplete(head(80, 4, 9));
+        guard.beforeRead(ORDERS).requireComplete(summary(80, 4, 9));
         assertThat(locks.isLocked(ORDERS)).isFalse();
         assertThat(locks.all()).isEmpty();
     }
@@ -245,7 +246,8 @@ class FailoverRulesTest {
     void aReplayBringsBackNoRowThatTheCatalogueHasPassed() {
         store.commit(
                 ORDERS,
-                new PartitionCommit(0, head(0, 4, 9).with(1, head(0, 4, 9).storedOffsets()), List.of(), List.of()));
+                new PartitionCommit(
+                        0, summary(0, 4, 9).with(1, summary(0, 4, 9).storedOffsets()), List.of(), List.of()));
         journal.append(
                 ORDERS, new JournalEntry.Uploads(watermark(0, 4, 19), Map.of(), List.of(segment(0), segment(10))));
 
@@ -321,7 +323,7 @@ class FailoverRulesTest {
 
         examine();
 
-        assertThat(stored()).isEqualTo(PartitionHead.NEW);
+        assertThat(stored()).isEqualTo(PartitionSummary.NEW);
         assertThat(scheduler.quarantines()).containsOnlyKeys(ORDERS);
     }
 
@@ -331,7 +333,7 @@ class FailoverRulesTest {
         journalUpload(0, 0);
 
         examine();
-        assertThat(stored()).isEqualTo(PartitionHead.NEW);
+        assertThat(stored()).isEqualTo(PartitionSummary.NEW);
         assertThat(scheduler.quarantines()).isEmpty();
 
         journalUpload(5, 10);
@@ -348,7 +350,7 @@ class FailoverRulesTest {
         permission = ReplayScheduler.Permission.COMMIT;
         mayCommit = false;
         poll();
-        assertThat(stored()).isEqualTo(PartitionHead.NEW);
+        assertThat(stored()).isEqualTo(PartitionSummary.NEW);
         assertThat(scheduler.isIdle()).isFalse();
 
         mayCommit = true;
@@ -363,7 +365,7 @@ class FailoverRulesTest {
 
         examine();
 
-        assertThat(stored()).isEqualTo(PartitionHead.NEW);
+        assertThat(stored()).isEqualTo(PartitionSummary.NEW);
         assertThat(journal.partitionsWithLostCommits()).containsExactly(ORDERS);
     }
 }

@@ -16,8 +16,8 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionCommit;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
@@ -73,8 +73,8 @@ class JournalWriterTest {
 
     private PartitionUpdate commit(MetadataEvent... events) {
         Map<UUID, SegmentRecord> rows = new HashMap<>();
-        PartitionHead head = store.read(ORDERS, new Selection.All(), row -> rows.put(row.segmentId(), row));
-        PartitionUpdate update = new PartitionUpdate(head, rows::get);
+        PartitionSummary summary = store.read(ORDERS, new Selection.All(), row -> rows.put(row.segmentId(), row));
+        PartitionUpdate update = new PartitionUpdate(summary, rows::get);
         List.of(events).forEach(event -> update.apply("orders", event));
         store.commit(ORDERS, update.commit().orElseThrow());
         return update;
@@ -220,10 +220,10 @@ class JournalWriterTest {
     }
 
     private PartitionCommit newGeneration() {
-        PartitionHead head = store.listing().head(ORDERS);
+        PartitionSummary summary = store.listing().summary(ORDERS);
         return new PartitionCommit(
-                head.lastCommit(),
-                head.with(Generations.firstVersionAfter(head.version()), head.storedOffsets()),
+                summary.lastCommit(),
+                summary.with(Generations.firstVersionAfter(summary.version()), summary.storedOffsets()),
                 List.of(),
                 List.of());
     }

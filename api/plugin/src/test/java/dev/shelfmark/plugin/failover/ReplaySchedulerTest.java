@@ -13,8 +13,8 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
@@ -89,7 +89,7 @@ class ReplaySchedulerTest {
 
     private void beforeCommit(PartitionKey key) {
         if (commits.isEmpty()) {
-            scheduler.onLostCommits(BEHIND, journal.watermark(BEHIND), PartitionHead.NEW);
+            scheduler.onLostCommits(BEHIND, journal.watermark(BEHIND), PartitionSummary.NEW);
         }
         commits.add(key);
     }
@@ -104,8 +104,8 @@ class ReplaySchedulerTest {
 
         assertThat(commits.indexOf(BEHIND)).isBetween(1, SEGMENTS / 2);
         assertThat(commits).hasSize(SEGMENTS + 1);
-        assertThat(store.listing().head(DELETED).deletion()).isEqualTo(PartitionDeletion.NONE);
-        assertThat(store.listing().head(DELETED).liveSegments()).isEqualTo(SEGMENTS);
+        assertThat(store.listing().summary(DELETED).deletion()).isEqualTo(PartitionDeletion.NONE);
+        assertThat(store.listing().summary(DELETED).liveSegments()).isEqualTo(SEGMENTS);
         assertThat(scheduler.isIdle()).isTrue();
     }
 
@@ -128,10 +128,10 @@ class ReplaySchedulerTest {
 
         examine();
 
-        PartitionHead head = store.listing().head(DELETED);
-        assertThat(head.liveSegments()).isZero();
-        assertThat(head.deletion()).isEqualTo(PartitionDeletion.NONE);
-        assertThat(journal.watermark(DELETED).isReachedBy(head)).isTrue();
+        PartitionSummary summary = store.listing().summary(DELETED);
+        assertThat(summary.liveSegments()).isZero();
+        assertThat(summary.deletion()).isEqualTo(PartitionDeletion.NONE);
+        assertThat(journal.watermark(DELETED).isReachedBy(summary)).isTrue();
     }
 
     @Test
@@ -151,8 +151,8 @@ class ReplaySchedulerTest {
 
         examine();
 
-        assertThat(store.listing().head(DELETED).liveSegments()).isEqualTo(SEGMENTS - 50);
-        assertThat(journal.watermark(DELETED).isReachedBy(store.listing().head(DELETED)))
+        assertThat(store.listing().summary(DELETED).liveSegments()).isEqualTo(SEGMENTS - 50);
+        assertThat(journal.watermark(DELETED).isReachedBy(store.listing().summary(DELETED)))
                 .isTrue();
     }
 
@@ -167,7 +167,7 @@ class ReplaySchedulerTest {
 
         assignments.onStopped(DELETED);
         examine();
-        assertThat(store.listing().head(DELETED).deletion()).isEqualTo(PartitionDeletion.NONE);
+        assertThat(store.listing().summary(DELETED).deletion()).isEqualTo(PartitionDeletion.NONE);
     }
 
     private void examine() {
@@ -192,7 +192,7 @@ class ReplaySchedulerTest {
     }
 
     private PartitionUpdate decide(MetadataEvent event, Map<UUID, SegmentRecord> rows) {
-        PartitionUpdate update = new PartitionUpdate(store.listing().head(DELETED), rows::get);
+        PartitionUpdate update = new PartitionUpdate(store.listing().summary(DELETED), rows::get);
         update.apply("deleted", event);
         return update;
     }

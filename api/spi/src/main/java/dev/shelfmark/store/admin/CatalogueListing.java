@@ -1,8 +1,8 @@
 package dev.shelfmark.store.admin;
 
 import dev.shelfmark.store.CatalogueStore;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
@@ -54,10 +54,10 @@ public interface CatalogueListing extends AutoCloseable {
      * @param after {@link Page#next} of the previous page, or null for the first
      * @param limit the maximum number of items, at least 1
      */
-    Page<PartitionSummary> partitions(String clusterId, @Nullable String after, int limit);
+    Page<ListedPartition> partitions(String clusterId, @Nullable String after, int limit);
 
     /** Returns all partitions of a cluster. */
-    default Pages<PartitionSummary> partitions(String clusterId) {
+    default Pages<ListedPartition> partitions(String clusterId) {
         return Pages.of(after -> partitions(clusterId, after, MAX_PAGE));
     }
 
@@ -109,10 +109,10 @@ public interface CatalogueListing extends AutoCloseable {
     }
 
     /** Same as {@link CatalogueStore#read}: one partition at one version. */
-    PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments);
+    PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments);
 
     /** Reads a partition's whole summary, with the highest offsets. All segments of its version can be listed by then. */
-    default PartitionHead head(PartitionKey key) {
+    default PartitionSummary summary(PartitionKey key) {
         return read(key, new Selection.ById(Set.of()), segment -> {});
     }
 

@@ -1,7 +1,7 @@
 package dev.shelfmark.store.admin;
 
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
@@ -67,7 +67,7 @@ public final class PacedListing implements CatalogueListing {
     }
 
     @Override
-    public Page<PartitionSummary> partitions(String clusterId, @Nullable String after, int limit) {
+    public Page<ListedPartition> partitions(String clusterId, @Nullable String after, int limit) {
         awaitTurn("listing of the partitions of " + clusterId);
         return readAndCharge(listing.partitions(clusterId, after, limit));
     }
@@ -122,7 +122,7 @@ public final class PacedListing implements CatalogueListing {
     }
 
     @Override
-    public PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
+    public PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
         return listing.read(key, selection, segments);
     }
 

@@ -1,7 +1,7 @@
 package dev.shelfmark.store.admin;
 
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.StoreException;
 import java.util.List;
@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * @param key the partition
  * @param expectedVersion the version that the change was decided on. The change is applied only if the partition is
  *     still at it
- * @param head the summary after the change, but {@code storedOffsets} has only the epochs that changed
+ * @param summary the summary after the change, but {@code storedOffsets} has only the epochs that changed
  * @param added records of segments that the partition does not have yet
  * @param replaced new records of segments that the partition has
  * @param removed segments whose records are removed, without keeping them as deleted
@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 public record PartitionLoad(
         PartitionKey key,
         long expectedVersion,
-        PartitionHead head,
+        PartitionSummary summary,
         List<SegmentRecord> added,
         List<SegmentRecord> replaced,
         Set<UUID> removed,
@@ -40,9 +40,9 @@ public record PartitionLoad(
                 || replaced.stream().anyMatch(segment -> !segment.state().live())) {
             throw new IllegalArgumentException("a load keeps no deleted segments: they are removed");
         }
-        if (head.version() <= expectedVersion) {
+        if (summary.version() <= expectedVersion) {
             throw new IllegalArgumentException(
-                    "a load must raise the version: from " + expectedVersion + " to " + head.version());
+                    "a load must raise the version: from " + expectedVersion + " to " + summary.version());
         }
     }
 

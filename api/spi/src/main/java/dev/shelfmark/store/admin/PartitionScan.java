@@ -1,7 +1,7 @@
 package dev.shelfmark.store.admin;
 
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.store.admin.CatalogueListing.Page;
@@ -43,7 +43,7 @@ public final class PartitionScan {
 
     /** Same as {@link #readSegments}, and reads each summary ahead too. It is at least as new as the segments. */
     public void readAll(List<PartitionKey> keys, Consumer<Partition> each) {
-        read(keys, Scope.SEGMENTS_AND_HEAD, each);
+        read(keys, Scope.SEGMENTS_AND_SUMMARY, each);
     }
 
     private void read(List<PartitionKey> keys, Scope scope, Consumer<Partition> each) {
@@ -100,10 +100,10 @@ public final class PartitionScan {
             });
         }
 
-        /** Returns the summary, and fails like {@link CatalogueListing#head}. */
-        public PartitionHead head() {
-            PartitionHead head = prefetched.head();
-            return head == null ? scan.listing.head(key) : head;
+        /** Returns the summary, and fails like {@link CatalogueListing#summary}. */
+        public PartitionSummary summary() {
+            PartitionSummary summary = prefetched.summary();
+            return summary == null ? scan.listing.summary(key) : summary;
         }
     }
 }

@@ -1,6 +1,6 @@
 package dev.shelfmark.store.admin;
 
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.admin.CatalogueListing.Page;
 import org.jspecify.annotations.Nullable;
@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param live the first page of the live segments
  * @param deleted the first page of the deleted segments
- * @param head the summary with all highest offsets
+ * @param summary the summary with all highest offsets
  */
 public record Prefetched(
         @Nullable Page<SegmentRecord> live,
         @Nullable Page<SegmentRecord> deleted,
-        @Nullable PartitionHead head) {
+        @Nullable PartitionSummary summary) {
 
     /** Leaves all reads to the caller. */
     public static final Prefetched NOTHING = new Prefetched(null, null, null);
@@ -29,11 +29,11 @@ public record Prefetched(
         /** The live segments, then the deleted ones. */
         ALL_SEGMENTS,
         /** All segments, then the summary. */
-        SEGMENTS_AND_HEAD
+        SEGMENTS_AND_SUMMARY
     }
 
     public Prefetched {
-        if ((deleted != null && !isComplete(live)) || (head != null && !isComplete(deleted))) {
+        if ((deleted != null && !isComplete(live)) || (summary != null && !isComplete(deleted))) {
             throw new IllegalArgumentException("a prefetched part would be older than pages that come before it");
         }
     }
@@ -44,7 +44,7 @@ public record Prefetched(
 
     /** Returns how many segments and summaries were read. */
     public int rows() {
-        return rowsOf(live) + rowsOf(deleted) + (head == null ? 0 : 1);
+        return rowsOf(live) + rowsOf(deleted) + (summary == null ? 0 : 1);
     }
 
     private static int rowsOf(@Nullable Page<SegmentRecord> page) {

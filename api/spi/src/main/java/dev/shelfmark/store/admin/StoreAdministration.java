@@ -141,7 +141,7 @@ public interface StoreAdministration extends AutoCloseable {
      * @param version the version that the partition must have
      * @return false if the partition has another version or a segment, or does not exist; nothing is changed then
      */
-    boolean removeHead(PartitionKey key, long version);
+    boolean removeSummary(PartitionKey key, long version);
 
     /**
      * Makes a partition readable: removes the records of segments and the highest offsets that cannot be understood, and

@@ -28,7 +28,7 @@ public record BrokerStatus(
     }
 
     /** Returns why the broker has paused tiered storage in the whole cluster. */
-    public Optional<Refusal> closedBecause() {
+    public Optional<Refusal> pausedBecause() {
         return Optional.ofNullable(closure);
     }
 
@@ -38,7 +38,7 @@ public record BrokerStatus(
     }
 
     /** Returns this status with a reason to pause tiered storage in the whole cluster. */
-    public BrokerStatus withClosure(Refusal next) {
+    public BrokerStatus withPause(Refusal next) {
         return new BrokerStatus(catalogueId, beat, next, quarantine);
     }
 

@@ -29,7 +29,7 @@ abstract class LostRecordsScenarios {
                 Files.delete(replica.journal());
             }
 
-            brokers.loseHead(topic);
+            brokers.loseSummary(topic);
 
             replicas.forEach(Broker::start);
             replicas.forEach(brokers.cluster()::awaitUp);

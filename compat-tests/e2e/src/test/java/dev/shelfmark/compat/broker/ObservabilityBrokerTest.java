@@ -184,7 +184,7 @@ final class ObservabilityBrokerTest {
         Files.createDirectory(broker.journal());
     }
 
-    /** Makes a head count a segment that has no row. No journal replays that. */
+    /** Makes a summary count a segment that has no row. No journal replays that. */
     private static void damageAPartition(SingleBroker single, JdbcCatalogue catalogue) {
         TieredTopic topic = single.cluster().create(TopicSpec.named("damaged", 1));
         try (Ledger ledger = new Ledger(topic, 0)) {

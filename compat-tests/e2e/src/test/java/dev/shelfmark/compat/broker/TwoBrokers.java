@@ -59,9 +59,10 @@ final class TwoBrokers implements AutoCloseable {
         return cluster.create(spec);
     }
 
-    /** Removes the partition's head from the catalogue, by hand. */
-    void loseHead(TieredTopic topic) {
-        catalogue.loseHead(KafkaMapping.key(cluster.clusterId(), new TopicIdPartition(topic.id(), topic.partition(0))));
+    /** Removes the partition's summary from the catalogue, by hand. */
+    void loseSummary(TieredTopic topic) {
+        catalogue.loseSummary(
+                KafkaMapping.key(cluster.clusterId(), new TopicIdPartition(topic.id(), topic.partition(0))));
     }
 
     /** Removes the highest offset of the partition's first epoch from the catalogue, by hand. */

@@ -292,7 +292,7 @@ final class AuditAtScaleTest {
             for (Kept kept : Kept.values()) {
                 partition.segments(kept).forEach(segment -> segments.incrementAndGet());
             }
-            assertThat(partition.head().version()).isPositive();
+            assertThat(partition.summary().version()).isPositive();
         });
         return segments.get();
     }

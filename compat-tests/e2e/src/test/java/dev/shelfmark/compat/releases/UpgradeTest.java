@@ -99,7 +99,7 @@ class UpgradeTest {
             Dumps.load(recording, catalogue);
             FileTrees.copy(recording.resolve("broker"), scratch.resolve("broker"));
             catalogue.migrate(catalogue.ownerSettings());
-            catalogue.loseHead(KafkaMapping.key(CLUSTER, LOST));
+            catalogue.loseSummary(KafkaMapping.key(CLUSTER, LOST));
 
             assertThat(hasHeartbeat(catalogue)).isTrue();
             try (RemoteLogMetadataManager broker = broker(catalogue, scratch.resolve("broker"))) {
@@ -169,7 +169,7 @@ class UpgradeTest {
                         segment(ORDERS, 4, COPY_SEGMENT_STARTED));
         assertThatThrownBy(() -> broker.remoteLogSegmentMetadata(LOST, 0, 0))
                 .as("a partition that has lost its head")
-                // DynamoDB keeps highest offsets apart from the head, and notices their loss first.
+                // DynamoDB keeps highest offsets apart from the summary, and notices their loss first.
                 .hasMessageFindingMatch("but this broker has seen|has segments, but no partition summary");
     }
 

@@ -99,7 +99,7 @@ public final class DynamoDbBackEnd implements StoreBackEnd {
         }
 
         @Override
-        public void loseHead(PartitionKey key) {
+        public void loseSummary(PartitionKey key) {
             server.deleteItem(table, "partition#" + key, "HEAD");
         }
 
@@ -161,7 +161,7 @@ public final class DynamoDbBackEnd implements StoreBackEnd {
         }
 
         @Override
-        public void corruptHead(PartitionKey key) {
+        public void corruptSummary(PartitionKey key) {
             server.corruptState(table, "partition#" + key, "HEAD", "deletion");
         }
 

@@ -134,7 +134,7 @@ public final class PostgresBackEnd implements StoreBackEnd {
         }
 
         @Override
-        public void loseHead(PartitionKey key) {
+        public void loseSummary(PartitionKey key) {
             String which = "cluster_id = '" + key.clusterId() + "' and topic_id = '" + key.topicId()
                     + "' and partition = " + key.partition();
             database.execute("delete from shelfmark.epoch_highest_offset where partition_id in"
@@ -205,7 +205,7 @@ public final class PostgresBackEnd implements StoreBackEnd {
         }
 
         @Override
-        public void corruptHead(PartitionKey key) {
+        public void corruptSummary(PartitionKey key) {
             database.execute(
                     "update shelfmark.topic_partition set deletion = 9, live_segments = -1, max_offset_span = -1"
                             + " where cluster_id = '" + key.clusterId() + "' and topic_id = '" + key.topicId()

@@ -29,13 +29,13 @@ public interface CorruptibleHarness extends StoreHarness {
     /** Gives a segment's record a state that no version knows. */
     void corruptSegmentState(PartitionKey key, UUID segmentId);
 
-    /** Gives a partition's head a state of deletion that no version knows. */
-    void corruptHead(PartitionKey key);
+    /** Gives a partition's summary a state of deletion that no version knows. */
+    void corruptSummary(PartitionKey key);
 
-    /** Removes a segment's record and leaves its head, as a restore that cuts a commit in half does. */
+    /** Removes a segment's record and leaves its summary, as a restore that cuts a commit in half does. */
     void loseSegment(PartitionKey key, UUID segmentId);
 
-    /** Removes the highest offset of a leader epoch, and leaves the head and the segments. */
+    /** Removes the highest offset of a leader epoch, and leaves the summary and the segments. */
     void loseHighestOffset(PartitionKey key, int epoch);
 
     /** Opens a store into whose writes the test can inject faults. The test closes the store. */

@@ -38,8 +38,8 @@ public interface StoreHarness extends AutoCloseable {
     /** Whether the database expires records by itself, so that {@link CatalogueStore#purgeDeleted} has no work. */
     boolean recordsExpireByThemselves();
 
-    /** Removes a partition's head and leaves its segments, as an incomplete restore might. */
-    void loseHead(PartitionKey key);
+    /** Removes a partition's summary and leaves its segments, as an incomplete restore might. */
+    void loseSummary(PartitionKey key);
 
     /** Releases the database. */
     @Override

@@ -77,8 +77,8 @@ public final class InMemoryBackEnd implements StoreBackEnd {
         }
 
         @Override
-        public void loseHead(PartitionKey key) {
-            database.loseHead(key);
+        public void loseSummary(PartitionKey key) {
+            database.loseSummary(key);
         }
 
         @Override

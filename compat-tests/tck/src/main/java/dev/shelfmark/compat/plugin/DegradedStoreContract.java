@@ -216,7 +216,7 @@ public abstract class DegradedStoreContract extends PluginContract {
         assertThat(onThread("kafka-rlm-follower-thread-pool-0", () -> replica.highestOffsetForEpoch(orders, 0)))
                 .contains(9L);
         replica.onPartitionLeadershipChanges(Set.of(orders), Set.of());
-        // As the leader, it first raises the head to its watermark.
+        // As the leader, it first raises the summary to its watermark.
         assertThat(Awaitility.await()
                         .atMost(SLACK)
                         .ignoreExceptionsInstanceOf(RetriableException.class)

@@ -11,7 +11,7 @@ import dev.shelfmark.compat.harness.StoreHarness;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreListener;
 import java.lang.reflect.InvocationTargetException;
@@ -77,8 +77,8 @@ public abstract class DeletionContract extends PluginContract {
         assertThatThrownBy(() -> copy(other, started(orders, 0, 0))).hasMessageContaining("accepts no upload");
         reportAll(leader, METADATA_THREAD, listed, DELETE_SEGMENT_FINISHED);
 
-        assertThat(head().liveSegments()).isZero();
-        assertThat(head().deletion()).isEqualTo(PartitionDeletion.NONE);
+        assertThat(summary().liveSegments()).isZero();
+        assertThat(summary().deletion()).isEqualTo(PartitionDeletion.NONE);
         assertThat(other.listRemoteLogSegments(orders)).isExhausted();
         assertThat(other.highestOffsetForEpoch(orders, 0)).isEmpty();
     }
@@ -180,7 +180,7 @@ public abstract class DeletionContract extends PluginContract {
             assertThat(logStartFoundBy(next, copyThread)).isZero();
             done(next.updateRemoteLogSegmentMetadata(update(row, DELETE_SEGMENT_FINISHED)));
         }
-        assertThat(head().liveSegments()).isZero();
+        assertThat(summary().liveSegments()).isZero();
     }
 
     @ParameterizedTest
@@ -229,7 +229,7 @@ public abstract class DeletionContract extends PluginContract {
                     .get();
         });
 
-        assertThat(head().highestOffsets()).isEmpty();
+        assertThat(summary().highestOffsets()).isEmpty();
     }
 
     /** Kafka takes the first listed segment for the start of the log, or else its first local offset, which is 0 here. */
@@ -317,7 +317,7 @@ public abstract class DeletionContract extends PluginContract {
                         .toArray(CompletableFuture<?>[]::new)));
     }
 
-    private PartitionHead head() {
-        return store().read(KafkaMapping.key(cluster, orders), new Selection.HeadOnly(), unused -> {});
+    private PartitionSummary summary() {
+        return store().read(KafkaMapping.key(cluster, orders), new Selection.SummaryOnly(), unused -> {});
     }
 }

@@ -11,7 +11,7 @@ import dev.shelfmark.CatalogueRemoteLogMetadataManager;
 import dev.shelfmark.compat.harness.StoreHarness;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionCommit;
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreListener;
@@ -90,9 +90,9 @@ public abstract class FailoverContract extends PluginContract {
                 .until(() -> toList(leader.listRemoteLogSegments(orders, 0)), unused -> true);
     }
 
-    private PartitionHead promotedHead() {
+    private PartitionSummary promotedSummary() {
         return closeLater(promoted.open(Retention.NONE, StoreListener.NONE))
-                .read(KafkaMapping.key(cluster, orders), new Selection.HeadOnly(), unused -> {});
+                .read(KafkaMapping.key(cluster, orders), new Selection.SummaryOnly(), unused -> {});
     }
 
     @Test
@@ -127,7 +127,7 @@ public abstract class FailoverContract extends PluginContract {
         standby.promote();
 
         assertThat(firstList(leader(1))).containsExactly(kept, onlyFinishLost.createWithUpdates(finish), lost);
-        assertThat(promotedHead().highestOffsets()).containsEntry(0, 24L).containsEntry(3, 29L);
+        assertThat(promotedSummary().highestOffsets()).containsEntry(0, 24L).containsEntry(3, 29L);
     }
 
     @Test
@@ -154,7 +154,7 @@ public abstract class FailoverContract extends PluginContract {
                 .isInstanceOf(RetriableException.class);
         assertThat(follower.addRemoteLogSegmentMetadata(started(orders, 20, 29)))
                 .failsWithin(SOON);
-        assertThat(promotedHead().version()).isEqualTo(2);
+        assertThat(promotedSummary().version()).isEqualTo(2);
 
         follower.onPartitionLeadershipChanges(Set.of(orders), Set.of());
         assertThat(firstList(follower)).containsExactly(kept, lost);
@@ -174,12 +174,12 @@ public abstract class FailoverContract extends PluginContract {
         RemoteLogSegmentMetadata failed = started(orders, 10, 19);
         done(second.addRemoteLogSegmentMetadata(failed));
         done(second.updateRemoteLogSegmentMetadata(update(failed, DELETE_SEGMENT_STARTED)));
-        assertThat(promotedHead().version()).isEqualTo(4);
+        assertThat(promotedSummary().version()).isEqualTo(4);
 
         first.onPartitionLeadershipChanges(Set.of(orders), Set.of());
 
         assertThat(firstList(first)).contains(lost);
-        assertThat(promotedHead().highestOffsets()).containsEntry(0, 19L);
+        assertThat(promotedSummary().highestOffsets()).containsEntry(0, 19L);
     }
 
     @Test
@@ -245,10 +245,10 @@ public abstract class FailoverContract extends PluginContract {
         assertThat(named.key()).isEqualTo(KafkaMapping.key(cluster, orders));
         assertThat(leader.isReady(orders)).isFalse();
         assertReadsRetriable(leader, orders, "run 'shelfmark repair'");
-        assertThat(promotedHead()).as("no row is replayed above the hole").isEqualTo(PartitionHead.NEW);
+        assertThat(promotedSummary()).as("no row is replayed above the hole").isEqualTo(PartitionSummary.NEW);
         assertThat(leader.remoteLogSegmentMetadata(whole, 0, 5)).isPresent();
 
-        PartitionHead repaired = PartitionHead.NEW.with(named.quarantine().requiredVersion(), new TreeMap<>());
+        PartitionSummary repaired = PartitionSummary.NEW.with(named.quarantine().requiredVersion(), new TreeMap<>());
         closeLater(promoted.open(Retention.NONE, StoreListener.NONE))
                 .commit(KafkaMapping.key(cluster, orders), new PartitionCommit(0, repaired, List.of(), List.of()));
         Awaitility.await("the quarantine ends").atMost(SOON).until(() -> leader.isReady(orders));
@@ -297,14 +297,14 @@ public abstract class FailoverContract extends PluginContract {
         leader.onStopPartitions(Set.of(orders));
         leader.close();
         standby.promote();
-        assertThat(promotedHead().liveSegments()).isOne();
+        assertThat(promotedSummary().liveSegments()).isOne();
 
         startOnItsDisk(1);
 
         Awaitility.await("the offsets are withdrawn")
                 .atMost(SOON)
-                .until(() -> promotedHead().highestOffsets().isEmpty());
-        assertThat(promotedHead().liveSegments()).isZero();
+                .until(() -> promotedSummary().highestOffsets().isEmpty());
+        assertThat(promotedSummary().liveSegments()).isZero();
     }
 
     @Test

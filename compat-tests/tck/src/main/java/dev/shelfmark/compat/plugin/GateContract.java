@@ -54,11 +54,11 @@ public abstract class GateContract extends PluginContract {
         return start(harness()::open, brokerId, settings);
     }
 
-    private static void awaitClosed(CatalogueRemoteLogMetadataManager manager, String inMessage) {
-        Awaitility.await().atMost(SOON).untilAsserted(() -> assertClosed(manager, inMessage));
+    private static void awaitPaused(CatalogueRemoteLogMetadataManager manager, String inMessage) {
+        Awaitility.await().atMost(SOON).untilAsserted(() -> assertPaused(manager, inMessage));
     }
 
-    private static void assertClosed(CatalogueRemoteLogMetadataManager manager, String inMessage) throws Exception {
+    private static void assertPaused(CatalogueRemoteLogMetadataManager manager, String inMessage) throws Exception {
         TopicIdPartition partition = anotherPartition();
         assertThat(manager.isReady(partition)).isFalse();
         assertReadsRetriable(manager, partition, inMessage);
@@ -73,7 +73,7 @@ public abstract class GateContract extends PluginContract {
     void clusterStates() throws Exception {
         cluster = newClusterId();
         CatalogueRemoteLogMetadataManager manager = start(1, Map.of());
-        awaitClosed(manager, "shelfmark init");
+        awaitPaused(manager, "shelfmark init");
         setState(harness(), cluster, ClusterState.IMPORTING, 1);
         // The topic is the source of truth now, and this broker has no settings for Kafka's own manager.
         Awaitility.await().atMost(SOON).untilAsserted(() -> assertReadsRetriable(manager, orders, "metadata topic"));
@@ -83,7 +83,7 @@ public abstract class GateContract extends PluginContract {
         manager.onPartitionLeadershipChanges(Set.of(orders), Set.of());
         copy(manager, started(orders, 0, 9));
         setState(harness(), cluster, ClusterState.RESTORING, 3);
-        awaitClosed(manager, "restor");
+        awaitPaused(manager, "restor");
         setState(harness(), cluster, ClusterState.READY, 4);
         awaitReady(manager);
         assertThat(manager.remoteLogSegmentMetadata(orders, 0, 5)).isPresent();
@@ -149,11 +149,11 @@ public abstract class GateContract extends PluginContract {
         String recovered = restoreEarlierCatalogueId();
 
         CatalogueRemoteLogMetadataManager manager = start(1, onDisk);
-        awaitClosed(manager, "but this broker has worked with " + recovered);
+        awaitPaused(manager, "but this broker has worked with " + recovered);
         manager.close();
 
         CatalogueRemoteLogMetadataManager restarted = start(1, onDisk);
-        awaitClosed(restarted, "docs/guides/restore.md");
+        awaitPaused(restarted, "docs/guides/restore.md");
 
         accept(Set.of(recovered));
         awaitReady(restarted);
@@ -174,7 +174,7 @@ public abstract class GateContract extends PluginContract {
         }
 
         CatalogueRemoteLogMetadataManager twin = start(1, Map.of("log.dir", copy.toString()));
-        awaitClosed(twin, "another process is running as broker 1");
+        awaitPaused(twin, "another process is running as broker 1");
         awaitRefusal("this process has no record of");
         assertThat(manager.isReady(anotherPartition())).isTrue();
 
@@ -191,7 +191,7 @@ public abstract class GateContract extends PluginContract {
         CatalogueRemoteLogMetadataManager second = start(1, Map.of("cluster.state.poll.ms", "2000"));
         // It belongs to another Kafka cluster, which has accepted it.
         second.onPartitionLeadershipChanges(Set.of(orders), Set.of());
-        awaitClosed(second, "and restart this one");
+        awaitPaused(second, "and restart this one");
         awaitRefusal("another process is running as broker 1");
         copy(first, started(anotherPartition(), 0, 9));
 
@@ -199,7 +199,7 @@ public abstract class GateContract extends PluginContract {
         Awaitility.await()
                 .during(Duration.ofMillis(1500))
                 .atMost(SOON)
-                .untilAsserted(() -> assertClosed(second, "another process is running as broker 1"));
+                .untilAsserted(() -> assertPaused(second, "another process is running as broker 1"));
         copy(broker(1), started(anotherPartition(), 0, 9));
     }
 
@@ -241,7 +241,7 @@ public abstract class GateContract extends PluginContract {
         store().putRegistration(cluster, 3, BrokerRegistration.stopped(""));
 
         CatalogueRemoteLogMetadataManager moved = start(1, onDisk);
-        awaitClosed(moved, "the brokers [2, 3] do not answer there");
+        awaitPaused(moved, "the brokers [2, 3] do not answer there");
         awaitRefusal("was given another database");
         broker(3);
         broker(2);
@@ -254,11 +254,11 @@ public abstract class GateContract extends PluginContract {
     void detectedRestoreClosesAllBrokers(@TempDir Path second) throws Exception {
         String recovered = restoreEarlierCatalogueId();
         CatalogueRemoteLogMetadataManager manager = start(1, onDisk);
-        awaitClosed(manager, "but this broker has worked with " + recovered);
+        awaitPaused(manager, "but this broker has worked with " + recovered);
         // A late write of the counter replaces the notice, which is then written again.
         open().putBrokerRecord(cluster, new BrokerRecord(1, 0, BrokerStatus.NONE));
         CatalogueRemoteLogMetadataManager other = start(2, Map.of("log.dir", second.toString()));
-        awaitClosed(other, "broker 1 reports");
+        awaitPaused(other, "broker 1 reports");
         accept(Set.of(recovered));
         awaitReady(manager);
         awaitReady(other);
@@ -271,9 +271,9 @@ public abstract class GateContract extends PluginContract {
         awaitFile(CHECKPOINT, "source-of-truth yes");
         try (StoreHarness another = another()) {
             CatalogueRemoteLogMetadataManager moved = start(another::open, 1, onDisk);
-            awaitClosed(moved, "is unknown to the database");
+            awaitPaused(moved, "is unknown to the database");
             setState(another, cluster, ClusterState.READY, 1);
-            awaitClosed(moved, "but this broker has worked with");
+            awaitPaused(moved, "but this broker has worked with");
             moved.close();
         }
         awaitReady(start(1, onDisk));
@@ -287,7 +287,7 @@ public abstract class GateContract extends PluginContract {
         setState(staging, cluster, ClusterState.READY, 1);
         awaitReady(start(staging::open, 1, onDisk)).close();
 
-        awaitClosed(start(1, onDisk), "but this broker has worked with");
+        awaitPaused(start(1, onDisk), "but this broker has worked with");
 
         Awaitility.await("the real broker reports an unregistered process")
                 .atMost(SOON)
@@ -297,7 +297,7 @@ public abstract class GateContract extends PluginContract {
                         .filter(notice -> notice.refusal().kind() == Refusal.Kind.STRANGER)
                         .filter(notice -> notice.process().contains("@"))
                         .isPresent());
-        assertThat(brokerRecord().status().closedBecause()).isEmpty();
+        assertThat(brokerRecord().status().pausedBecause()).isEmpty();
         copy(real, started(orders, 0, 9));
         copy(broker(2), started(orders, 10, 19));
     }
@@ -352,12 +352,12 @@ public abstract class GateContract extends PluginContract {
         broker(1, onDisk).close();
         awaitFile(CHECKPOINT, "source-of-truth yes");
         CatalogueRemoteLogMetadataManager other = start(2, onDisk);
-        awaitClosed(other, "copied from elsewhere");
+        awaitPaused(other, "copied from elsewhere");
         other.close();
         Path file = directory.resolve(CHECKPOINT);
         Files.writeString(file, "version 1\ncluster");
         CatalogueRemoteLogMetadataManager damaged = start(1, onDisk);
-        awaitClosed(damaged, "damaged");
+        awaitPaused(damaged, "damaged");
         Files.delete(file);
         awaitReady(damaged);
     }
@@ -406,7 +406,7 @@ public abstract class GateContract extends PluginContract {
         FaultyStore faulty = openFaulty();
         faulty.faults().refuse();
         CatalogueRemoteLogMetadataManager manager = start((retention, listener) -> faulty.store(), 1, Map.of());
-        assertClosed(manager, "");
+        assertPaused(manager, "");
         faulty.faults().heal();
         awaitReady(manager);
         copy(manager, started(anotherPartition(), 0, 9));

@@ -184,7 +184,7 @@ public abstract class ClustersContract extends StoreContract {
                 9,
                 3,
                 BrokerStatus.of("first")
-                        .withClosure(new Refusal(
+                        .withPause(new Refusal(
                                 Refusal.Kind.OLDER_CATALOGUE, "first", Set.of("a", "b"), "it \"was rolled back\" ✓")));
         other.putBrokerRecord(clusterId, noticed);
         other.putBrokerRecord(clusterId, brokerRecord(10, Long.MAX_VALUE));
@@ -317,7 +317,7 @@ public abstract class ClustersContract extends StoreContract {
                 10,
                 5,
                 BrokerStatus.of("first")
-                        .withClosure(
+                        .withPause(
                                 new Refusal(Refusal.Kind.OLDER_CATALOGUE, "first", Set.of("a"), "it was rolled back")));
         store().putBrokerRecord(clusterId, noticed);
         store().putBrokerRecord(clusterId, brokerRecord(10, 4));

@@ -36,12 +36,12 @@ record CommitAttempt(PartitionCommit commit, Outcome outcome) {
     boolean applied(TestPartition healthy) {
         Snapshot now = healthy.read(new Selection.ById(
                 commit.segments().stream().map(segment -> segment.segmentId()).collect(Collectors.toSet())));
-        boolean applied = now.head().version() == commit.head().version();
+        boolean applied = now.summary().version() == commit.summary().version();
         assertThat(Set.copyOf(now.segments()))
                 .as("after %s: all of the commit or nothing", outcome)
                 .isEqualTo(applied ? Set.copyOf(commit.segments()) : Set.of());
         if (!applied) {
-            assertThat(now.head().version()).isEqualTo(commit.expectedVersion());
+            assertThat(now.summary().version()).isEqualTo(commit.expectedVersion());
         }
         if (outcome != Outcome.UNKNOWN) {
             assertThat(applied).as("applied after %s", outcome).isEqualTo(outcome == Outcome.COMMITTED);

@@ -10,7 +10,7 @@ import dev.shelfmark.store.CommitId;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
@@ -30,13 +30,13 @@ import org.junit.jupiter.api.Test;
 public abstract class CommittingContract extends StoreContract {
 
     @Test
-    @DisplayName("A commit stores the head, the raised highest offsets and every segment")
+    @DisplayName("A commit stores the summary, the raised highest offsets and every segment")
     void appliesEverything() {
         PartitionCommit commit =
                 partition.next(Map.of(1, 9L, 2, 19L), Segments.finished(0, 9), Segments.started(10, 19));
         partition.apply(commit);
         Snapshot read = partition.through(open()).read(new Selection.All());
-        assertThat(read.head()).isEqualTo(commit.head());
+        assertThat(read.summary()).isEqualTo(commit.summary());
         assertThat(read.segments()).containsExactlyInAnyOrderElementsOf(commit.segments());
     }
 
@@ -45,7 +45,7 @@ public abstract class CommittingContract extends StoreContract {
     void wrongVersion() {
         assertThat(partition.commit(moved(partition.next(Map.of(1, 5L), Segments.finished(0, 9)), 1)))
                 .isEqualTo(CONFLICT);
-        assertThat(partition.head()).isEqualTo(PartitionHead.NEW);
+        assertThat(partition.summary()).isEqualTo(PartitionSummary.NEW);
         assertThat(listing().partitions(cluster, null, 10).items()).isEmpty();
         SegmentRecord kept = partition.putOne(Segments.finished(0, 9));
         partition.putOne(Segments.finished(10, 19));
@@ -64,43 +64,44 @@ public abstract class CommittingContract extends StoreContract {
     void wrongStamp() {
         partition.apply(stamped(partition.next(Map.of(1, 9L), Segments.finished(0, 9)), CommitId.NO_STAMP, 7));
         Snapshot before = partition.read(new Selection.All());
-        assertThat(before.head().stamp()).isEqualTo(7);
+        assertThat(before.summary().stamp()).isEqualTo(7);
         PartitionCommit next = partition.next(Map.of(1, 19L), Segments.finished(10, 19));
 
         assertThat(partition.commit(stamped(next, 8, 9))).isEqualTo(CONFLICT);
         assertThat(partition.read(new Selection.All())).isEqualTo(before);
 
         partition.apply(stamped(next, 7, Long.MAX_VALUE - 1));
-        assertThat(partition.read(new Selection.ChangedSince(2)).head().stamp()).isEqualTo(Long.MAX_VALUE - 1);
+        assertThat(partition.read(new Selection.ChangedSince(2)).summary().stamp())
+                .isEqualTo(Long.MAX_VALUE - 1);
     }
 
     @Test
-    @DisplayName("Where the head or the commit has no stamp, the version decides")
+    @DisplayName("Where the summary or the commit has no stamp, the version decides")
     void noStamp() {
         partition.putOne(Segments.finished(0, 9));
         partition.apply(stamped(partition.next(Map.of(), Segments.finished(10, 19)), 7, 8));
         partition.apply(stamped(partition.next(Map.of(), Segments.finished(20, 29)), CommitId.NO_STAMP, 9));
 
-        assertThat(partition.head().lastCommit()).isEqualTo(new CommitId(3, 9));
+        assertThat(partition.summary().lastCommit()).isEqualTo(new CommitId(3, 9));
     }
 
     private static PartitionCommit stamped(PartitionCommit commit, long expectedStamp, long stamp) {
         CommitId expected = new CommitId(commit.expectedVersion(), expectedStamp);
-        return new PartitionCommit(expected, commit.head().withStamp(stamp), commit.segments(), commit.changes());
+        return new PartitionCommit(expected, commit.summary().withStamp(stamp), commit.segments(), commit.changes());
     }
 
     /** Returns the same commit with another expected version. */
     private static PartitionCommit moved(PartitionCommit commit, long expectedVersion) {
-        PartitionHead head = commit.head();
+        PartitionSummary summary = commit.summary();
         return new PartitionCommit(
                 expectedVersion,
-                new PartitionHead(
-                        Math.max(head.version(), expectedVersion + 1),
-                        head.topicName(),
-                        head.liveSegments(),
-                        head.maxOffsetSpan(),
-                        head.deletion(),
-                        head.highestOffsets()),
+                new PartitionSummary(
+                        Math.max(summary.version(), expectedVersion + 1),
+                        summary.topicName(),
+                        summary.liveSegments(),
+                        summary.maxOffsetSpan(),
+                        summary.deletion(),
+                        summary.highestOffsets()),
                 commit.segments(),
                 List.of());
     }
@@ -138,9 +139,9 @@ public abstract class CommittingContract extends StoreContract {
                 PartitionCommit winner = rivals.get(results.indexOf(COMMITTED));
                 Snapshot read = partition.read(new Selection.ChangedSince(step));
                 assertThat(read.segments()).isEqualTo(winner.segments());
-                assertThat(read.head().version()).isEqualTo(step + 1);
-                assertThat(read.head().highestOffsets())
-                        .containsEntry(step, winner.head().highestOffsets().get(step));
+                assertThat(read.summary().version()).isEqualTo(step + 1);
+                assertThat(read.summary().highestOffsets())
+                        .containsEntry(step, winner.summary().highestOffsets().get(step));
             }
         }
     }
@@ -183,7 +184,7 @@ public abstract class CommittingContract extends StoreContract {
             changes.add(new StateChange.OfSegment(
                     commit.expectedVersion() + 1 + changes.size(), segment.segmentId(), null, segment.state(), 1, 1));
         }
-        return new PartitionCommit(commit.expectedVersion(), commit.head(), commit.segments(), changes);
+        return new PartitionCommit(commit.expectedVersion(), commit.summary(), commit.segments(), changes);
     }
 
     @Test
@@ -197,7 +198,7 @@ public abstract class CommittingContract extends StoreContract {
         PartitionCommit commit = partition.next(Segments.finished(most));
         partition.apply(commit);
         assertThat(partition.all()).containsExactlyInAnyOrderElementsOf(commit.segments());
-        assertThat(partition.head().version()).isEqualTo(most);
+        assertThat(partition.summary().version()).isEqualTo(most);
         assertThat(store().maxSegmentsPerCommit()).isPositive().isEqualTo(most);
     }
 
@@ -210,22 +211,27 @@ public abstract class CommittingContract extends StoreContract {
         partition.apply(partition.next(Map.of(4, 40L)));
         partition.put(Segments.in(SegmentState.DELETE_SEGMENT_FINISHED, segment));
         assertThat(partition.all()).isEmpty();
-        assertThat(partition.head().highestOffsets()).isEqualTo(Map.of(1, 10L, 2, 25L, 3, -1L, 4, 40L));
+        assertThat(partition.summary().highestOffsets()).isEqualTo(Map.of(1, 10L, 2, 25L, 3, -1L, 4, 40L));
     }
 
     @Test
-    @DisplayName("A commit may change only the head, including the topic's name")
-    void headAlone() {
+    @DisplayName("A commit may change only the summary, including the topic's name")
+    void summaryAlone() {
         List<SegmentRecord> written = partition.put(Segments.finished(0, 9));
         for (PartitionDeletion deletion : PartitionDeletion.values()) {
-            PartitionHead head = partition.head();
-            String topic = "t" + head.version();
-            PartitionHead next = new PartitionHead(
-                    head.version() + 1, topic, head.liveSegments(), head.maxOffsetSpan(), deletion, new TreeMap<>());
-            partition.apply(new PartitionCommit(head.version(), next, List.of(), List.of()));
-            assertThat(partition.head()).isEqualTo(next);
+            PartitionSummary summary = partition.summary();
+            String topic = "t" + summary.version();
+            PartitionSummary next = new PartitionSummary(
+                    summary.version() + 1,
+                    topic,
+                    summary.liveSegments(),
+                    summary.maxOffsetSpan(),
+                    deletion,
+                    new TreeMap<>());
+            partition.apply(new PartitionCommit(summary.version(), next, List.of(), List.of()));
+            assertThat(partition.summary()).isEqualTo(next);
             assertThat(partition.all()).isEqualTo(written);
-            assertThat(partition.select(new Selection.ChangedSince(head.version())))
+            assertThat(partition.select(new Selection.ChangedSince(summary.version())))
                     .isEmpty();
         }
     }
@@ -233,11 +239,11 @@ public abstract class CommittingContract extends StoreContract {
     @Test
     @DisplayName("The caller sets the versions, which may rise by any amount")
     void callerSetsVersions() {
-        PartitionHead far = new PartitionHead(7_000_000_000L, "t", 1, 9, PartitionDeletion.NONE, new TreeMap<>());
+        PartitionSummary far = new PartitionSummary(7_000_000_000L, "t", 1, 9, PartitionDeletion.NONE, new TreeMap<>());
         SegmentRecord segment = Segments.at(6_999_999_999L, Segments.finished(0, 9));
         partition.apply(new PartitionCommit(0, far, List.of(segment), List.of()));
         assertThat(partition.select(new Selection.ChangedSince(6_999_999_998L))).containsExactly(segment);
         assertThat(partition.select(new Selection.ChangedSince(6_999_999_999L))).isEmpty();
-        assertThat(partition.head()).isEqualTo(far);
+        assertThat(partition.summary()).isEqualTo(far);
     }
 }

@@ -77,7 +77,7 @@ public abstract class CostsContract extends StoreContract {
     @DisplayName("The cost of ChangedSince depends on the number of changes, not of segments")
     void followingChanges() {
         partition.put(Segments.finished(MANY));
-        long version = partition.head().version();
+        long version = partition.summary().version();
         CountingListener.Cost nothing = counted.costOf(() -> partition.read(new Selection.ChangedSince(version)));
         assertThat(nothing.rows()).isLessThanOrEqualTo(EXTRA_ROWS);
         SegmentRecord change = partition.putOne(Segments.started(0, 9));
@@ -85,7 +85,7 @@ public abstract class CostsContract extends StoreContract {
                 counted.costOf(() -> assertThat(partition.select(new Selection.ChangedSince(version)))
                         .containsExactly(change));
         assertThat(one.rows()).isLessThanOrEqualTo(1 + EXTRA_ROWS);
-        // A store may read the head first, and the changes only if there are any.
+        // A store may read the summary first, and the changes only if there are any.
         assertThat(one.requests()).isLessThanOrEqualTo(nothing.requests() + 1);
     }
 

@@ -10,7 +10,7 @@ import dev.shelfmark.compat.store.CommitAttempt.Outcome;
 import dev.shelfmark.compat.store.TestPartition.Snapshot;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionCommit;
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StateChange;
@@ -78,7 +78,7 @@ public abstract class FaultsContract extends StoreContract {
         for (Selection selection : ReadingContract.everySelection(id)) {
             reads.put(selection.getClass().getSimpleName(), () -> {
                 Snapshot read = partition.read(selection);
-                return List.of(read.head(), Set.copyOf(read.segments()));
+                return List.of(read.summary(), Set.copyOf(read.segments()));
             });
         }
         reads.put("verify", () -> {
@@ -160,13 +160,13 @@ public abstract class FaultsContract extends StoreContract {
             awaitRecovery();
             List<SegmentRecord> taken = new ArrayList<>();
             try {
-                PartitionHead head = disturbed.store().read(partition.key(), new Selection.All(), segment -> {
+                PartitionSummary summary = disturbed.store().read(partition.key(), new Selection.All(), segment -> {
                     taken.add(segment);
                     if (taken.size() == at) {
                         faults.cut();
                     }
                 });
-                assertThat(head.liveSegments()).isEqualTo(right.size());
+                assertThat(summary.liveSegments()).isEqualTo(right.size());
                 assertThat(Set.copyOf(taken)).isEqualTo(right);
             } catch (StoreException.Unavailable e) {
                 assertThat(taken.size()).isLessThanOrEqualTo(right.size());

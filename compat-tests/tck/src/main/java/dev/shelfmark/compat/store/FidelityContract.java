@@ -6,7 +6,7 @@ import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
@@ -81,29 +81,29 @@ public abstract class FidelityContract extends StoreContract {
     }
 
     @TestFactory
-    @DisplayName("Every field of a head round-trips")
-    Stream<DynamicTest> headFields() {
+    @DisplayName("Every field of a summary round-trips")
+    Stream<DynamicTest> summaryFields() {
         NavigableMap<Integer, Long> many = new TreeMap<>();
         IntStream.range(0, 500).forEach(epoch -> many.put(epoch, epoch * 1_000L - 1));
-        Map<String, PartitionHead> odd = new LinkedHashMap<>();
+        Map<String, PartitionSummary> odd = new LinkedHashMap<>();
         for (PartitionDeletion deletion : PartitionDeletion.values()) {
-            odd.put("deletion " + deletion, new PartitionHead(1, "t", 0, 0, deletion, new TreeMap<>()));
+            odd.put("deletion " + deletion, new PartitionSummary(1, "t", 0, 0, deletion, new TreeMap<>()));
         }
-        odd.put("a very high version", head(FAR, "t", 0, 0, Map.of()));
-        odd.put("many live segments", head(1, "t", FAR, 0, Map.of()));
-        odd.put("the longest span", head(1, "t", 1, FAR, Map.of(0, FAR)));
-        odd.put("nothing before the first epoch's end", head(1, "t", 1, 0, Map.of(0, -1L)));
-        odd.put("many epochs", head(1, "t", 1, 0, many));
-        odd.put("highest epoch", head(1, "t", 1, 0, Map.of(Integer.MAX_VALUE, 7L)));
+        odd.put("a very high version", summary(FAR, "t", 0, 0, Map.of()));
+        odd.put("many live segments", summary(1, "t", FAR, 0, Map.of()));
+        odd.put("the longest span", summary(1, "t", 1, FAR, Map.of(0, FAR)));
+        odd.put("nothing before the first epoch's end", summary(1, "t", 1, 0, Map.of(0, -1L)));
+        odd.put("many epochs", summary(1, "t", 1, 0, many));
+        odd.put("highest epoch", summary(1, "t", 1, 0, Map.of(Integer.MAX_VALUE, 7L)));
         for (String topic :
                 List.of("", "a.b_c-D", "x".repeat(249), "été-名前-Ω-🎉", "it's \"100%\" \\; --", " lead and trail ")) {
-            odd.put("topic '" + topic + "'", head(1, topic, 0, 0, Map.of()));
+            odd.put("topic '" + topic + "'", summary(1, topic, 0, 0, Map.of()));
         }
         return odd.entrySet().stream()
                 .map(entry -> DynamicTest.dynamicTest(entry.getKey(), () -> {
                     partition = newPartition();
                     partition.apply(new PartitionCommit(0, entry.getValue(), List.of(), List.of()));
-                    assertThat(partition.through(open()).head()).isEqualTo(entry.getValue());
+                    assertThat(partition.through(open()).summary()).isEqualTo(entry.getValue());
                 }));
     }
 
@@ -150,7 +150,7 @@ public abstract class FidelityContract extends StoreContract {
             assertThat(elsewhere.select(new Selection.ChangedSince(commit.expectedVersion())))
                     .containsExactlyInAnyOrderElementsOf(now);
             assertThat(elsewhere.all()).hasSize(state.live() ? 3 : 0);
-            assertThat(elsewhere.head()).isEqualTo(commit.head());
+            assertThat(elsewhere.summary()).isEqualTo(commit.summary());
             assertThat(partition.commit(commit)).as("again").isEqualTo(CONFLICT);
         }
     }
@@ -181,7 +181,7 @@ public abstract class FidelityContract extends StoreContract {
         try {
             partition.apply(commit);
         } catch (StoreException.Unsupported refused) {
-            assertThat(partition.head()).isEqualTo(PartitionHead.NEW);
+            assertThat(partition.summary()).isEqualTo(PartitionSummary.NEW);
             assertThat(partition.all()).isEmpty();
             return;
         }
@@ -218,7 +218,8 @@ public abstract class FidelityContract extends StoreContract {
                 .build();
     }
 
-    private static PartitionHead head(long version, String topic, long live, long span, Map<Integer, Long> highest) {
-        return new PartitionHead(version, topic, live, span, PartitionDeletion.NONE, new TreeMap<>(highest));
+    private static PartitionSummary summary(
+            long version, String topic, long live, long span, Map<Integer, Long> highest) {
+        return new PartitionSummary(version, topic, live, span, PartitionDeletion.NONE, new TreeMap<>(highest));
     }
 }

@@ -20,8 +20,8 @@ import dev.shelfmark.catalogue.rules.MetadataEvent.UpdateSegment;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionCommit;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
@@ -55,8 +55,8 @@ public abstract class HistoryContract extends StoreContract {
     /** A commit without segments that ends at the version of its last change. */
     private static PartitionCommit recording(long expectedVersion, List<StateChange> changes) {
         long version = changes.get(changes.size() - 1).version();
-        PartitionHead head = new PartitionHead(version, "t", 0, 0, NONE, new TreeMap<>());
-        return new PartitionCommit(expectedVersion, head, List.of(), changes);
+        PartitionSummary summary = new PartitionSummary(version, "t", 0, 0, NONE, new TreeMap<>());
+        return new PartitionCommit(expectedVersion, summary, List.of(), changes);
     }
 
     @Test
@@ -86,10 +86,11 @@ public abstract class HistoryContract extends StoreContract {
                 new StateChange.OfSegment(2, twice.segmentId(), null, COPY_SEGMENT_STARTED, 5, 50),
                 new StateChange.OfSegment(4, UUID.randomUUID(), null, COPY_SEGMENT_FINISHED, 6, 60),
                 new StateChange.OfSegment(7, twice.segmentId(), COPY_SEGMENT_STARTED, COPY_SEGMENT_FINISHED, 7, 70));
-        PartitionHead head = next.head();
+        PartitionSummary summary = next.summary();
         partition.apply(new PartitionCommit(
                 0,
-                new PartitionHead(9, "t", head.liveSegments(), head.maxOffsetSpan(), NONE, head.highestOffsets()),
+                new PartitionSummary(
+                        9, "t", summary.liveSegments(), summary.maxOffsetSpan(), NONE, summary.highestOffsets()),
                 next.segments(),
                 changes));
         assertThat(history(partition)).isEqualTo(changes);
@@ -264,7 +265,7 @@ public abstract class HistoryContract extends StoreContract {
             shortly.put(Segments.started(i, i));
         }
         partition.put(Segments.started(30, 39));
-        PartitionHead head = partition.head();
+        PartitionSummary summary = partition.summary();
         Awaitility.await()
                 .pollInterval(Duration.ofMillis(100))
                 .atMost(Duration.ofSeconds(20))
@@ -276,7 +277,7 @@ public abstract class HistoryContract extends StoreContract {
         assertThat(purger.purgeHistory(2)).isEqualTo(Math.max(due - 2, 0));
         assertThat(purger.purgeHistory(2)).isZero();
         assertThat(history(partition).stream().map(StateChange::version)).containsExactly(4L);
-        assertThat(partition.head()).isEqualTo(head);
+        assertThat(partition.summary()).isEqualTo(summary);
         assertThat(partition.all()).hasSize(4);
     }
 

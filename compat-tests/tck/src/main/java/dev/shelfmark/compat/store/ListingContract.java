@@ -13,8 +13,8 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.PartitionScan;
-import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ public abstract class ListingContract extends StoreContract {
         listing = closeLater(harness().listing(counted));
     }
 
-    private List<PartitionSummary> partitions(int limit) {
+    private List<ListedPartition> partitions(int limit) {
         return drain(limit, after -> listing.partitions(cluster, after, limit));
     }
 
@@ -61,15 +61,15 @@ public abstract class ListingContract extends StoreContract {
     @Test
     @DisplayName("Each partition is listed once, in a stable order, at any page size")
     void partitionsInPages() {
-        Map<PartitionKey, PartitionSummary> written = new HashMap<>();
+        Map<PartitionKey, ListedPartition> written = new HashMap<>();
         for (UUID topic : List.of(new UUID(-1, 5), new UUID(0, 1), UUID.randomUUID())) {
             for (int number : new int[] {0, 2, 10}) {
                 TestPartition partition = new TestPartition(store(), new PartitionKey(cluster, topic, number));
                 partition.put(Segments.finished(0, 9 + number), Segments.started(20, 29), Segments.deleted(40, 49));
-                written.put(partition.key(), PartitionSummary.of(partition.key(), partition.head()));
+                written.put(partition.key(), ListedPartition.of(partition.key(), partition.summary()));
             }
         }
-        List<PartitionSummary> all = partitions(1000);
+        List<ListedPartition> all = partitions(1000);
         assertThat(all).containsExactlyInAnyOrderElementsOf(written.values());
         for (int limit : new int[] {1, 2, 3, 8, 9, 10}) {
             assertThat(partitions(limit)).as("pages of %s", limit).isEqualTo(all);
@@ -121,9 +121,9 @@ public abstract class ListingContract extends StoreContract {
         written.forEach((own, commit) -> {
             String clusterId = own.key().clusterId();
             assertThat(store().cluster(clusterId)).map(ClusterRecord::clusterId).contains(clusterId);
-            assertThat(own.read(new Selection.All())).isEqualTo(new Snapshot(commit.head(), commit.segments()));
+            assertThat(own.read(new Selection.All())).isEqualTo(new Snapshot(commit.summary(), commit.segments()));
             assertThat(drain(10, after -> listing.partitions(clusterId, after, 10)))
-                    .containsExactly(PartitionSummary.of(own.key(), commit.head()));
+                    .containsExactly(ListedPartition.of(own.key(), commit.summary()));
             assertThat(segments(listing, own.key(), Kept.LIVE, 10)).isEqualTo(commit.segments());
             assertThat(history(own)).isEqualTo(commit.changes());
         });
@@ -142,7 +142,7 @@ public abstract class ListingContract extends StoreContract {
             SegmentRecord deleted = partition.putOne(Segments.in(SegmentState.DELETE_SEGMENT_FINISHED, started));
             assertThat(segments(listing, partition.key(), Kept.LIVE, 100)).isEmpty();
             assertThat(segments(listing, partition.key(), Kept.DELETED, 100)).contains(deleted);
-            assertThat(partitions(10)).containsExactly(PartitionSummary.of(partition.key(), partition.head()));
+            assertThat(partitions(10)).containsExactly(ListedPartition.of(partition.key(), partition.summary()));
         }
     }
 
@@ -213,7 +213,7 @@ public abstract class ListingContract extends StoreContract {
             assertThat(large.segments(Kept.DELETED))
                     .as("read after the last live page")
                     .containsExactly(deletedMeanwhile);
-            assertThat(large.head()).isEqualTo(partition.head());
+            assertThat(large.summary()).isEqualTo(partition.summary());
         });
     }
 
@@ -238,7 +238,7 @@ public abstract class ListingContract extends StoreContract {
             for (Kept kept : Kept.values()) {
                 assertThat(each.segments(kept)).containsExactlyElementsOf(segments(listing, each.key(), kept, 10));
             }
-            assertThat(each.head()).isEqualTo(listing.head(each.key()));
+            assertThat(each.summary()).isEqualTo(listing.summary(each.key()));
         });
         assertThat(scanned).isEqualTo(keys);
     }

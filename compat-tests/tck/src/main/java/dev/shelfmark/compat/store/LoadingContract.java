@@ -3,8 +3,8 @@ package dev.shelfmark.compat.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
 import dev.shelfmark.store.admin.BulkLoader.LoadResult;
@@ -34,9 +34,9 @@ public abstract class LoadingContract extends StoreContract {
 
     /** Returns the load of a partition's next version, which brings it up to an offset of the source. */
     private static PartitionLoad next(int source, PartitionKey key, long version, long nextOffset) {
-        PartitionHead head =
-                new PartitionHead(version, TestPartition.TOPIC, 0, 0, PartitionDeletion.NONE, new TreeMap<>());
-        return new PartitionLoad(key, version - 1, head, List.of(), List.of(), Set.of(), source, nextOffset);
+        PartitionSummary summary =
+                new PartitionSummary(version, TestPartition.TOPIC, 0, 0, PartitionDeletion.NONE, new TreeMap<>());
+        return new PartitionLoad(key, version - 1, summary, List.of(), List.of(), Set.of(), source, nextOffset);
     }
 
     private static void load(BulkLoader loader, int source, PartitionKey key, long version, long nextOffset) {

@@ -42,7 +42,7 @@ public abstract class PurgingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("Only the named cluster's expired records are removed; heads and live segments do not change")
+    @DisplayName("Only the named cluster's expired records are removed; summaries and live segments do not change")
     void removes() {
         partition.put(deleted(3));
         partition.put(
@@ -56,7 +56,7 @@ public abstract class PurgingContract extends StoreContract {
         assertThat(partition.select(new Selection.ChangedSince(0))).hasSize(6);
 
         assertThat(purger(Duration.ZERO).purgeDeleted(cluster, 100)).isEqualTo(purged(3));
-        assertThat(partition.read(new Selection.All()).head()).isEqualTo(before.head());
+        assertThat(partition.read(new Selection.All()).summary()).isEqualTo(before.summary());
         assertThat(partition.all()).containsExactlyInAnyOrderElementsOf(before.segments());
         if (!harness().recordsExpireByThemselves()) {
             assertThat(partition.select(new Selection.ChangedSince(0)))
@@ -113,7 +113,7 @@ public abstract class PurgingContract extends StoreContract {
         assertThat(total.get()).isGreaterThanOrEqualTo(purged(60));
         assertThat(total.get() + purgers.get(0).purgeDeleted(cluster, 100)).isEqualTo(purged(75));
         assertThat(partition.all()).hasSize(15);
-        assertThat(partition.head().version()).isEqualTo(120);
-        assertThat(partition.head().liveSegments()).isEqualTo(15);
+        assertThat(partition.summary().version()).isEqualTo(120);
+        assertThat(partition.summary().liveSegments()).isEqualTo(15);
     }
 }

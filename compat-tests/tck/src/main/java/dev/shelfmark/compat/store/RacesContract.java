@@ -57,7 +57,7 @@ public abstract class RacesContract extends StoreContract {
             commit.segments().forEach(segment -> latest.put(segment.segmentId(), segment));
             changes.addAll(commit.changes());
         }
-        assertThat(partition.head().version()).isEqualTo(2L * WRITERS * CHANGES);
+        assertThat(partition.summary().version()).isEqualTo(2L * WRITERS * CHANGES);
         assertThat(partition.all()).containsExactlyInAnyOrderElementsOf(latest.values());
         assertThat(history(partition)).isEqualTo(changes);
     }
@@ -71,12 +71,12 @@ public abstract class RacesContract extends StoreContract {
                 mine.put(Segments.finished(change, change));
             }
             assertThat(mine.all()).hasSize(CHANGES);
-            assertThat(mine.head().version()).isEqualTo(CHANGES);
+            assertThat(mine.summary().version()).isEqualTo(CHANGES);
         });
     }
 
     @Test
-    @DisplayName("During writes, readers always see a head and segments of the same version")
+    @DisplayName("During writes, readers always see a summary and segments of the same version")
     void readersDuringWrites() throws Exception {
         TestPartition elsewhere = partition.through(open());
         partition.put(Segments.finished(80));
@@ -98,27 +98,27 @@ public abstract class RacesContract extends StoreContract {
                 assertTogether(mine);
             } while (writing.get() > 0);
         });
-        assertThat(partition.head().version()).isEqualTo(80L + 2 * 3 * CHANGES);
+        assertThat(partition.summary().version()).isEqualTo(80L + 2 * 3 * CHANGES);
     }
 
     private static void assertTogether(TestPartition partition) {
         Snapshot all = partition.read(new Selection.All());
-        assertThat((long) all.segments().size()).isEqualTo(all.head().liveSegments());
+        assertThat((long) all.segments().size()).isEqualTo(all.summary().liveSegments());
         assertThat(all.segments())
                 .allSatisfy(segment -> assertThat(segment.version())
-                        .isLessThanOrEqualTo(all.head().version()));
-        long since = all.head().version();
+                        .isLessThanOrEqualTo(all.summary().version()));
+        long since = all.summary().version();
         Snapshot changes = partition.read(new Selection.ChangedSince(since));
-        long passed = changes.head().version() - since;
+        long passed = changes.summary().version() - since;
         // Each change has its own version and a segment changes at most twice, which bounds the count.
         assertThat(changes.segments()).hasSizeBetween((int) (passed + 1) / 2, (int) passed);
         assertThat(changes.segments())
                 .allSatisfy(segment -> assertThat(segment.version())
-                        .isBetween(since + 1, changes.head().version()));
+                        .isBetween(since + 1, changes.summary().version()));
         assertLiveCountAdvances(all, changes);
     }
 
-    /** Applying the changes to the earlier snapshot must give the later head's number of live segments. */
+    /** Applying the changes to the earlier snapshot must give the later summary's number of live segments. */
     private static void assertLiveCountAdvances(Snapshot all, Snapshot changes) {
         List<UUID> live = new ArrayList<>(
                 all.segments().stream().map(SegmentRecord::segmentId).toList());
@@ -128,7 +128,7 @@ public abstract class RacesContract extends StoreContract {
                 live.add(change.segmentId());
             }
         }
-        assertThat((long) live.size()).isEqualTo(changes.head().liveSegments());
+        assertThat((long) live.size()).isEqualTo(changes.summary().liveSegments());
     }
 
     @Test

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** {@link dev.shelfmark.store.CatalogueStore#read} and each {@link Selection}. */
-@DisplayName("Reading: a partition's head and a selection of its segments, all at one version")
+@DisplayName("Reading: a partition's summary and a selection of its segments, all at one version")
 public abstract class ReadingContract extends StoreContract {
 
     static final Comparator<SegmentRecord> BY_POSITION = Comparator.comparingLong(SegmentRecord::startOffset)
@@ -34,7 +34,7 @@ public abstract class ReadingContract extends StoreContract {
             .thenComparing(segment -> segment.segmentId().getLeastSignificantBits(), Long::compareUnsigned);
 
     @Test
-    @DisplayName("A new partition has PartitionHead.NEW and no segments")
+    @DisplayName("A new partition has PartitionSummary.NEW and no segments")
     void newPartitionIsNew() {
         for (String clusterId : List.of(cluster, newClusterId())) {
             TestPartition partition = TestPartition.of(store(), clusterId);
@@ -47,7 +47,7 @@ public abstract class ReadingContract extends StoreContract {
     /** One selection of each kind. All but the first match a finished segment with this id and offset 5. */
     static List<Selection> everySelection(UUID id) {
         return List.of(
-                new Selection.HeadOnly(),
+                new Selection.SummaryOnly(),
                 new Selection.All(),
                 new Selection.ChangedSince(0),
                 new Selection.ById(Set.of(id)),
@@ -73,13 +73,14 @@ public abstract class ReadingContract extends StoreContract {
             SegmentRecord gone = partition.putOne(Segments.in(SegmentState.DELETE_SEGMENT_FINISHED, old));
             current.put(gone.segmentId(), gone);
         }
-        long version = partition.head().version();
+        long version = partition.summary().version();
         assertThat(version).isEqualTo(29);
         for (long since = 0; since <= version + 1; since++) {
             long known = since;
             Snapshot changes = partition.read(new Selection.ChangedSince(known));
-            assertThat(changes.head().version()).isEqualTo(version);
-            assertThat(changes.head().liveSegments()).isEqualTo(partition.all().size());
+            assertThat(changes.summary().version()).isEqualTo(version);
+            assertThat(changes.summary().liveSegments())
+                    .isEqualTo(partition.all().size());
             assertThat(changes.segments())
                     .containsExactlyInAnyOrderElementsOf(current.values().stream()
                             .filter(segment -> segment.version() > known)
@@ -88,19 +89,19 @@ public abstract class ReadingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("HeadOnly and All have every highest offset; ChangedSince has at least those raised since")
+    @DisplayName("SummaryOnly and All have every highest offset; ChangedSince has at least those raised since")
     void highestOffsets() {
         for (int epoch = 0; epoch < 6; epoch++) {
             partition.commit(partition.next(Map.of(epoch, epoch * 10L), Segments.finished(epoch, epoch)));
         }
-        Map<Integer, Long> everything = partition.head().highestOffsets();
+        Map<Integer, Long> everything = partition.summary().highestOffsets();
         assertThat(everything).isEqualTo(Map.of(0, 0L, 1, 10L, 2, 20L, 3, 30L, 4, 40L, 5, 50L));
-        assertThat(partition.select(new Selection.HeadOnly())).isEmpty();
-        assertThat(partition.read(new Selection.All()).head()).isEqualTo(partition.head());
+        assertThat(partition.select(new Selection.SummaryOnly())).isEmpty();
+        assertThat(partition.read(new Selection.All()).summary()).isEqualTo(partition.summary());
         for (int since = 0; since <= 6; since++) {
             Map<Integer, Long> raised = new TreeMap<>(everything).tailMap(since);
             Map<Integer, Long> answer =
-                    partition.read(new Selection.ChangedSince(since)).head().highestOffsets();
+                    partition.read(new Selection.ChangedSince(since)).summary().highestOffsets();
             assertThat(answer).containsAllEntriesOf(raised);
             assertThat(everything).containsAllEntriesOf(answer);
         }
@@ -201,7 +202,7 @@ public abstract class ReadingContract extends StoreContract {
         TestPartition reader = writer.through(open());
         for (int i = 0; i < 25; i++) {
             SegmentRecord written = writer.putOne(Segments.finished(i, i));
-            assertThat(reader.read(new Selection.HeadOnly()).head()).isEqualTo(writer.head());
+            assertThat(reader.read(new Selection.SummaryOnly()).summary()).isEqualTo(writer.summary());
             assertThat(reader.select(new Selection.ChangedSince(i))).containsExactly(written);
             assertThat(reader.select(new Selection.Holding(i))).containsExactly(written);
             assertThat(reader.select(new Selection.WithTxnIndex(i, 5, null))).containsExactly(written);
@@ -235,7 +236,7 @@ public abstract class ReadingContract extends StoreContract {
     @DisplayName("readSet: each partition is as its own read returns it, also a new one")
     void sets() {
         List<Selection.InSet> kinds = List.of(
-                new Selection.HeadOnly(),
+                new Selection.SummaryOnly(),
                 new Selection.All(),
                 new Selection.Overlapping(19, 30),
                 new Selection.Overlapping(-1, 0),
@@ -257,7 +258,7 @@ public abstract class ReadingContract extends StoreContract {
         assertThat(set.keySet()).isEqualTo(selections.keySet());
         set.forEach((key, snapshot) -> {
             Snapshot alone = new TestPartition(store(), key).read(Objects.requireNonNull(selections.get(key)));
-            assertThat(snapshot.head()).isEqualTo(alone.head());
+            assertThat(snapshot.summary()).isEqualTo(alone.summary());
             assertThat(snapshot.segments()).containsExactlyInAnyOrderElementsOf(alone.segments());
         });
         assertThat(TestPartition.readSet(store(), Map.of())).isEmpty();
@@ -268,7 +269,7 @@ public abstract class ReadingContract extends StoreContract {
     void largePartition() {
         List<SegmentRecord> written = partition.put(Segments.finished(1_500));
         Snapshot all = partition.through(open()).read(new Selection.All());
-        assertThat(all.head().liveSegments()).isEqualTo(1_500);
+        assertThat(all.summary().liveSegments()).isEqualTo(1_500);
         assertThat(Set.copyOf(all.segments())).isEqualTo(Set.copyOf(written));
         assertThat(partition.select(new Selection.ChangedSince(0))).hasSize(1_500);
         assertThat(pages(partition, 0, 1_000)).isEqualTo(written);
@@ -294,7 +295,7 @@ public abstract class ReadingContract extends StoreContract {
         }
         written.forEach((partition, segment) -> {
             assertThat(partition.all()).containsExactly(segment);
-            assertThat(partition.head().version()).isEqualTo(1);
+            assertThat(partition.summary().version()).isEqualTo(1);
         });
     }
 }

@@ -7,8 +7,8 @@ import dev.shelfmark.compat.harness.CorruptibleHarness;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
@@ -69,18 +69,18 @@ public abstract class RefusalsContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("A set leaves out the partitions with a corrupt segment or head, and has the others")
+    @DisplayName("A set leaves out the partitions with a corrupt segment or summary, and has the others")
     void corruptMembersOfASet() {
         TestPartition badSegment = TestPartition.of(store(), cluster);
-        TestPartition badHead = TestPartition.of(store(), cluster);
+        TestPartition badSummary = TestPartition.of(store(), cluster);
         Map<PartitionKey, Selection.InSet> selections = new LinkedHashMap<>();
-        for (TestPartition member : List.of(badSegment, badHead, partition)) {
+        for (TestPartition member : List.of(badSegment, badSummary, partition)) {
             member.put(Segments.finished(0, 9));
             selections.put(member.key(), new Selection.All());
         }
         corruptible()
                 .corruptSegmentState(badSegment.key(), badSegment.all().get(0).segmentId());
-        corruptible().corruptHead(badHead.key());
+        corruptible().corruptSummary(badSummary.key());
 
         assertThat(TestPartition.readSet(store(), selections))
                 .isEqualTo(Map.of(partition.key(), partition.read(new Selection.All())));
@@ -120,7 +120,7 @@ public abstract class RefusalsContract extends StoreContract {
                 .isInstanceOf(StoreException.Corrupt.class);
         assertThat(partition.select(new Selection.ById(Set.of(sound.segmentId()))))
                 .containsExactly(sound);
-        assertThat(partition.head().version()).isEqualTo(2);
+        assertThat(partition.summary().version()).isEqualTo(2);
 
         CatalogueListing listing = listing();
         CatalogueListing.Page<SegmentRecord> first =
@@ -140,19 +140,19 @@ public abstract class RefusalsContract extends StoreContract {
     void discardUnreadable() {
         SegmentRecord corrupted = partition.putOne(Segments.finished(0, 9));
         SegmentRecord sound = partition.putOne(Segments.finished(10, 19));
-        PartitionHead head = partition.head();
+        PartitionSummary summary = partition.summary();
         administration().discardUnreadable(partition.key());
-        assertThat(partition.head()).isEqualTo(head);
+        assertThat(partition.summary()).isEqualTo(summary);
 
         corruptible().corruptSegmentState(partition.key(), corrupted.segmentId());
-        corruptible().corruptHead(partition.key());
-        assertThatThrownBy(partition::head).isInstanceOf(StoreException.Corrupt.class);
+        corruptible().corruptSummary(partition.key());
+        assertThatThrownBy(partition::summary).isInstanceOf(StoreException.Corrupt.class);
         administration().discardUnreadable(partition.key());
 
         assertThat(listing().segments(partition.key(), CatalogueListing.Kept.LIVE))
                 .containsExactly(sound);
-        assertThat(partition.head().topicName()).isEqualTo(head.topicName());
-        assertThat(partition.head().highestOffsets()).isEqualTo(head.highestOffsets());
+        assertThat(partition.summary().topicName()).isEqualTo(summary.topicName());
+        assertThat(partition.summary().highestOffsets()).isEqualTo(summary.highestOffsets());
     }
 
     @ParameterizedTest
@@ -160,22 +160,22 @@ public abstract class RefusalsContract extends StoreContract {
     @DisplayName("Discarding an unreadable segment keeps the state of its partition's deletion")
     void discardingKeepsTheDeletion(PartitionDeletion deletion) {
         SegmentRecord corrupted = partition.putOne(Segments.finished(0, 9));
-        PartitionHead head = partition.head();
-        PartitionHead next = new PartitionHead(
-                head.version() + 1, head.topicName(), 1, head.maxOffsetSpan(), deletion, new TreeMap<>());
-        partition.apply(new PartitionCommit(head.version(), next, List.of(), List.of()));
+        PartitionSummary summary = partition.summary();
+        PartitionSummary next = new PartitionSummary(
+                summary.version() + 1, summary.topicName(), 1, summary.maxOffsetSpan(), deletion, new TreeMap<>());
+        partition.apply(new PartitionCommit(summary.version(), next, List.of(), List.of()));
         corruptible().corruptSegmentState(partition.key(), corrupted.segmentId());
 
         administration().discardUnreadable(partition.key());
 
-        assertThat(partition.head().deletion()).isEqualTo(deletion);
+        assertThat(partition.summary().deletion()).isEqualTo(deletion);
     }
 
     @Test
     @DisplayName("A broker's unreadable status or registration is Corrupt and named; discarding it keeps all else")
     void unreadableBrokerRecord() {
         BrokerStatus closed = BrokerStatus.of("id")
-                .withClosure(new Refusal(Refusal.Kind.OLDER_CATALOGUE, "id", Set.of(), "it is older"));
+                .withPause(new Refusal(Refusal.Kind.OLDER_CATALOGUE, "id", Set.of(), "it is older"));
         BrokerRegistration running = BrokerRegistration.running("process", "directory");
         store().initCatalogueId(cluster, "id");
         for (int broker = 1; broker <= 3; broker++) {

@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.LoadClaim;
-import dev.shelfmark.store.admin.PartitionSummary;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerRecord;
@@ -27,8 +27,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Forgetting a broker, removing a head and deleting a cluster. */
-@DisplayName("Removal: forgetting a broker, removing a head or deleting a cluster affects no other")
+/** Forgetting a broker, removing a summary and deleting a cluster. */
+@DisplayName("Removal: forgetting a broker, removing a summary or deleting a cluster affects no other")
 public abstract class RemovalContract extends StoreContract {
 
     private static final BrokerRegistration PRESENT =
@@ -91,8 +91,8 @@ public abstract class RemovalContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("A removed head leaves a partition that was never written, and its neighbour stays")
-    void removesAHead() {
+    @DisplayName("A removed summary leaves a partition that was never written, and its neighbour stays")
+    void removesASummary() {
         StoreAdministration administration = administration();
         String clusterId = newCluster();
         TestPartition gone = TestPartition.of(store(), clusterId);
@@ -101,46 +101,46 @@ public abstract class RemovalContract extends StoreContract {
                 new PartitionKey(clusterId, gone.key().topicId(), gone.key().partition() + 1));
         neighbour.apply(neighbour.next(Map.of(0, 9L)));
         gone.apply(gone.next(Map.of(0, 9L, 200, 19L)));
-        PartitionHead head = gone.head();
+        PartitionSummary summary = gone.summary();
         StateChange marked = new StateChange.OfPartition(
-                head.version() + 1, PartitionDeletion.NONE, PartitionDeletion.DELETE_PARTITION_MARKED, 1, 1);
+                summary.version() + 1, PartitionDeletion.NONE, PartitionDeletion.DELETE_PARTITION_MARKED, 1, 1);
         gone.apply(new PartitionCommit(
-                head.version(), head.with(marked.version(), new TreeMap<>()), List.of(), List.of(marked)));
-        PartitionHead kept = neighbour.head();
+                summary.version(), summary.with(marked.version(), new TreeMap<>()), List.of(), List.of(marked)));
+        PartitionSummary kept = neighbour.summary();
 
-        assertThat(administration.removeHead(gone.key(), marked.version())).isTrue();
+        assertThat(administration.removeSummary(gone.key(), marked.version())).isTrue();
 
-        assertThat(administration.removeHead(gone.key(), marked.version())).isFalse();
-        assertThat(gone.head()).isEqualTo(PartitionHead.NEW);
-        assertThat(neighbour.head()).isEqualTo(kept);
+        assertThat(administration.removeSummary(gone.key(), marked.version())).isFalse();
+        assertThat(gone.summary()).isEqualTo(PartitionSummary.NEW);
+        assertThat(neighbour.summary()).isEqualTo(kept);
         try (CatalogueListing listing = harness().listing(StoreListener.NONE)) {
-            assertThat(listing.partitions(clusterId)).containsExactly(PartitionSummary.of(neighbour.key(), kept));
+            assertThat(listing.partitions(clusterId)).containsExactly(ListedPartition.of(neighbour.key(), kept));
             assertThat(listing.history(gone.key())).isEmpty();
         }
         gone.apply(gone.next(Map.of(1, 5L)));
-        assertThat(gone.head().highestOffsets()).isEqualTo(Map.of(1, 5L));
+        assertThat(gone.summary().highestOffsets()).isEqualTo(Map.of(1, 5L));
     }
 
     @Test
-    @DisplayName("A head stays if it has changed, or if its partition has any record of a segment")
-    void keepsAHead() {
+    @DisplayName("A summary stays if it has changed, or if its partition has any record of a segment")
+    void keepsASummary() {
         StoreAdministration administration = administration();
         TestPartition changed = newPartition();
         changed.apply(changed.next(Map.of(0, 9L)));
-        long listedVersion = changed.head().version();
+        long listedVersion = changed.summary().version();
         changed.apply(changed.next(Map.of(0, 19L)));
 
-        assertThat(administration.removeHead(changed.key(), listedVersion)).isFalse();
-        assertThat(changed.head().highestOffsets()).isEqualTo(Map.of(0, 19L));
+        assertThat(administration.removeSummary(changed.key(), listedVersion)).isFalse();
+        assertThat(changed.summary().highestOffsets()).isEqualTo(Map.of(0, 19L));
         for (SegmentRecord row : List.of(Segments.started(0, 9), Segments.deleted(0, 9))) {
             TestPartition withRow = newPartition();
             withRow.put(row);
-            PartitionHead head = withRow.head();
+            PartitionSummary summary = withRow.summary();
 
-            assertThat(administration.removeHead(withRow.key(), head.version()))
+            assertThat(administration.removeSummary(withRow.key(), summary.version()))
                     .as("with a row in %s", row.state())
                     .isFalse();
-            assertThat(withRow.head()).isEqualTo(head);
+            assertThat(withRow.summary()).isEqualTo(summary);
         }
     }
 
@@ -164,7 +164,7 @@ public abstract class RemovalContract extends StoreContract {
                     administration.heartbeats(clusterId),
                     administration.coordination(clusterId),
                     administration.checkpoints(clusterId),
-                    partition.head(),
+                    partition.summary(),
                     listing.partitions(clusterId, null, 10).items(),
                     listing.segments(partition.key(), CatalogueListing.Kept.LIVE, null, 200)
                             .items(),

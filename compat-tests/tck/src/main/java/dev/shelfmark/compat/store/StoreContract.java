@@ -185,7 +185,7 @@ public abstract class StoreContract {
         if (!harness().recordsExpireByThemselves()) {
             failures.add(assertThrows(expected, () -> store.purgeDeleted(cluster, 1)));
         }
-        assertThat(partition.head().version()).isEqualTo(commit.expectedVersion());
+        assertThat(partition.summary().version()).isEqualTo(commit.expectedVersion());
         return failures;
     }
 

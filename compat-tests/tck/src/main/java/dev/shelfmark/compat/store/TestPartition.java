@@ -6,8 +6,8 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StateChange;
@@ -25,7 +25,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * A partition accessed through one store. It writes as the catalogue does: it reads, computes the new head, and commits
+ * A partition accessed through one store. It writes as the catalogue does: it reads, computes the new summary, and commits
  * with the version that it read.
  */
 public record TestPartition(CatalogueStore store, PartitionKey key) {
@@ -43,15 +43,15 @@ public record TestPartition(CatalogueStore store, PartitionKey key) {
     }
 
     /** The result of one read, with its segments in the order of delivery. */
-    public record Snapshot(PartitionHead head, List<SegmentRecord> segments) {
-        static final Snapshot NEW = new Snapshot(PartitionHead.NEW, List.of());
+    public record Snapshot(PartitionSummary summary, List<SegmentRecord> segments) {
+        static final Snapshot NEW = new Snapshot(PartitionSummary.NEW, List.of());
     }
 
     /** A store may deliver a segment more than once: the last record counts, and a deleted one cancels the others. */
     public Snapshot read(Selection selection) {
         List<SegmentRecord> delivered = new ArrayList<>();
-        PartitionHead head = store.read(key, selection, delivered::add);
-        return snapshot(selection, head, delivered);
+        PartitionSummary summary = store.read(key, selection, delivered::add);
+        return snapshot(selection, summary, delivered);
     }
 
     /** Reads a set of partitions, and asserts that the segments arrive on the calling thread. */
@@ -59,22 +59,22 @@ public record TestPartition(CatalogueStore store, PartitionKey key) {
             CatalogueStore store, Map<PartitionKey, Selection.InSet> selections) {
         Thread caller = Thread.currentThread();
         Map<PartitionKey, List<SegmentRecord>> delivered = new HashMap<>();
-        Map<PartitionKey, PartitionHead> heads = store.readSet(selections, (key, segment) -> {
+        Map<PartitionKey, PartitionSummary> summaries = store.readSet(selections, (key, segment) -> {
             assertThat(Thread.currentThread()).isSameAs(caller);
             delivered.computeIfAbsent(key, unused -> new ArrayList<>()).add(segment);
         });
-        assertThat(selections.keySet()).containsAll(heads.keySet()).containsAll(delivered.keySet());
+        assertThat(selections.keySet()).containsAll(summaries.keySet()).containsAll(delivered.keySet());
         Map<PartitionKey, Snapshot> snapshots = new HashMap<>();
         selections.forEach((key, selection) -> {
-            PartitionHead head = heads.get(key);
-            if (head != null) {
-                snapshots.put(key, snapshot(selection, head, delivered.getOrDefault(key, List.of())));
+            PartitionSummary summary = summaries.get(key);
+            if (summary != null) {
+                snapshots.put(key, snapshot(selection, summary, delivered.getOrDefault(key, List.of())));
             }
         });
         return snapshots;
     }
 
-    private static Snapshot snapshot(Selection selection, PartitionHead head, List<SegmentRecord> delivered) {
+    private static Snapshot snapshot(Selection selection, PartitionSummary summary, List<SegmentRecord> delivered) {
         Map<UUID, SegmentRecord> taken = new LinkedHashMap<>();
         for (SegmentRecord segment : delivered) {
             taken.remove(segment.segmentId());
@@ -83,7 +83,7 @@ public record TestPartition(CatalogueStore store, PartitionKey key) {
         if (!(selection instanceof Selection.ChangedSince || selection instanceof Selection.ById)) {
             taken.values().removeIf(segment -> !segment.state().live());
         }
-        return new Snapshot(head, List.copyOf(taken.values()));
+        return new Snapshot(summary, List.copyOf(taken.values()));
     }
 
     /** Reads the selected segments. */
@@ -91,9 +91,9 @@ public record TestPartition(CatalogueStore store, PartitionKey key) {
         return read(selection).segments();
     }
 
-    /** Reads the head. */
-    public PartitionHead head() {
-        return read(new Selection.HeadOnly()).head();
+    /** Reads the summary. */
+    public PartitionSummary summary() {
+        return read(new Selection.SummaryOnly()).summary();
     }
 
     /** Reads all live segments. */
@@ -139,10 +139,10 @@ public record TestPartition(CatalogueStore store, PartitionKey key) {
         Snapshot now = read(new Selection.ById(ids));
         Map<UUID, SegmentRecord> before =
                 now.segments().stream().collect(Collectors.toMap(SegmentRecord::segmentId, Function.identity()));
-        PartitionHead head = now.head();
-        long version = head.version();
-        long live = head.liveSegments();
-        long span = head.maxOffsetSpan();
+        PartitionSummary summary = now.summary();
+        long version = summary.version();
+        long live = summary.liveSegments();
+        long span = summary.maxOffsetSpan();
         List<SegmentRecord> stamped = new ArrayList<>();
         List<StateChange> steps = new ArrayList<>();
         for (SegmentRecord change : changes) {
@@ -161,10 +161,10 @@ public record TestPartition(CatalogueStore store, PartitionKey key) {
             span = Math.max(span, change.endOffset() - change.startOffset());
         }
         NavigableMap<Integer, Long> raised = new TreeMap<>(highestOffsets);
-        long after = Math.max(version, head.version() + 1);
+        long after = Math.max(version, summary.version() + 1);
         return new PartitionCommit(
-                head.version(),
-                new PartitionHead(after, TOPIC, live, span, PartitionDeletion.NONE, raised),
+                summary.version(),
+                new PartitionSummary(after, TOPIC, live, span, PartitionDeletion.NONE, raised),
                 stamped,
                 steps);
     }

@@ -7,8 +7,8 @@ import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import java.util.List;
 import java.util.Map;
@@ -59,11 +59,11 @@ final class RecordsTest {
 
     @Test
     void aCommitRaisesTheVersionAndNamesEachSegmentOnce() {
-        PartitionHead head = new PartitionHead(3, "t", 0, 0, PartitionDeletion.NONE, new TreeMap<>());
+        PartitionSummary summary = new PartitionSummary(3, "t", 0, 0, PartitionDeletion.NONE, new TreeMap<>());
         SegmentRecord segment = Segments.started(0, 9);
-        assertThatThrownBy(() -> new PartitionCommit(3, head, List.of(), List.of()))
+        assertThatThrownBy(() -> new PartitionCommit(3, summary, List.of(), List.of()))
                 .isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> new PartitionCommit(2, head, List.of(segment, segment), List.of()))
+        assertThatThrownBy(() -> new PartitionCommit(2, summary, List.of(segment, segment), List.of()))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 

@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.audit.dump;
 
 import com.google.common.math.LongMath;
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.audit.CatalogueReader;
 import dev.shelfmark.tool.audit.InspectCommand;
 import dev.shelfmark.tool.storage.reader.Lineage;
@@ -90,14 +90,14 @@ public final class DumpCommand extends InspectCommand {
     @Override
     protected void run(CatalogueReader catalogue) {
         RecordSelection selection = selection();
-        List<PartitionSummary> partitions = catalogue.partitions(filter(), List.of()).stream()
+        List<ListedPartition> partitions = catalogue.partitions(filter(), List.of()).stream()
                 .filter(partition -> partition.liveSegments() > 0)
                 .toList();
         TopicRows.requireOneTopic(partitions);
         Map<Integer, Long> logStarts = logStarts(partitions);
         RecordPrinter printer = new RecordPrinter(out(), encoding);
         try (RemoteStorage storage = plugin.open()) {
-            for (PartitionSummary partition : partitions) {
+            for (ListedPartition partition : partitions) {
                 long logStart = logStarts.getOrDefault(partition.key().partition(), 0L);
                 Lineage log = new Lineage(TopicRows.live(catalogue.listing(), partition), logStart);
                 try (PartitionReader reader =
@@ -133,7 +133,7 @@ public final class DumpCommand extends InspectCommand {
                         : RecordSelection.Isolation.COMMITTED_UNTIL_OPEN);
     }
 
-    private Map<Integer, Long> logStarts(List<PartitionSummary> partitions) {
+    private Map<Integer, Long> logStarts(List<ListedPartition> partitions) {
         try (Brokers cluster =
                 brokers.connect(context(), partitions.get(0).key().clusterId())) {
             Map<Integer, Long> starts = cluster == null ? Map.of() : TopicRows.logStarts(cluster, partitions);
@@ -148,7 +148,7 @@ public final class DumpCommand extends InspectCommand {
         }
     }
 
-    private void printOmissions(PartitionSummary partition, PartitionReader reader) {
+    private void printOmissions(ListedPartition partition, PartitionReader reader) {
         out().flush();
         String name = partition.topicName() + "-" + partition.key().partition();
         for (OffsetRange offsets : reader.undecided()) {

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.support.console.Json;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.io.PrintWriter;
@@ -46,7 +46,7 @@ final class RecordPrinter {
         return printed;
     }
 
-    void print(PartitionSummary partition, Record record) {
+    void print(ListedPartition partition, Record record) {
         try {
             ObjectNode line = Json.MAPPER
                     .createObjectNode()

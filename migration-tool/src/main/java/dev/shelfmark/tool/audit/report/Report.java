@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.audit.report;
 
 import dev.shelfmark.store.SegmentState;
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.audit.CatalogueReader;
 import dev.shelfmark.tool.audit.TopicPresence;
 import dev.shelfmark.tool.check.Advice;
@@ -53,7 +53,7 @@ public final class Report {
 
     ReportPage readPage(
             CatalogueReader reader, PartitionFilter filter, @Nullable Brokers brokers, String scope, Instant now) {
-        List<PartitionSummary> partitions = reader.partitions(filter, findings.partitions());
+        List<ListedPartition> partitions = reader.partitions(filter, findings.partitions());
         ReportFigures figures =
                 new ReportFigures(now, partitions.size(), TopicPresence.ask(brokers, partitions), findings);
         reader.readSegments(

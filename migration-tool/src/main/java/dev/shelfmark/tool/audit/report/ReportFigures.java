@@ -7,7 +7,7 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.audit.SegmentTotals;
 import dev.shelfmark.tool.audit.TopicPresence;
 import dev.shelfmark.tool.support.console.Formats;
@@ -67,7 +67,7 @@ final class ReportFigures {
     }
 
     /** Adds a partition with its live segments, by start offset. */
-    void add(PartitionSummary partition, Iterable<SegmentRecord> live) {
+    void add(ListedPartition partition, Iterable<SegmentRecord> live) {
         PartitionKey key = partition.key();
         Topic topic =
                 topics.computeIfAbsent(new TopicKey(key.clusterId(), key.topicId()), unused -> newTopic(partition));
@@ -97,7 +97,7 @@ final class ReportFigures {
                         map.runs())));
     }
 
-    private Topic newTopic(PartitionSummary partition) {
+    private Topic newTopic(ListedPartition partition) {
         PartitionKey key = partition.key();
         boolean deleted = presence.of(key).equals(Optional.of(TopicStatus.Presence.GONE))
                 || partition.deletion() == PartitionDeletion.DELETE_PARTITION_FINISHED;

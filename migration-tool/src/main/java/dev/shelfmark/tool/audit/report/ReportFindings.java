@@ -4,7 +4,7 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.check.Advice;
 import dev.shelfmark.tool.check.Finding;
 import dev.shelfmark.tool.check.FindingCause;
@@ -32,7 +32,7 @@ final class ReportFindings {
     private final Map<FindingType, List<Row>> shown = new EnumMap<>(FindingType.class);
     private final Multiset<FindingCause> causes = HashMultiset.create();
     private final Multiset<PartitionKey> keys = HashMultiset.create();
-    private final Map<PartitionKey, PartitionSummary> partitions = new HashMap<>();
+    private final Map<PartitionKey, ListedPartition> partitions = new HashMap<>();
 
     ReportFindings(Advice advice) {
         this.advice = advice;
@@ -44,7 +44,7 @@ final class ReportFindings {
         if (place.partition() != null) {
             name += "-" + place.partition();
             keys.add(place.key());
-            partitions.put(place.key(), new PartitionSummary(place.key(), place.topic(), 0, 0, PartitionDeletion.NONE));
+            partitions.put(place.key(), new ListedPartition(place.key(), place.topic(), 0, 0, PartitionDeletion.NONE));
         }
         causes.add(finding.cause());
         List<Row> rows = shown.computeIfAbsent(finding.kind(), unused -> new ArrayList<>());
@@ -62,7 +62,7 @@ final class ReportFindings {
     }
 
     /** Returns an empty summary of each partition with findings, because the catalogue may not list the partition. */
-    Collection<PartitionSummary> partitions() {
+    Collection<ListedPartition> partitions() {
         return partitions.values();
     }
 

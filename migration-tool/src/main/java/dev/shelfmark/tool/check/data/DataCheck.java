@@ -2,12 +2,12 @@ package dev.shelfmark.tool.check.data;
 
 import com.google.common.collect.Streams;
 import dev.shelfmark.catalogue.rules.DeletionMark;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.storage.reader.RemoteStorage;
 import dev.shelfmark.tool.storage.reader.SegmentFault;
 import dev.shelfmark.tool.storage.reader.SegmentIndexes;
@@ -45,7 +45,7 @@ public final class DataCheck implements AutoCloseable {
     }
 
     /** A segment that is not known to be intact. */
-    public record Problem(PartitionSummary partition, SegmentRecord row, SegmentFault fault) {}
+    public record Problem(ListedPartition partition, SegmentRecord row, SegmentFault fault) {}
 
     private final RemoteStorage storage;
     private final Function<UUID, Depth> depths;
@@ -83,7 +83,7 @@ public final class DataCheck implements AutoCloseable {
      * @throws CommandException if the storage seems to be down, or the command is stopped
      */
     public void run(CatalogueListing listing, String clusterId, PartitionFilter filter, Consumer<List<Problem>> found) {
-        List<PartitionSummary> partitions = Streams.stream(
+        List<ListedPartition> partitions = Streams.stream(
                         listing.partitions(clusterId).onUnreadable(row -> {}))
                 .filter(partition -> filter.selects(partition.key(), partition.topicName()))
                 .toList();
@@ -92,7 +92,7 @@ public final class DataCheck implements AutoCloseable {
                 .filter(row -> depths.apply(row.segmentId()) == Depth.EVERYTHING)
                 .mapToLong(SegmentRecord::sizeInBytes)
                 .sum();
-        for (PartitionSummary partition : partitions) {
+        for (ListedPartition partition : partitions) {
             List<Problem> problems = new ArrayList<>();
             selectedRows(listing, partition)
                     .forEachOrdered(row -> workers.start(
@@ -105,7 +105,7 @@ public final class DataCheck implements AutoCloseable {
         progress.end();
     }
 
-    private Stream<SegmentRecord> selectedRows(CatalogueListing listing, PartitionSummary partition) {
+    private Stream<SegmentRecord> selectedRows(CatalogueListing listing, ListedPartition partition) {
         return Streams.stream(listing.segments(partition.key(), CatalogueListing.Kept.LIVE)
                         .onUnreadable(row -> {})
                         .beforeEachPage(context::requireRunning))
@@ -113,7 +113,7 @@ public final class DataCheck implements AutoCloseable {
                         && depths.apply(row.segmentId()) != Depth.NOTHING);
     }
 
-    private Optional<SegmentFault> read(PartitionSummary partition, SegmentRecord row) {
+    private Optional<SegmentFault> read(ListedPartition partition, SegmentRecord row) {
         RemoteLogSegmentMetadata segment = RemoteStorage.metadata(partition, row);
         try {
             if (depths.apply(row.segmentId()) == Depth.EVERYTHING) {
@@ -128,7 +128,7 @@ public final class DataCheck implements AutoCloseable {
     }
 
     private Optional<Problem> receive(
-            CatalogueListing listing, PartitionSummary partition, SegmentRecord row, Optional<SegmentFault> fault) {
+            CatalogueListing listing, ListedPartition partition, SegmentRecord row, Optional<SegmentFault> fault) {
         if (fault.isEmpty()) {
             countSuccess(row);
             return Optional.empty();
@@ -159,8 +159,8 @@ public final class DataCheck implements AutoCloseable {
     /** Retention may have deleted the segment since it was listed. */
     private static boolean isStillFinished(CatalogueListing listing, PartitionKey key, SegmentRecord row) {
         List<SegmentRecord> current = new ArrayList<>();
-        PartitionHead head = listing.read(key, new Selection.ById(Set.of(row.segmentId())), current::add);
-        return !DeletionMark.isOn(head) && current.stream().anyMatch(SegmentRecord::finished);
+        PartitionSummary summary = listing.read(key, new Selection.ById(Set.of(row.segmentId())), current::add);
+        return !DeletionMark.isOn(summary) && current.stream().anyMatch(SegmentRecord::finished);
     }
 
     private String progressText() {

@@ -2,14 +2,14 @@ package dev.shelfmark.tool.migrate.assess;
 
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.CatalogueStore;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.Prefetched;
 import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.store.cluster.ClusterRecord;
@@ -114,8 +114,8 @@ public final class MetadataTopicCopy implements TopicCopy {
 
     /** Keeps memory from growing with every topic that ever existed, by dropping the deleted topics' empty partitions. */
     private void forgetDeletedTopics() {
-        List<PartitionSummary> empty = new ArrayList<>();
-        for (PartitionSummary partition : imported.partitions(kafka.clusterId())) {
+        List<ListedPartition> empty = new ArrayList<>();
+        for (ListedPartition partition : imported.partitions(kafka.clusterId())) {
             if (partition.liveSegments() == 0) {
                 empty.add(partition);
             }
@@ -126,11 +126,11 @@ public final class MetadataTopicCopy implements TopicCopy {
         Map<Uuid, String> names = new HashMap<>();
         empty.forEach(partition -> names.put(KafkaMapping.uuid(partition.key().topicId()), partition.topicName()));
         Map<Uuid, TopicStatus> statuses = kafka.topicStatuses(names);
-        for (PartitionSummary partition : empty) {
+        for (ListedPartition partition : empty) {
             PartitionKey key = partition.key();
             Uuid id = KafkaMapping.uuid(key.topicId());
             if (Objects.requireNonNull(statuses.get(id)).presence() == TopicStatus.Presence.GONE
-                    && store.administration().removeHead(key, partition.version())) {
+                    && store.administration().removeSummary(key, partition.version())) {
                 deletions.forget(key);
                 events.forget(new TopicIdPartition(id, key.partition(), partition.topicName()));
                 forgottenPartitions++;
@@ -188,7 +188,7 @@ public final class MetadataTopicCopy implements TopicCopy {
     }
 
     @Override
-    public Page<PartitionSummary> partitions(String clusterId, @Nullable String after, int limit) {
+    public Page<ListedPartition> partitions(String clusterId, @Nullable String after, int limit) {
         catchUp();
         return imported.partitions(clusterId, after, limit);
     }
@@ -225,7 +225,7 @@ public final class MetadataTopicCopy implements TopicCopy {
     private Prefetched prefetch(PartitionKey key) {
         Page<SegmentRecord> live = imported.segments(key, Kept.LIVE, null, MAX_PAGE);
         return live.next() == null
-                ? new Prefetched(live, deletedSegments(key), imported.head(key))
+                ? new Prefetched(live, deletedSegments(key), imported.summary(key))
                 : new Prefetched(live, null, null);
     }
 
@@ -235,7 +235,7 @@ public final class MetadataTopicCopy implements TopicCopy {
     }
 
     @Override
-    public PartitionHead read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
+    public PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
         catchUp();
         return imported.read(key, selection, segments);
     }

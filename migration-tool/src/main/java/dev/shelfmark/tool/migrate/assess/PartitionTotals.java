@@ -5,7 +5,7 @@ import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.ListedPartition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -24,7 +24,7 @@ record PartitionTotals(
         long withCustomMetadata,
         long customMetadataBytes) {
 
-    static PartitionTotals read(CatalogueStore store, PartitionSummary partition) {
+    static PartitionTotals read(CatalogueStore store, ListedPartition partition) {
         List<SegmentRecord> live = new ArrayList<>();
         store.read(partition.key(), new Selection.All(), live::add);
         List<SegmentRecord> finished =

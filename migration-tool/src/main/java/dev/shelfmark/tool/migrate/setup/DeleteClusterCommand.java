@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.migrate.setup;
 
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
@@ -104,7 +104,7 @@ public final class DeleteClusterCommand extends ToolCommand {
     private void showContents() {
         Set<String> topics = new TreeSet<>();
         long segments = 0;
-        for (PartitionSummary partition :
+        for (ListedPartition partition :
                 target().listing().partitions(clusterId).onUnreadable(row -> topics.add("(unreadable)"))) {
             topics.add(partition.topicName());
             segments += partition.liveSegments();

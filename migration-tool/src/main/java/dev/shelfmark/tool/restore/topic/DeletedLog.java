@@ -3,7 +3,7 @@ package dev.shelfmark.tool.restore.topic;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.storage.reader.Lineage;
 import dev.shelfmark.tool.storage.reader.OffsetRange;
 import dev.shelfmark.tool.storage.reader.PartitionReader;
@@ -23,14 +23,14 @@ import java.util.UUID;
  * @param slices its whole tiered log, because a deleted record's transaction may end in a live segment
  * @param end the offset from which the brokers still have the records
  */
-record DeletedLog(PartitionSummary partition, List<Lineage.Slice> slices, long end) {
+record DeletedLog(ListedPartition partition, List<Lineage.Slice> slices, long end) {
 
     /**
      * Reads a partition's live and deleted rows.
      *
      * @param deletedSince segments that were deleted earlier stay deleted
      */
-    static DeletedLog read(CatalogueListing listing, PartitionSummary partition, long end, Instant deletedSince) {
+    static DeletedLog read(CatalogueListing listing, ListedPartition partition, long end, Instant deletedSince) {
         Map<UUID, SegmentRecord> rows = new HashMap<>();
         // Live rows first, so that a row that is deleted between the two reads is not missed.
         TopicRows.live(listing, partition).forEach(row -> rows.put(row.segmentId(), row));

@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.restore.topic;
 
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.audit.CatalogueReader;
 import dev.shelfmark.tool.audit.InspectCommand;
 import dev.shelfmark.tool.storage.bucket.AivenSettings;
@@ -174,11 +174,11 @@ public final class RestoreTopicCommand extends InspectCommand {
                     Objects.requireNonNullElseGet(filter().cluster(), cluster::clusterId),
                     filter().topic(),
                     filter().partitions());
-            Map<UUID, List<PartitionSummary>> topics = catalogue.partitions(ofCluster, List.of()).stream()
+            Map<UUID, List<ListedPartition>> topics = catalogue.partitions(ofCluster, List.of()).stream()
                     .collect(Collectors.groupingBy(partition -> partition.key().topicId()));
-            for (List<PartitionSummary> partitions : topics.values()) {
+            for (List<ListedPartition> partitions : topics.values()) {
                 Map<Integer, Long> logStarts = TopicRows.logStarts(cluster, partitions);
-                for (PartitionSummary partition : partitions) {
+                for (ListedPartition partition : partitions) {
                     context().requireRunning();
                     long end = logStarts.getOrDefault(partition.key().partition(), Long.MAX_VALUE);
                     logs.add(DeletedLog.read(catalogue.listing(), partition, end, deletedSince));

@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.storage.reader;
 
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.NativeCodecs;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class PartitionReader implements AutoCloseable {
 
     private final RemoteStorage storage;
-    private final PartitionSummary partition;
+    private final ListedPartition partition;
     private final List<Lineage.Slice> slices;
     private final RecordSelection selection;
     private final Runnable beforeEachBatch;
@@ -60,7 +60,7 @@ public final class PartitionReader implements AutoCloseable {
      */
     public PartitionReader(
             RemoteStorage storage,
-            PartitionSummary partition,
+            ListedPartition partition,
             List<Lineage.Slice> slices,
             RecordSelection selection,
             Runnable beforeEachBatch) {

@@ -4,7 +4,7 @@ import com.google.common.util.concurrent.RateLimiter;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.io.InputStream;
@@ -62,7 +62,7 @@ public final class RemoteStorage implements AutoCloseable {
     }
 
     /** Returns a segment as a broker would name it to the plugin. */
-    public static RemoteLogSegmentMetadata metadata(PartitionSummary partition, SegmentRecord row) {
+    public static RemoteLogSegmentMetadata metadata(ListedPartition partition, SegmentRecord row) {
         PartitionKey key = partition.key();
         return KafkaMapping.segment(
                 new TopicIdPartition(KafkaMapping.uuid(key.topicId()), key.partition(), partition.topicName()), row);

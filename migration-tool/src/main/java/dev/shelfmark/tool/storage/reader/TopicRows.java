@@ -2,12 +2,12 @@ package dev.shelfmark.tool.storage.reader;
 
 import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.kafka.KafkaMapping;
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.util.HashMap;
@@ -29,7 +29,7 @@ public final class TopicRows {
      *
      * @throws CommandException if there are several topics, or none
      */
-    public static void requireOneTopic(List<PartitionSummary> partitions) {
+    public static void requireOneTopic(List<ListedPartition> partitions) {
         List<String> topics = partitions.stream()
                 .map(partition -> partition.topicName() + " with id "
                         + TextualId.of(partition.key().topicId()) + " in cluster "
@@ -51,15 +51,16 @@ public final class TopicRows {
      *
      * @throws CommandException if some are lost
      */
-    public static List<SegmentRecord> live(CatalogueListing listing, PartitionSummary partition) {
+    public static List<SegmentRecord> live(CatalogueListing listing, ListedPartition partition) {
         Map<UUID, SegmentRecord> rows = new HashMap<>();
-        PartitionHead head = listing.read(partition.key(), new Selection.All(), row -> rows.put(row.segmentId(), row));
+        PartitionSummary summary =
+                listing.read(partition.key(), new Selection.All(), row -> rows.put(row.segmentId(), row));
         List<SegmentRecord> live = rows.values().stream()
                 .filter(row -> row.state().live())
-                .map(row -> DeletionMark.applyTo(row, head))
+                .map(row -> DeletionMark.applyTo(row, summary))
                 .toList();
-        if (live.size() != head.liveSegments()) {
-            throw CommandException.refused("the catalogue has " + live.size() + " of the " + head.liveSegments()
+        if (live.size() != summary.liveSegments()) {
+            throw CommandException.refused("the catalogue has " + live.size() + " of the " + summary.liveSegments()
                     + " segments of " + partition.topicName() + "-"
                     + partition.key().partition()
                     + "; run 'shelfmark repair' with the bucket first");
@@ -68,8 +69,8 @@ public final class TopicRows {
     }
 
     /** Returns the log start offset of each of a topic's partitions, by number; none if the brokers lack the topic. */
-    public static Map<Integer, Long> logStarts(Brokers brokers, List<PartitionSummary> partitions) {
-        PartitionSummary any = partitions.get(0);
+    public static Map<Integer, Long> logStarts(Brokers brokers, List<ListedPartition> partitions) {
+        ListedPartition any = partitions.get(0);
         Uuid id = KafkaMapping.uuid(any.key().topicId());
         Map<Integer, Long> starts = new HashMap<>();
         if (brokers.topics().containsKey(id)) {

@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.storage.reader;
 
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.ListedPartition;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +25,7 @@ final class TransactionOutcomes {
     }
 
     private final RemoteStorage storage;
-    private final PartitionSummary partition;
+    private final ListedPartition partition;
     private final List<Lineage.Slice> slices;
 
     /** The aborts ahead of the reader: by producer id, the offset of each marker by the transaction's first offset. */
@@ -39,7 +39,7 @@ final class TransactionOutcomes {
 
     private Map<Long, Long> openAtSnapshot = Map.of();
 
-    TransactionOutcomes(RemoteStorage storage, PartitionSummary partition, List<Lineage.Slice> slices) {
+    TransactionOutcomes(RemoteStorage storage, ListedPartition partition, List<Lineage.Slice> slices) {
         this.storage = storage;
         this.partition = partition;
         this.slices = slices;

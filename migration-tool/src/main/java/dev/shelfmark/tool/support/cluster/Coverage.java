@@ -5,8 +5,8 @@ import dev.shelfmark.catalogue.CatalogueSettings;
 import dev.shelfmark.catalogue.SegmentCatalogue;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.CatalogueStore;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StoreException;
@@ -91,8 +91,8 @@ public final class Coverage {
      * Returns a leader's offsets as they will be once it has asked the catalogue: a leader that knows no tiered offset
      * takes the summary's highest offset.
      */
-    public static TieredOffsets expectedBy(TieredOffsets ofLeader, PartitionHead head, LogRange log) {
-        Map.Entry<Integer, Long> highest = head.highestOffsets().lastEntry();
+    public static TieredOffsets expectedBy(TieredOffsets ofLeader, PartitionSummary summary, LogRange log) {
+        Map.Entry<Integer, Long> highest = summary.highestOffsets().lastEntry();
         // After an unclean election the summary's last epoch may not be in the log.
         if (ofLeader.latestTiered() >= 0 || highest == null || highest.getKey() < log.leaderEpoch()) {
             return ofLeader;

@@ -6,12 +6,12 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.ListedPartition;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
@@ -25,12 +25,12 @@ public final class DeletionMarks {
     private DeletionMarks() {}
 
     /** Whether a partition was marked when it was listed. */
-    public static boolean isOn(PartitionSummary partition) {
+    public static boolean isOn(ListedPartition partition) {
         return partition.deletion() == PartitionDeletion.ALL_SEGMENTS_IN_DELETION;
     }
 
     /** Same as {@link DeletionMark#applyTo}, for a partition that a listing has returned. */
-    public static SegmentRecord applyTo(SegmentRecord segment, PartitionSummary partition) {
+    public static SegmentRecord applyTo(SegmentRecord segment, ListedPartition partition) {
         return isOn(partition) ? DeletionMark.covered(segment, partition.version()) : segment;
     }
 
@@ -42,17 +42,22 @@ public final class DeletionMarks {
      */
     public static void lift(CatalogueStore store, PartitionKey key, Runnable beforeCommit) {
         Map<UUID, SegmentRecord> rows = new HashMap<>();
-        PartitionHead head = store.read(key, new Selection.All(), row -> rows.put(row.segmentId(), row));
-        if (DeletionMark.isOn(head)) {
+        PartitionSummary summary = store.read(key, new Selection.All(), row -> rows.put(row.segmentId(), row));
+        if (DeletionMark.isOn(summary)) {
             DeletionMark.lift(
-                    head, rows, Actor.REPAIR_OF_DELETION, store.maxSegmentsPerCommit(), Integer.MAX_VALUE, update -> {
+                    summary,
+                    rows,
+                    Actor.REPAIR_OF_DELETION,
+                    store.maxSegmentsPerCommit(),
+                    Integer.MAX_VALUE,
+                    update -> {
                         beforeCommit.run();
                         return commit(store, key, update);
                     });
         }
     }
 
-    private static PartitionHead commit(CatalogueStore store, PartitionKey key, PartitionUpdate update) {
+    private static PartitionSummary commit(CatalogueStore store, PartitionKey key, PartitionUpdate update) {
         PartitionCommit commit = update.commit().orElseThrow().stamped(ThreadLocalRandom.current());
         if (store.commit(key, commit) instanceof CommitResult.VersionConflict) {
             throw new StoreException.Unavailable(
@@ -60,6 +65,6 @@ public final class DeletionMarks {
                             + "; run the same command again in a few minutes",
                     null);
         }
-        return commit.head().after(update.base());
+        return commit.summary().after(update.base());
     }
 }

@@ -114,7 +114,7 @@ public final class QuarantineStatus {
             return List.of();
         }
         try {
-            return quarantinesAt(key, listing.head(key).version());
+            return quarantinesAt(key, listing.summary(key).version());
         } catch (StoreException.Corrupt | StoreException.PartialCommit unreadable) {
             return quarantinesAt(key, 0);
         }

@@ -109,10 +109,10 @@ public final class Refusals {
 
     private void addPause(CoordinationState coordination, BrokerRecord broker) {
         // A recovery that was stopped may have changed the id since, and the broker still expects what it has seen.
-        broker.status().closedBecause().ifPresent(pause -> seenIds.addAll(pause.seenIds()));
+        broker.status().pausedBecause().ifPresent(pause -> seenIds.addAll(pause.seenIds()));
         coordination
                 .statusOf(broker.brokerId())
-                .closedBecause()
+                .pausedBecause()
                 .ifPresent(pause -> pauses.computeIfAbsent(pause.reason(), unused -> new ArrayList<>())
                         .add(broker.brokerId()));
     }

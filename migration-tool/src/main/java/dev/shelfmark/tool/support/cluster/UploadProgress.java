@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.support.cluster;
 
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.support.console.Formats;
@@ -50,7 +50,7 @@ public final class UploadProgress {
     public record Stall(
             Cause cause, @Nullable Integer broker, @Nullable Instant since, String detail, String advice) {}
 
-    private final PartitionHead head;
+    private final PartitionSummary summary;
     private final @Nullable PartitionLog log;
     private final long lastUploadMs;
     private final long lastUploadVersion;
@@ -67,8 +67,8 @@ public final class UploadProgress {
      * @param rows in any order, with the deleted ones, because Kafka deletes a failed upload
      * @param log null if the brokers were not asked
      */
-    public UploadProgress(PartitionHead head, Collection<SegmentRecord> rows, @Nullable PartitionLog log) {
-        this.head = head;
+    public UploadProgress(PartitionSummary summary, Collection<SegmentRecord> rows, @Nullable PartitionLog log) {
+        this.summary = summary;
         this.log = log;
         long uploadMs = -1;
         long uploadVersion = -1;
@@ -104,7 +104,7 @@ public final class UploadProgress {
 
     /** Returns the first offset that waits for an upload. */
     private long nextOffset() {
-        Map.Entry<Integer, Long> highest = head.highestOffsets().lastEntry();
+        Map.Entry<Integer, Long> highest = summary.highestOffsets().lastEntry();
         if (highest == null) {
             return Math.max(max(tiered, SegmentRecord::endOffset) + 1, logStart());
         }
@@ -127,9 +127,9 @@ public final class UploadProgress {
             return false;
         }
         int epoch = row.leaderEpochs().lastEpoch();
-        boolean uploadedSince = row.endOffset() <= head.highestOffsets().getOrDefault(epoch, -1L);
+        boolean uploadedSince = row.endOffset() <= summary.highestOffsets().getOrDefault(epoch, -1L);
         boolean overtakenByLaterEpoch =
-                head.highestOffsets().higherKey(epoch) != null && row.version() < lastUploadVersion;
+                summary.highestOffsets().higherKey(epoch) != null && row.version() < lastUploadVersion;
         return !uploadedSince && !overtakenByLaterEpoch;
     }
 

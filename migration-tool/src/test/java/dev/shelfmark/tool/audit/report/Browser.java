@@ -10,7 +10,7 @@ import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
 
-/** Starts a headless Chromium through the installed {@code chromedriver}. Nothing is downloaded. */
+/** Starts a withoutSummary Chromium through the installed {@code chromedriver}. Nothing is downloaded. */
 final class Browser {
 
     private Browser() {}

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.servers.BuildConsole;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.AuditFixture;
@@ -69,9 +69,9 @@ final class ReportCommandTest {
                 segments.add(stamped(segment, s + 1));
                 highest.put(s / 5, start + 999);
             }
-            PartitionHead head =
-                    new PartitionHead(SEGMENTS, ours.topic(), SEGMENTS, 999, PartitionDeletion.NONE, highest);
-            ours.commit(head, segments.toArray(SegmentRecord[]::new));
+            PartitionSummary summary =
+                    new PartitionSummary(SEGMENTS, ours.topic(), SEGMENTS, 999, PartitionDeletion.NONE, highest);
+            ours.commit(summary, segments.toArray(SegmentRecord[]::new));
         }
         AuditFixture.of(shell.store(), "<b>odd & \"named\"</b></script>/*partitions*/", 0)
                 .put(

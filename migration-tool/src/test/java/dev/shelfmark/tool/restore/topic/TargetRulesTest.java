@@ -6,7 +6,7 @@ import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.store.admin.PartitionSummary;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.storage.reader.Lineage;
 import dev.shelfmark.tool.storage.reader.OffsetRange;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
@@ -55,7 +55,7 @@ final class TargetRulesTest {
                 .maxTimestampMs(nanos)
                 .build();
         DeletedLog log = new DeletedLog(
-                new PartitionSummary(
+                new ListedPartition(
                         new PartitionKey("c", UUID.randomUUID(), 0), "orders", 1, 0, PartitionDeletion.NONE),
                 List.of(new Lineage.Slice(segment, new OffsetRange(0, 9))),
                 9);

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.support.cluster.UploadProgress.Cause;
@@ -157,9 +157,9 @@ final class UploadProgressTest {
     }
 
     private Optional<Stall> stall(@Nullable PartitionLog log) {
-        PartitionHead head =
-                new PartitionHead(1, "orders", 21, 0, PartitionDeletion.NONE, new TreeMap<>(Map.of(0, 20L)));
-        UploadProgress progress = new UploadProgress(head, rows, log);
+        PartitionSummary summary =
+                new PartitionSummary(1, "orders", 21, 0, PartitionDeletion.NONE, new TreeMap<>(Map.of(0, 20L)));
+        UploadProgress progress = new UploadProgress(summary, rows, log);
         return progress.stall(NOW, UploadProgress.DEFAULT_STALLED_AFTER, brokers);
     }
 }

@@ -191,7 +191,7 @@ public final class MemoryBrokers implements Brokers {
         created = false;
     }
 
-    /** Removes records from the head, as retention does. */
+    /** Removes records from the summary, as retention does. */
     public void truncate(int partition, long start) {
         starts.put(partition, start);
     }

@@ -6,8 +6,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * The partition summary: everything that a store keeps of a partition except its segments. This type and the names derived from
- * it, such as {@code readHead}, date from before the term <em>partition summary</em>.
+ * Everything that a store keeps about a partition, apart from its segments.
  *
  * @param version rises by one with each change, or jumps to begin one of the {@link Generations}; 0 if the partition
  *     was never written
@@ -21,7 +20,7 @@ import java.util.TreeMap;
  * @param storedOffsets the {@link #highestOffsets} as a store keeps them: an epoch may have {@link #WITHDRAWN}. Unmodifiable
  * @param stamp the stamp of the last commit: see {@link CommitId}
  */
-public record PartitionHead(
+public record PartitionSummary(
         long version,
         String topicName,
         long liveSegments,
@@ -37,10 +36,10 @@ public record PartitionHead(
     public static final long WITHDRAWN = -2;
 
     /** The summary of a partition that was never written. */
-    public static final PartitionHead NEW =
-            new PartitionHead(0, "", 0, 0, PartitionDeletion.NONE, Collections.emptyNavigableMap());
+    public static final PartitionSummary NEW =
+            new PartitionSummary(0, "", 0, 0, PartitionDeletion.NONE, Collections.emptyNavigableMap());
 
-    public PartitionHead {
+    public PartitionSummary {
         Objects.requireNonNull(topicName, "topicName");
         Objects.requireNonNull(deletion, "deletion");
         storedOffsets = Collections.unmodifiableNavigableMap(new TreeMap<>(storedOffsets));
@@ -51,7 +50,7 @@ public record PartitionHead(
     }
 
     /** Creates a summary without a stamp. */
-    public PartitionHead(
+    public PartitionSummary(
             long version,
             String topicName,
             long liveSegments,
@@ -84,8 +83,8 @@ public record PartitionHead(
     }
 
     /** Returns this summary with another stamp. */
-    public PartitionHead withStamp(long newStamp) {
-        return new PartitionHead(version, topicName, liveSegments, maxOffsetSpan, deletion, storedOffsets, newStamp);
+    public PartitionSummary withStamp(long newStamp) {
+        return new PartitionSummary(version, topicName, liveSegments, maxOffsetSpan, deletion, storedOffsets, newStamp);
     }
 
     /** Returns for each leader epoch the highest offset that has reached COPY_SEGMENT_FINISHED, unless it was withdrawn. */
@@ -99,14 +98,14 @@ public record PartitionHead(
     }
 
     /** Returns this summary, completed with the previous highest offsets of the epochs that did not change. */
-    public PartitionHead after(PartitionHead before) {
+    public PartitionSummary after(PartitionSummary before) {
         NavigableMap<Integer, Long> highest = new TreeMap<>(before.storedOffsets);
         highest.putAll(storedOffsets);
         return with(version, highest);
     }
 
     /** Returns this summary with another version and other highest offsets. */
-    public PartitionHead with(long newVersion, NavigableMap<Integer, Long> highest) {
-        return new PartitionHead(newVersion, topicName, liveSegments, maxOffsetSpan, deletion, highest, stamp);
+    public PartitionSummary with(long newVersion, NavigableMap<Integer, Long> highest) {
+        return new PartitionSummary(newVersion, topicName, liveSegments, maxOffsetSpan, deletion, highest, stamp);
     }
 }

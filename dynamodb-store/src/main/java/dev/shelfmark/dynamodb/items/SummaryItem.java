@@ -3,7 +3,7 @@ package dev.shelfmark.dynamodb.items;
 import dev.shelfmark.store.CommitId;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionHead;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import java.nio.ByteBuffer;
 import java.util.Collections;
@@ -33,17 +33,18 @@ import java.util.UUID;
  * lastCommitDeleted  the ids of the segments that it deleted or removed, 16 bytes each; absent if there are none
  * </pre>
  *
- * @param head the summary without its highest offsets, which are stored in items of their own
+ * @param summary the summary without its highest offsets, which are stored in items of their own
  * @param lastCommit the id of the commit that wrote this summary
  * @param from the version that the commit was decided on
  * @param live how many live segments the commit wrote
  * @param highest how many items of highest offsets the commit wrote, including the mark of removed records
  * @param deleted the segments that the commit deleted or removed
  */
-public record HeadItem(PartitionHead head, String lastCommit, long from, int live, int highest, Set<UUID> deleted) {
+public record SummaryItem(
+        PartitionSummary summary, String lastCommit, long from, int live, int highest, Set<UUID> deleted) {
 
     /** The summary of a partition that was never written. */
-    public static final HeadItem NEW = new HeadItem(PartitionHead.NEW, "", 0, 0, 0, Set.of());
+    public static final SummaryItem NEW = new SummaryItem(PartitionSummary.NEW, "", 0, 0, 0, Set.of());
 
     private static final String CURRENT_VERSION = "currentVersion";
     private static final String STAMP = "stamp";
@@ -58,34 +59,34 @@ public record HeadItem(PartitionHead head, String lastCommit, long from, int liv
     private static final String DELETED = "lastCommitDeleted";
 
     /** Returns the summary that a commit writes, with the commit's extent. */
-    public static HeadItem after(PartitionCommit commit, Set<UUID> removed, String commitId, int highestItems) {
+    public static SummaryItem after(PartitionCommit commit, Set<UUID> removed, String commitId, int highestItems) {
         Set<UUID> live = new HashSet<>();
         Set<UUID> gone = new HashSet<>(removed);
         for (SegmentRecord segment : commit.segments()) {
-            if (segment.version() > commit.head().version()) {
+            if (segment.version() > commit.summary().version()) {
                 throw new IllegalArgumentException("a segment of version " + segment.version()
-                        + " in a change that makes version " + commit.head().version());
+                        + " in a change that makes version " + commit.summary().version());
             } else if (segment.version() > commit.expectedVersion()) {
                 (segment.state().live() ? live : gone).add(segment.segmentId());
             }
         }
-        return new HeadItem(commit.head(), commitId, commit.expectedVersion(), live.size(), highestItems, gone);
+        return new SummaryItem(commit.summary(), commitId, commit.expectedVersion(), live.size(), highestItems, gone);
     }
 
     /** Returns the partition's version. */
     public long version() {
-        return head.version();
+        return summary.version();
     }
 
     /** Encodes the summary under this partition key. */
     public Item toItem(String partition) {
-        return Item.of(partition, ItemKeys.HEAD)
-                .with(CURRENT_VERSION, head.version())
-                .with(STAMP, head.stamp() == CommitId.NO_STAMP ? null : head.stamp())
-                .with(TOPIC_NAME, head.topicName())
-                .with(LIVE_SEGMENTS, head.liveSegments())
-                .with(MAX_OFFSET_SPAN, head.maxOffsetSpan())
-                .with(DELETION, head.deletion())
+        return Item.of(partition, ItemKeys.SUMMARY)
+                .with(CURRENT_VERSION, summary.version())
+                .with(STAMP, summary.stamp() == CommitId.NO_STAMP ? null : summary.stamp())
+                .with(TOPIC_NAME, summary.topicName())
+                .with(LIVE_SEGMENTS, summary.liveSegments())
+                .with(MAX_OFFSET_SPAN, summary.maxOffsetSpan())
+                .with(DELETION, summary.deletion())
                 .with(LAST_COMMIT, lastCommit)
                 .with(FROM, from)
                 .with(LIVE, live)
@@ -94,8 +95,8 @@ public record HeadItem(PartitionHead head, String lastCommit, long from, int liv
     }
 
     /** Decodes a summary. A malformed item is reported as corrupt. */
-    public static HeadItem parse(Item item) {
-        PartitionHead head = item.parse(() -> new PartitionHead(
+    public static SummaryItem parse(Item item) {
+        PartitionSummary summary = item.parse(() -> new PartitionSummary(
                 item.number(CURRENT_VERSION),
                 item.text(TOPIC_NAME),
                 item.number(LIVE_SEGMENTS),
@@ -103,8 +104,8 @@ public record HeadItem(PartitionHead head, String lastCommit, long from, int liv
                 item.constant(DELETION, PartitionDeletion.class),
                 Collections.emptyNavigableMap(),
                 item.has(STAMP) ? item.number(STAMP) : CommitId.NO_STAMP));
-        return new HeadItem(
-                head,
+        return new SummaryItem(
+                summary,
                 item.text(LAST_COMMIT),
                 item.number(FROM),
                 item.integer(LIVE),
@@ -113,13 +114,13 @@ public record HeadItem(PartitionHead head, String lastCommit, long from, int liv
     }
 
     /** Returns this summary as if its commit had written nothing else. */
-    public HeadItem withoutExtent() {
-        return new HeadItem(head, lastCommit, version(), 0, 0, Set.of());
+    public SummaryItem withoutExtent() {
+        return new SummaryItem(summary, lastCommit, version(), 0, 0, Set.of());
     }
 
     /** Returns the summary with its highest offsets, which are stored in other items. */
-    public PartitionHead toHead(NavigableMap<Integer, Long> highestOffsets) {
-        return head.with(version(), highestOffsets);
+    public PartitionSummary toSummary(NavigableMap<Integer, Long> highestOffsets) {
+        return summary.with(version(), highestOffsets);
     }
 
     private static byte[] concatenated(Set<UUID> ids) {
