@@ -16,6 +16,7 @@ tests:
             exp_annotations:
               summary: "No broker exports Shelfmark's metrics, so the alerts about brokers cannot fire"
               description: "Run Prometheus' JMX exporter with the rules of jmx-exporter.yml. Strimzi's Metrics Reporter does not export these metrics."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkbrokermetricsabsent"
       - {eval_time: 179m, alertname: ShelfmarkCheckMetricsAbsent, exp_alerts: []}
       - eval_time: 181m
         alertname: ShelfmarkCheckMetricsAbsent
@@ -23,7 +24,8 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: "There are no metrics of 'shelfmark check', so the alerts about its findings cannot fire"
-              description: "Run 'shelfmark check --metrics' once an hour, and let node exporter's textfile collector read its file."
+              description: "Run 'shelfmark check --metrics' from a timer, and let Prometheus collect its file."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkcheckmetricsabsent"
   - name: metrics that are there, but for a restart
     interval: 1m
     input_series:
@@ -55,6 +57,7 @@ tests:
             exp_annotations:
               summary: "Broker 1: the catalogue does not answer"
               description: "Nothing tiered can be read or uploaded. The broker's log names the reason after 'the catalogue is not ready'."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarknotready"
   - name: a first stale answer, and later ones
     interval: 1m
     input_series:
@@ -70,6 +73,7 @@ tests:
             exp_annotations:
               summary: "Broker 1 answers from memory because the database is away"
               description: "After cache.outage.max.staleness.ms reads of tiered data fail retriably."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkstaleanswers"
       - {eval_time: 25m, alertname: ShelfmarkStaleAnswers, exp_alerts: []}
       - {<<: *stale, eval_time: 34m}
   - name: a queue that does not empty, and one that does
@@ -88,6 +92,7 @@ tests:
             exp_annotations:
               summary: "Broker 1: the queue of writes does not empty"
               description: "The database is slow; see shelfmark_store_request_latency_p99_ms."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkwritesqueue"
   - name: failing writes and reads
     interval: 1m
     input_series:
@@ -107,6 +112,7 @@ tests:
             exp_annotations:
               summary: "Broker 1: writes of kind add fail"
               description: "Segments are not copied to the remote tier, or not deleted from it. Kafka tries again; local disks fill up meanwhile."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkwritesfail"
       - eval_time: 14m
         alertname: ShelfmarkReadsFail
         exp_alerts:
@@ -114,6 +120,7 @@ tests:
             exp_annotations:
               summary: "Broker 1: reads of kind lookup fail"
               description: "Consumers of tiered data wait and try again."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkreadsfail"
   - name: conflicts that continue
     interval: 1m
     input_series:
@@ -129,6 +136,7 @@ tests:
             exp_annotations:
               summary: "Broker 1 keeps losing commits to another writer"
               description: "Two brokers write one partition: one of them is a stale leader. Nothing is written wrongly."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkcommitconflicts"
   - name: an upload that does not finish, and slow ones that do
     interval: 1m
     input_series:
@@ -145,6 +153,7 @@ tests:
             exp_annotations:
               summary: "Broker 1 has not finished an upload of orders-7 for ten minutes"
               description: "'shelfmark explain orders' says why. If the upload hangs, restart the broker or move the leader."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkuploadstalled"
   - name: leaked objects, but not an unfinished upload
     interval: 1m
     input_series:
@@ -161,6 +170,7 @@ tests:
             exp_annotations:
               summary: "Cluster c: the bucket has objects that Kafka will never delete (ORPHAN)"
               description: "You pay for these objects. 'shelfmark check --only ORPHAN' with the bucket names them, and the next step."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#orphan"
   - name: what the check found, and a check that no longer runs
     interval: 1h
     input_series:
@@ -178,13 +188,15 @@ tests:
             exp_annotations:
               summary: "Cluster c: rows of deleted segments are not purged"
               description: "Do brokers run, and do their logs tell of failed purges? On DynamoDB: is the table's time to live on?"
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#purge_backlog"
       - eval_time: 26h
         alertname: ShelfmarkCheckStale
         exp_alerts:
           - exp_labels: {severity: warning}
             exp_annotations:
-              summary: "No check of the catalogue has ended for three hours"
+              summary: "A scheduled check of tiered storage is overdue"
               description: "'shelfmark check --metrics' fails or does not run: its output says why."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkcheckstale"
   - name: a journal that cannot be written, and one that can again at its next try
     interval: 1m
     input_series:
@@ -200,6 +212,7 @@ tests:
             exp_annotations:
               summary: "Broker 1 cannot write its journal"
               description: "If the broker stops and the database then loses commits, records can be lost. Its log names the file and the cause."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkjournalnotwritable"
   - name: a quarantine that lasts, and one that a leader ends by itself
     interval: 1m
     input_series:
@@ -216,7 +229,8 @@ tests:
             exp_annotations:
               summary: "Broker 1 has quarantined 3 partitions"
               description: "Their tiered data cannot be read, and their uploads wait. 'shelfmark state' names them, and 'shelfmark repair' opens them."
-  - name: a loss and a refusal, beside findings that can wait
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkpartitionsquarantined"
+  - name: a loss and an error, beside findings that can wait
     interval: 1m
     input_series:
       - series: shelfmark_findings{cluster="c",kind="ORPHAN",severity="warning"}
@@ -225,11 +239,13 @@ tests:
         values: 1x4
       - series: shelfmark_findings{cluster="c",kind="ONLY_LOCAL",severity="loss"}
         values: _ _ 1x2
-      - series: shelfmark_findings{cluster="c",kind="BROKER_NOT_TIERING",severity="error"}
+      - series: shelfmark_findings{cluster="c",kind="OF_A_LATER_RELEASE",severity="error",scope="quick"}
+        values: _ _ 1x2
+      - series: shelfmark_findings{cluster="c",kind="OF_A_LATER_RELEASE",severity="error",scope="full"}
         values: _ _ 1x2
     alert_rule_test:
       - {eval_time: 1m, alertname: ShelfmarkCheckFoundLoss, exp_alerts: []}
-      - {eval_time: 1m, alertname: ShelfmarkCheckFoundRefusal, exp_alerts: []}
+      - {eval_time: 1m, alertname: ShelfmarkCheckFoundError, exp_alerts: []}
       - eval_time: 2m
         alertname: ShelfmarkCheckFoundLoss
         exp_alerts:
@@ -237,10 +253,66 @@ tests:
             exp_annotations:
               summary: "Cluster c: records cannot be read, or are about to be lost (ONLY_LOCAL)"
               description: "'shelfmark check --only ONLY_LOCAL' with the same options names the offsets and the next step. Do not wait: retention may delete the last copy."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#only_local"
       - eval_time: 2m
-        alertname: ShelfmarkCheckFoundRefusal
+        alertname: ShelfmarkCheckFoundError
         exp_alerts:
-          - exp_labels: {severity: critical, cluster: c, kind: BROKER_NOT_TIERING}
+          - exp_labels: {severity: critical, cluster: c, kind: OF_A_LATER_RELEASE}
             exp_annotations:
-              summary: "Cluster c: a broker does not use the catalogue, or a part of it (BROKER_NOT_TIERING)"
-              description: "'shelfmark check --only BROKER_NOT_TIERING' names the broker or partition, and the next step."
+              summary: "Cluster c: tiered storage does not work as it should (OF_A_LATER_RELEASE)"
+              description: "'shelfmark check --only OF_A_LATER_RELEASE' with the same options names the broker or partition, and the next step."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#of_a_later_release"
+  - name: a safeguard that stays off, and a partition that has no leader during one check
+    interval: 1m
+    input_series:
+      - series: shelfmark_findings{cluster="c",kind="SAFEGUARD_OFF",severity="warning",scope="quick"}
+        values: 1x12
+      - series: shelfmark_findings{cluster="c",kind="NOT_EXAMINED",severity="warning",scope="quick"}
+        values: _x6 1x5 stale
+    alert_rule_test:
+      - eval_time: 11m
+        alertname: ShelfmarkCheckFoundRisk
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, kind: SAFEGUARD_OFF}
+            exp_annotations:
+              summary: "Cluster c: a safeguard is off, or the check cannot see everything (SAFEGUARD_OFF)"
+              description: "'shelfmark check --only SAFEGUARD_OFF' with the same options names the cause and the next step."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#safeguard_off"
+  - name: quick checks that stop after a day, and a full check that ran only once
+    interval: 5m
+    input_series:
+      - series: shelfmark_check_completed_timestamp_seconds{scope="quick"}
+        values: 0+300x288 86400x40
+      - series: shelfmark_check_completed_timestamp_seconds{scope="full"}
+        values: 0x330
+    alert_rule_test:
+      - {eval_time: 24h25m, alertname: ShelfmarkCheckStale, exp_alerts: []}
+      - eval_time: 24h35m
+        alertname: ShelfmarkCheckStale
+        exp_alerts:
+          - exp_labels: {severity: warning, scope: quick}
+            exp_annotations: &overdue
+              summary: "A scheduled check of tiered storage is overdue"
+              description: "'shelfmark check --metrics' fails or does not run: its output says why."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkcheckstale"
+      - eval_time: 26h5m
+        alertname: ShelfmarkCheckStale
+        exp_alerts:
+          - {exp_labels: {severity: warning, scope: quick}, exp_annotations: *overdue}
+          - {exp_labels: {severity: warning, scope: full}, exp_annotations: *overdue}
+      - {eval_time: 27h, alertname: ShelfmarkFullCheckAbsent, exp_alerts: []}
+  - name: quick checks without a full one
+    interval: 5m
+    input_series:
+      - series: shelfmark_check_completed_timestamp_seconds{scope="quick"}
+        values: 0+300x330
+    alert_rule_test:
+      - {eval_time: 25h, alertname: ShelfmarkFullCheckAbsent, exp_alerts: []}
+      - eval_time: 27h
+        alertname: ShelfmarkFullCheckAbsent
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: "Only the quick check runs, so gaps and lost objects may go unnoticed"
+              description: "Also run 'shelfmark check --metrics' without --quick, once a day."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkfullcheckabsent"

@@ -50,6 +50,9 @@ final class ObservabilityBrokerTest {
     /** Counted only after a deadlock within the store, which a test cannot provoke. */
     private static final String AFTER_A_DEADLOCK = "shelfmark_store_retries_total";
 
+    /** The tests of the rules in {@code observability/tests} fire these, which do not depend on a broker's metrics. */
+    private static final Set<String> FIRED_ELSEWHERE = Set.of("ShelfmarkFullCheckAbsent", "ShelfmarkCheckFoundRisk");
+
     private static final long LONG_AGO =
             System.currentTimeMillis() - Duration.ofDays(30).toMillis();
 
@@ -63,6 +66,7 @@ final class ObservabilityBrokerTest {
         Set<String> alerts = ALERT.matcher(Files.readString(RULES))
                 .results()
                 .map((MatchResult found) -> found.group(1))
+                .filter(Predicate.not(FIRED_ELSEWHERE::contains))
                 .collect(Collectors.toCollection(TreeSet::new));
         int exporter = Ports.free();
         HttpServer checked = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -90,7 +94,7 @@ final class ObservabilityBrokerTest {
             serve(checked, check(single));
             breakJournal(single.broker());
             provoke(single, prometheus);
-            eventually("every alert", () -> assertThat(prometheus.fired()).isEqualTo(alerts));
+            eventually("every alert", () -> assertThat(prometheus.fired()).containsAll(alerts));
             for (String query : new ObjectMapper()
                     .readTree(FOLDER.resolve("grafana-dashboard.json").toFile())
                     .findValuesAsText("expr")) {

@@ -2,6 +2,7 @@ package dev.shelfmark.compat.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.tool.check.FindingCause;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Links within the documentation, and from messages, help, scripts and alert rules, have a target. */
@@ -21,6 +23,7 @@ final class LinksTest {
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)\\s]+)\\)");
     private static final Pattern NAMED_IN_CODE = Pattern.compile("docs/[\\w/-]+\\.md(?:#[\\w-]+)?");
     private static final Pattern CONCATENATION = Pattern.compile("\"\\s*\\+\\s*\"");
+    private static final Pattern ANCHOR = Pattern.compile("<a id=\"([\\w-]+)\">");
     private static final Pattern HEADING = Pattern.compile("(?m)^#{1,6} +(.+?)\\s*$");
 
     private final Map<Path, Set<String>> anchors = new HashMap<>();
@@ -62,6 +65,20 @@ final class LinksTest {
         assertThat(broken).isEmpty();
     }
 
+    /** The alerts about findings link to the row of the finding's kind. */
+    @Test
+    void everyAlertAndEverySeriousKindOfFindingHasItsRow() {
+        String rules = Pages.read(Pages.ROOT.resolve("observability/prometheus-alerts.yml"));
+        Set<String> rows = anchorsOf(Pages.ROOT.resolve("docs/guides/monitoring.md"));
+
+        assertThat(List.of(rules.split("- alert: ", -1)).stream().skip(1))
+                .allMatch(alert -> alert.contains("runbook_url: "));
+        assertThat(Stream.of(FindingCause.values()))
+                .filteredOn(cause -> cause.severity() != FindingCause.Severity.WARNING
+                        || rules.contains(cause.kind().name()))
+                .allMatch(cause -> rows.contains(cause.kind().name().toLowerCase(Locale.ROOT)));
+    }
+
     private boolean resolves(Path page, String link) {
         int hash = link.indexOf('#');
         String file = hash < 0 ? link : link.substring(0, hash);
@@ -84,6 +101,7 @@ final class LinksTest {
             int before = seen.merge(name, 1, Integer::sum) - 1;
             anchors.add(before == 0 ? name : name + "-" + before);
         }
+        ANCHOR.matcher(Pages.withoutCode(page)).results().forEach(found -> anchors.add(found.group(1)));
         return anchors;
     }
 }
