@@ -169,7 +169,8 @@ public final class MemoryStoreProvider implements StoreProvider {
                         throw new StoreException.Unavailable("the database went away", null);
                     }
                     // A default method, such as that of prefetches, must read its pages through the proxy too.
-                    return method.isDefault()
+                    // Excerpts are the exception, because the store overrides that method.
+                    return method.isDefault() && !method.getName().equals("excerpts")
                             ? InvocationHandler.invokeDefault(proxy, method, arguments)
                             : invoke(whole, method, arguments);
                 });

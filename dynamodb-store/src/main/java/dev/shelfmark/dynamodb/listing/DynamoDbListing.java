@@ -41,6 +41,9 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
  *
  * <p>Reads are strongly consistent, because a listing may lead someone to delete data. They cost twice as much as
  * eventually consistent reads: about a cent for a million segments.
+ *
+ * <p>There are no {@linkplain #excerpts excerpts}, because no index has only the unfinished segments, and a filter is billed
+ * for every item that it examines.
  */
 public final class DynamoDbListing implements CatalogueListing {
 
@@ -63,6 +66,12 @@ public final class DynamoDbListing implements CatalogueListing {
     @Override
     public void verify() {
         TableSchema.require(table);
+    }
+
+    /** About 3,000 read units a second. DynamoDB's latency does not tell how much of the table's capacity is left. */
+    @Override
+    public double rowsPerSecond() {
+        return 20_000;
     }
 
     @Override

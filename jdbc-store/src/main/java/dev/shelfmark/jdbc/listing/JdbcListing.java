@@ -21,6 +21,7 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.CatalogueListing.Found;
 import dev.shelfmark.store.admin.CatalogueListing.Listed;
 import dev.shelfmark.store.admin.CatalogueListing.Unreadable;
+import dev.shelfmark.store.admin.Excerpt;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.Prefetched;
 import dev.shelfmark.store.admin.RecordedChange;
@@ -29,6 +30,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -174,6 +176,13 @@ public final class JdbcListing implements CatalogueListing {
         return database.run(
                 Request.read("list.segments", keys.get(0).clusterId()),
                 session -> PartitionPrefetch.read(session, keys, scope));
+    }
+
+    @Override
+    public List<Optional<Excerpt>> excerpts(List<Excerpt.Request> requests) {
+        return database.run(
+                Request.read("list.segments", requests.get(0).key().clusterId()),
+                session -> ExcerptQuery.read(session, requests));
     }
 
     @Override

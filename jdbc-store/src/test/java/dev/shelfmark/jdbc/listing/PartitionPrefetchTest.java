@@ -22,12 +22,14 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.CatalogueListing.Found;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.store.admin.CatalogueListing.Page;
+import dev.shelfmark.store.admin.Excerpt;
 import dev.shelfmark.store.admin.Prefetched;
 import dev.shelfmark.store.admin.Prefetched.Scope;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -171,6 +173,44 @@ final class PartitionPrefetchTest {
 
         assertThat(listing.prefetch(List.of(damaged, sound), Scope.SEGMENTS_AND_SUMMARY))
                 .containsExactly(Prefetched.NOTHING, readInPages(sound));
+    }
+
+    private List<Optional<Excerpt>> excerpts(List<PartitionKey> keys) {
+        return listing.excerpts(keys.stream()
+                .map(key -> new Excerpt.Request(key, -1, Long.MAX_VALUE))
+                .toList());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"COPY_SEGMENT_STARTED", "COPY_SEGMENT_FINISHED", "DELETE_SEGMENT_FINISHED"})
+    void anExcerptIsCompleteOrDeclined(SegmentState state) {
+        List<PartitionKey> keys = List.of(partitionWith(MAX_PAGE + 1, state), partitionWith(MAX_PAGE, state));
+
+        assertThat(excerpts(keys))
+                .map(found -> found.map(excerpt -> excerpt.segments().size()))
+                .containsExactly(Optional.empty(), Optional.of(MAX_PAGE));
+    }
+
+    @Test
+    void aSetOfExcerptsEndsBeforeThePartitionThatDoesNotFit() {
+        List<PartitionKey> keys = Stream.generate(() -> partitionWith(900, COPY_SEGMENT_STARTED))
+                .limit(7)
+                .toList();
+
+        assertThat(excerpts(keys))
+                .map(found -> found.orElseThrow().segments().size())
+                .containsExactly(900, 900, 900, 900, 900);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"segment set state = 9", "topic_partition set deletion = 9"})
+    void aDamagedPartitionHasNoExcerpt(String damage) {
+        PartitionKey damaged = partitionWith(2, COPY_SEGMENT_FINISHED);
+        database.execute("update shelfmark." + damage);
+
+        assertThat(excerpts(List.of(damaged, partitionWith(2, COPY_SEGMENT_FINISHED))))
+                .map(Optional::isPresent)
+                .containsExactly(false, true);
     }
 
     @ParameterizedTest

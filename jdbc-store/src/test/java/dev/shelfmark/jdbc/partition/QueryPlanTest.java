@@ -8,6 +8,7 @@ import dev.shelfmark.jdbc.connection.JdbcStoreConfig;
 import dev.shelfmark.jdbc.connection.PostgresDataSource;
 import dev.shelfmark.jdbc.fixture.TestDatabase;
 import dev.shelfmark.jdbc.fixture.TestServer;
+import dev.shelfmark.jdbc.listing.ExcerptQuery;
 import dev.shelfmark.jdbc.listing.JdbcListing;
 import dev.shelfmark.store.StoreContext.Role;
 import java.sql.Connection;
@@ -474,6 +475,29 @@ final class QueryPlanTest {
             "changeTo", from + "1" + to + "::int" + array,
             "changeReason", from + "null" + to + "::text" + array
         };
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anExcerptReadsFewPagesOfALargePartition(boolean generic) {
+        Explained explained = explain(
+                ExcerptQuery.SET,
+                generic,
+                "topicIds",
+                "array['00000000-0000-0000-0000-000000000001']::uuid[]",
+                "partitions",
+                "array[0]::int[]",
+                "upTos",
+                "array[150]::bigint[]",
+                "froms",
+                "array[4999000]::bigint[]",
+                "margin",
+                "4::int",
+                "page",
+                "1000::int",
+                "rowsOfSet",
+                "5000::int");
+        assertThat(explained.pages()).as(explained.toString()).isLessThan(80);
     }
 
     @ParameterizedTest

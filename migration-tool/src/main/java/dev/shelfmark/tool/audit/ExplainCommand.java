@@ -105,7 +105,7 @@ public final class ExplainCommand extends ToolCommand {
 
     private TopicExplanation explain(RetentionCycle.Overrides overrides) {
         useMetadataTopicIfNoStore(brokerOptions);
-        CatalogueListing listing = SelectionOptions.paced(target().listing(), SelectionOptions.ROWS_PER_SECOND);
+        CatalogueListing listing = SelectionOptions.paced(target().listing());
         listing.verify();
         target().warnOfRefusals();
         try (Brokers brokers = brokerOptions.connect(context(), cluster)) {

@@ -6,6 +6,7 @@ import dev.shelfmark.tool.check.data.ReadDataOptions;
 import dev.shelfmark.tool.storage.reader.PluginOptions;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,11 +36,18 @@ import picocli.CommandLine.Option;
         },
         footer = {
             "",
-            "Example: a full check, then a quick one that does not list the bucket",
-            "  shelfmark check",
-            "  shelfmark check --bucket none"
+            "Example: a quick check for urgent problems, then a full one",
+            "  shelfmark check --quick",
+            "  shelfmark check"
         })
 public final class CheckCommand extends ToolCommand {
+
+    @Option(
+            names = "--quick",
+            description = "Look only for urgent problems: stalled uploads, failing deletions, quarantines, safeguards"
+                    + " that are off, and gaps at either end of the tiered log. This skips the bucket and, on"
+                    + " PostgreSQL, the middle of each partition.")
+    private boolean quick;
 
     @Mixin
     private final SessionOptions options = new SessionOptions();
@@ -63,13 +71,16 @@ public final class CheckCommand extends ToolCommand {
             paramLabel = "FILE",
             description = "Also write the number and age of the findings of each kind to FILE, for node exporter's"
                     + " textfile collector. The name must end in .prom. The file is only replaced if the check"
-                    + " runs to completion.")
+                    + " runs to completion. A quick check and a full one each need their own file.")
     private @Nullable Path metricsFile;
 
     @Override
     protected void run() {
         options.validate();
-        Optional<CheckMetrics> metrics = Optional.ofNullable(metricsFile).map(CheckMetrics::new);
+        if (quick) {
+            limitToQuickCheck();
+        }
+        Optional<CheckMetrics> metrics = Optional.ofNullable(metricsFile).map(file -> new CheckMetrics(file, quick));
         useMetadataTopicIfNoStore(options.brokers);
         try (CheckSession session = new CheckSession(options, target(), context(), out(), progress());
                 DataCheck data = readData.start(plugin, context(), progress())) {
@@ -89,6 +100,15 @@ public final class CheckCommand extends ToolCommand {
             printNotes(checkers);
             printVerdict(table, summaries);
         }
+    }
+
+    private void limitToQuickCheck() {
+        options.bucket.ignoreFile();
+        if (options.bucket.given() || options.depth() == BucketIndex.Depth.EVERY_SEGMENT || readData.isAsked()) {
+            throw CommandException.usage("--quick does not look at the bucket, so it cannot be combined with --bucket,"
+                    + " --compare, --read-data or --verify-keys");
+        }
+        options.thresholds.quick = true;
     }
 
     private static CheckSummary check(
@@ -128,7 +148,11 @@ public final class CheckCommand extends ToolCommand {
             checker.notes()
                     .forEach(note -> err().println("note: " + checker.sources().clusterId() + ": " + note));
         }
-        if (!options.bucket.given()) {
+        if (quick) {
+            err().println("note: a quick check does not look for missing or orphaned objects. It can also miss gaps and"
+                    + " damaged rows in the middle of a partition, wrong partition summaries, and overdue purges."
+                    + " Run 'shelfmark check' without --quick for those");
+        } else if (!options.bucket.given()) {
             err().println("note: did not look for missing or orphaned objects, because "
                     + (options.bucket.isNone() ? "the bucket is set to 'none'" : "no bucket is configured")
                     + " (--bucket)");
@@ -146,7 +170,8 @@ public final class CheckCommand extends ToolCommand {
     private void printVerdict(FindingsTable table, List<CheckSummary> summaries) {
         long partitions = summaries.stream().mapToLong(CheckSummary::partitions).sum();
         long segments = summaries.stream().mapToLong(CheckSummary::segments).sum();
-        String totals = Formats.count(partitions, "partition") + ", " + Formats.count(segments, "segment");
+        String totals = Formats.count(partitions, "partition") + ", " + Formats.count(segments, "segment")
+                + (quick ? " read by a quick check" : "");
         if (table.counts().isEmpty()) {
             err().println("no findings: " + totals);
         } else {

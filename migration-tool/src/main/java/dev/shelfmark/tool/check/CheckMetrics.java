@@ -2,19 +2,31 @@ package dev.shelfmark.tool.check;
 
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.FileErrors;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Writes the findings of a completed check for the textfile collector of Prometheus' node exporter. */
 final class CheckMetrics {
 
     private static final String SUFFIX = ".prom";
 
+    private static final String COMPLETED = "shelfmark_check_completed_timestamp_seconds";
+    private static final String QUICK = "scope=\"quick\"";
+    private static final String FULL = "scope=\"full\"";
+
     private final ResultFile file;
+
+    /** The label that keeps the series of the two checks apart, so that a quick one never clears what a full one found. */
+    private final String scope;
 
     /** The number of findings for each set of labels. */
     private final Map<String, Long> counts = new TreeMap<>();
@@ -25,20 +37,39 @@ final class CheckMetrics {
     /**
      * Creates metrics that go to a file.
      *
-     * @throws CommandException if the collector would ignore a file of this name, or if the file cannot be written
+     * @throws CommandException if the collector would ignore a file of this name, if the file cannot be written, or
+     *     if it has the metrics of the other kind of check
      */
-    CheckMetrics(Path file) {
+    CheckMetrics(Path file, boolean quick) {
         if (!file.toString().endsWith(SUFFIX)) {
             throw CommandException.usage("--metrics: the name of " + file + " must end in " + SUFFIX
                     + ", or node exporter would ignore the file");
         }
         this.file = new ResultFile("--metrics", file);
+        this.scope = quick ? QUICK : FULL;
+        if (completionIn(file).filter(line -> line.contains(QUICK) != quick).isPresent()) {
+            throw CommandException.usage("--metrics: " + file + " has the metrics of a " + (quick ? "full" : "quick")
+                    + " check, whose findings this check would erase. Give each of the two its own file");
+        }
+    }
+
+    /** Returns the line with which an earlier check has recorded its end. Up to 0.4.0, that line had no label. */
+    private static Optional<String> completionIn(Path file) {
+        if (!Files.exists(file)) {
+            return Optional.empty();
+        }
+        try (Stream<String> lines = Files.lines(file, StandardCharsets.ISO_8859_1)) {
+            return lines.filter(line -> line.startsWith(COMPLETED)).findFirst();
+        } catch (IOException e) {
+            throw CommandException.usage("--metrics: cannot read " + file + ": " + FileErrors.reason(e), e);
+        }
     }
 
     void add(Finding finding) {
         String cluster = escaped(finding.place().clusterId());
         String severity = finding.cause().severity().name().toLowerCase(Locale.ROOT);
-        String labels = "{cluster=\"%s\",kind=\"%s\",severity=\"%s\"}".formatted(cluster, finding.kind(), severity);
+        String labels =
+                "{cluster=\"%s\",kind=\"%s\",severity=\"%s\",%s}".formatted(cluster, finding.kind(), severity, scope);
         counts.merge(labels, 1L, Long::sum);
         Instant since = finding.since();
         if (since != null) {
@@ -52,9 +83,10 @@ final class CheckMetrics {
      * @param completed when the check ended
      */
     void write(Instant completed) {
-        Map<String, Long> ended = Map.of("", completed.getEpochSecond());
-        Map<String, Long> total = Map.of("", counts.values().stream().reduce(0L, Long::sum));
-        String text = gauge("shelfmark_check_completed_timestamp_seconds", "When the last complete check ended.", ended)
+        Map<String, Long> ended = Map.of("{" + scope + "}", completed.getEpochSecond());
+        Map<String, Long> total =
+                Map.of("{" + scope + "}", counts.values().stream().reduce(0L, Long::sum));
+        String text = gauge(COMPLETED, "When the last complete check ended.", ended)
                 + gauge("shelfmark_check_findings", "Findings of the last check.", total)
                 + gauge(
                         "shelfmark_findings",

@@ -30,6 +30,9 @@ public final class CheckOptions {
                     + " ${DEFAULT-VALUE}.")
     Duration stalledAfter = UploadProgress.DEFAULT_STALLED_AFTER;
 
+    /** Whether excerpts of the partitions are enough. Only {@code check} sets this, because a repair needs every row. */
+    boolean quick;
+
     /** How long after a segment's deletion its row must have been purged. */
     Duration purgeAfter = Duration.ofDays(7).plus(PURGE_DELAY);
 

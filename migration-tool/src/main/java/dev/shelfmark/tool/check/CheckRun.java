@@ -80,7 +80,12 @@ public final class CheckRun {
         this.sources = checker.sources();
         this.topics = checker.topics();
         this.scope = scope;
-        this.reader = new SnapshotReader(checker, scope);
+        this.reader = stalledUploads == null
+                ? new SnapshotReader(checker, scope)
+                : new SnapshotReader(
+                        checker,
+                        scope,
+                        key -> stalledUploads.localStart(checker.topics().partition(key)));
         this.stalledUploads = stalledUploads;
     }
 
@@ -184,7 +189,7 @@ public final class CheckRun {
                 Backoff.sleep(PAUSES.pause(reads));
             }
             versionBefore = latest.version();
-            latest = evaluate(first.withRows(reader.readRows(first.key())));
+            latest = evaluate(first.withRows(reader.readAgain(latest.snapshot())));
             inEveryRead.retainAll(latest.identities());
         }
         return latest;
@@ -192,9 +197,13 @@ public final class CheckRun {
 
     private Evaluation evaluate(PartitionSnapshot snapshot) {
         reader.readObjects(snapshot);
-        List<Finding> ofSegments = SegmentRules.evaluate(snapshot);
+        List<Finding> ofSegments = segmentFindings(snapshot);
         if (ofSegments.stream().anyMatch(finding -> needsCurrentLog(finding, snapshot))) {
-            ofSegments = SegmentRules.evaluate(reader.withCurrentLog(snapshot));
+            ofSegments = segmentFindings(reader.withCurrentLog(snapshot));
+        }
+        if (snapshot.rows().isExcerpt() && ofSegments.stream().anyMatch(CheckRun::isLoss)) {
+            // The omitted rows may prove that the records have expired, or that another segment has them.
+            return evaluate(snapshot.withRows(reader.readRows(snapshot.key())));
         }
         List<Finding> findings = new ArrayList<>(ofSegments);
         if (reader.listsAnInventory()) {
@@ -210,6 +219,16 @@ public final class CheckRun {
         }
         findings.sort(Comparator.comparing(Finding::cause));
         return new Evaluation(snapshot, findings);
+    }
+
+    private static List<Finding> segmentFindings(PartitionSnapshot snapshot) {
+        return SegmentRules.evaluate(snapshot).stream()
+                .filter(finding -> !snapshot.rows().explains(finding))
+                .toList();
+    }
+
+    private static boolean isLoss(Finding finding) {
+        return finding.cause().severity() == FindingCause.Severity.LOSS;
     }
 
     /** Whether a finding is serious, and may only show that retention or producers have moved the log during the run. */

@@ -2,14 +2,17 @@ package dev.shelfmark.tool.check;
 
 import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.store.PartitionSummary;
+import dev.shelfmark.store.SegmentIdOrder;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
+import dev.shelfmark.store.admin.Excerpt;
 import dev.shelfmark.store.admin.PartitionScan;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,20 +30,33 @@ import org.jspecify.annotations.Nullable;
  * @param byId the live rows by start offset, then the deleted rows
  * @param byState the same rows in the same order, by their states
  * @param unreadable why rows cannot be read, by the ids of their segments. An unreadable summary has the empty id
+ * @param excerpt what a quick check has read; null if these are all rows of the partition
  */
 public record PartitionRows(
         PartitionSummary summary,
         @Nullable String summaryError,
         Map<UUID, SegmentRecord> byId,
         Map<SegmentState, List<SegmentRecord>> byState,
-        Map<String, String> unreadable) {
+        Map<String, String> unreadable,
+        @Nullable Excerpt excerpt) {
 
     PartitionRows(
             PartitionSummary summary,
             @Nullable String summaryError,
             Map<UUID, SegmentRecord> byId,
             Map<String, String> unreadable) {
-        this(summary, summaryError, byId, groupByState(byId.values()), unreadable);
+        this(summary, summaryError, byId, groupByState(byId.values()), unreadable, null);
+    }
+
+    /** Returns the rows of an excerpt. */
+    static PartitionRows of(Excerpt excerpt) {
+        Map<UUID, SegmentRecord> rows = new LinkedHashMap<>();
+        excerpt.segments().stream()
+                .sorted(Comparator.comparing((SegmentRecord row) -> !row.state().live())
+                        .thenComparingLong(SegmentRecord::startOffset)
+                        .thenComparing(SegmentRecord::segmentId, SegmentIdOrder::compare))
+                .forEach(row -> rows.put(row.segmentId(), DeletionMark.applyTo(row, excerpt.summary())));
+        return new PartitionRows(excerpt.summary(), null, rows, groupByState(rows.values()), Map.of(), excerpt);
     }
 
     private static Map<SegmentState, List<SegmentRecord>> groupByState(Collection<SegmentRecord> rows) {
@@ -84,6 +100,22 @@ public record PartitionRows(
         }
         return new PartitionRows(
                 PartitionSummary.NEW.with(listedVersion, new TreeMap<>()), summaryError, rows, unreadable);
+    }
+
+    /** Whether rows may have been left out, so that their number says nothing. */
+    boolean isExcerpt() {
+        return excerpt != null;
+    }
+
+    /** Whether a finding is a gap that only shows which rows were left out. */
+    boolean explains(Finding finding) {
+        Long start = finding.startOffset();
+        Long end = finding.endOffset();
+        return excerpt != null
+                && finding.kind() == FindingType.GAP
+                && start != null
+                && end != null
+                && excerpt.omits(start, end);
     }
 
     Collection<SegmentRecord> all() {

@@ -24,7 +24,8 @@ final class RowRules {
                 .forEach((id, why) -> findings.add(Finding.of(FindingCause.UNREADABLE_ROW, place, why)
                         .withSegment(id.isEmpty() ? null : id)
                         .withAction(new Finding.DiscardUnreadable())));
-        if (rows.unreadable().isEmpty()) {
+        // A summary can only be compared with all of its rows.
+        if (rows.unreadable().isEmpty() && !rows.isExcerpt()) {
             findings.addAll(SummaryRules.evaluate(rows, place));
         }
         for (SegmentRecord row : rows.live()) {

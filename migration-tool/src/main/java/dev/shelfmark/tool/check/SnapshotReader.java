@@ -4,6 +4,8 @@ import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.Excerpt;
 import dev.shelfmark.store.admin.PartitionScan;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.LogRange;
@@ -18,12 +20,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the snapshots of the selected partitions for one run. Memory holds one large partition, and a set of small ones. */
+/**
+ * Reads the snapshots of the selected partitions for one run. Memory holds one large partition, and a set of small ones.
+ * For a quick check, a snapshot has only an {@link Excerpt} of the rows wherever the store gives one.
+ */
 final class SnapshotReader {
 
     private static final Comparator<PartitionKey> ORDER =
@@ -34,9 +42,20 @@ final class SnapshotReader {
     private final @Nullable BucketIndex index;
     private final CheckScope scope;
     private final Runnable pageCounter;
+    private final ToLongFunction<PartitionKey> earlierLocalStarts;
     private final Map<String, Map<TopicIdPartition, PartitionLog>> localLogs = new HashMap<>();
 
     SnapshotReader(ConsistencyChecker checker, CheckScope scope) {
+        this(checker, scope, key -> -1);
+    }
+
+    /**
+     * Creates a reader for a run that has already asked the leaders about their logs.
+     *
+     * @param earlierLocalStarts the first offset on each leader's disk at that time, or -1
+     */
+    SnapshotReader(ConsistencyChecker checker, CheckScope scope, ToLongFunction<PartitionKey> earlierLocalStarts) {
+        this.earlierLocalStarts = earlierLocalStarts;
         this.checker = checker;
         this.topics = checker.topics();
         this.index = checker.bucketIndex();
@@ -57,25 +76,68 @@ final class SnapshotReader {
         keys.removeIf(scope.partitions().negate().or(topics::isDeletedCompletely));
         keys.addAll(scope.required());
         Map<PartitionKey, LogRange> logs = topics.logs(keys);
+        BiConsumer<PartitionKey, PartitionRows> withRows = (key, rows) ->
+                action.accept(snapshot(key, rows, logs.getOrDefault(key, LogRange.UNKNOWN), tiered.apply(key)));
+        List<PartitionKey> unread = keys.stream().sorted(ORDER).toList();
+        if (checker.options().quick) {
+            unread = readExcerpts(unread, key -> ends(key, logs.get(key), tiered.apply(key)), withRows);
+        }
         new PartitionScan(checker.sources().listing(), checker::requireRunning)
-                .readAll(keys.stream().sorted(ORDER).toList(), partition -> {
-                    PartitionKey key = partition.key();
-                    Map<UUID, BucketIndex.Segment> objects = index == null ? null : index.segments(key);
-                    action.accept(new PartitionSnapshot(
-                            key,
-                            topics.topic(
-                                    key.topicId(),
-                                    () -> topicNameIn(objects)
-                                            .or(() -> topics.quarantineStatus().topicNameOf(key))),
-                            readRows(partition),
-                            logs.getOrDefault(key, LogRange.UNKNOWN),
-                            tiered.apply(key),
-                            null,
-                            objects,
-                            modeOf(key),
-                            checker.now(),
-                            checker.options()));
-                });
+                .readAll(unread, partition -> withRows.accept(partition.key(), readRows(partition)));
+    }
+
+    private PartitionSnapshot snapshot(
+            PartitionKey key, PartitionRows rows, LogRange log, @Nullable TieredOffsets tiered) {
+        Map<UUID, BucketIndex.Segment> objects = index == null ? null : index.segments(key);
+        Topics.Topic topic = topics.topic(
+                key.topicId(),
+                () -> topicNameIn(objects).or(() -> topics.quarantineStatus().topicNameOf(key)));
+        return new PartitionSnapshot(
+                key, topic, rows, log, tiered, null, objects, modeOf(key), checker.now(), checker.options());
+    }
+
+    /** Passes on the partitions of which the store gives an excerpt, and returns the others. */
+    private List<PartitionKey> readExcerpts(
+            List<PartitionKey> keys,
+            Function<PartitionKey, Excerpt.Request> ends,
+            BiConsumer<PartitionKey, PartitionRows> action) {
+        Set<PartitionKey> unread = new LinkedHashSet<>(keys);
+        List<Excerpt.Request> requests =
+                keys.stream().filter(this::isExcerptEnough).map(ends).toList();
+        int next = 0;
+        while (next < requests.size()) {
+            pageCounter.run();
+            List<Excerpt.Request> page =
+                    requests.subList(next, Math.min(requests.size(), next + CatalogueListing.MAX_PAGE));
+            for (Optional<Excerpt> excerpt : checker.sources().listing().excerpts(page)) {
+                PartitionKey key = requests.get(next++).key();
+                if (excerpt.isPresent()) {
+                    unread.remove(key);
+                    action.accept(key, PartitionRows.of(excerpt.get()));
+                }
+            }
+        }
+        return List.copyOf(unread);
+    }
+
+    /** If a topic was deleted or is no longer tiered, each of its rows is a finding. */
+    private boolean isExcerptEnough(PartitionKey key) {
+        Topics.Topic topic = topics.all().get(key.topicId());
+        return topic != null
+                && !topic.existence().isDeleted()
+                && (topic.info() == null || !topic.info().isTieringOff());
+    }
+
+    /**
+     * Asks for the segments that retention should have deleted, and for those that are still on the leader's disk. Without
+     * the latter, tiered records would count as waiting for their upload.
+     */
+    private Excerpt.Request ends(PartitionKey key, @Nullable LogRange log, @Nullable TieredOffsets tiered) {
+        long localStart = LongStream.of(earlierLocalStarts.applyAsLong(key), tiered == null ? -1 : tiered.localStart())
+                .filter(known -> known >= 0)
+                .min()
+                .orElse(Long.MAX_VALUE);
+        return new Excerpt.Request(key, log == null ? -1 : log.start(), localStart);
     }
 
     private CatalogueMode modeOf(PartitionKey key) {
@@ -89,7 +151,19 @@ final class SnapshotReader {
         return index.topicName(objects);
     }
 
-    /** Reads the rows of one partition again. */
+    /** Reads as much of a partition again as its snapshot has. */
+    PartitionRows readAgain(PartitionSnapshot snapshot) {
+        PartitionKey key = snapshot.key();
+        Optional<Excerpt> excerpt = snapshot.rows().isExcerpt()
+                ? checker.sources()
+                        .listing()
+                        .excerpts(List.of(ends(key, snapshot.log(), snapshot.tiered())))
+                        .get(0)
+                : Optional.empty();
+        return excerpt.map(PartitionRows::of).orElseGet(() -> readRows(key));
+    }
+
+    /** Reads all rows of one partition. */
     PartitionRows readRows(PartitionKey key) {
         return readRows(PartitionScan.Partition.of(checker.sources().listing(), key));
     }

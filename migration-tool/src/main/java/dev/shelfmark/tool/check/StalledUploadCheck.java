@@ -27,6 +27,12 @@ final class StalledUploadCheck {
         this.logs = brokers == null ? Map.of() : brokers.logs(topics.selectedNames());
     }
 
+    /** Returns the first offset on the leader's disk from which this check counts the waiting records, or -1. */
+    long localStart(TopicIdPartition partition) {
+        PartitionLog log = logs.get(partition);
+        return log == null ? -1 : log.localStart();
+    }
+
     /**
      * Returns a partition's findings. If its uploads have stalled, one finding for the stall replaces the findings for
      * the unfinished attempts.

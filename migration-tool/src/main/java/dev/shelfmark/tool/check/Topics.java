@@ -38,6 +38,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -266,6 +267,11 @@ public final class Topics {
     String name(PartitionKey key) {
         Topic topic = topics.get(key.topicId());
         return topic == null ? "" : topic.name();
+    }
+
+    /** Returns a partition as Kafka names it. */
+    TopicIdPartition partition(PartitionKey key) {
+        return new TopicIdPartition(KafkaMapping.uuid(key.topicId()), key.partition(), name(key));
     }
 
     /** Whether the operator has selected a partition, and it is not another cluster's. */

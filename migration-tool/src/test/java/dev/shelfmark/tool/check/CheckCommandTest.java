@@ -327,17 +327,21 @@ final class CheckCommandTest {
                 .content()
                 .contains(
                         "# TYPE shelfmark_findings gauge\n",
-                        "shelfmark_check_completed_timestamp_seconds " + Shell.NOW.getEpochSecond() + "\n",
-                        "shelfmark_check_findings 3\n",
-                        "shelfmark_findings" + cluster + "\"INCOMPLETE_ROW\",severity=\"warning\"} 2\n",
+                        "shelfmark_check_completed_timestamp_seconds{scope=\"full\"} " + Shell.NOW.getEpochSecond()
+                                + "\n",
+                        "shelfmark_check_findings{scope=\"full\"} 3\n",
+                        "shelfmark_findings" + cluster + "\"INCOMPLETE_ROW\",severity=\"warning\",scope=\"full\"} 2\n",
                         "shelfmark_oldest_finding_timestamp_seconds" + cluster
-                                + "\"INCOMPLETE_ROW\",severity=\"warning\"} " + since + "\n");
+                                + "\"INCOMPLETE_ROW\",severity=\"warning\",scope=\"full\"} " + since + "\n");
         assertThat(collected).isDirectoryContaining("glob:**/shelfmark.prom");
         assertThat(collected.toFile().list()).hasSize(1);
         assertThat(Files.getPosixFilePermissions(file)).contains(PosixFilePermission.OTHERS_READ);
 
         check("--metrics", file.toString(), "--only", "ORPHAN").exits(0);
-        assertThat(file).content().contains("shelfmark_check_findings 0\n").doesNotContain("shelfmark_findings{");
+        assertThat(file)
+                .content()
+                .contains("shelfmark_check_findings{scope=\"full\"} 0\n")
+                .doesNotContain("shelfmark_findings{");
     }
 
     @Test

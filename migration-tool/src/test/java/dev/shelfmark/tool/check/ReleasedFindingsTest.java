@@ -96,7 +96,7 @@ final class ReleasedFindingsTest extends TieredCluster {
         assertThat(metrics)
                 .content()
                 .contains("shelfmark_findings{cluster=\"" + Shell.CLUSTER
-                        + "\",kind=\"INCOMPLETE_ROW\",severity=\"warning\"} 1");
+                        + "\",kind=\"INCOMPLETE_ROW\",severity=\"warning\",scope=\"full\"} 1");
     }
 
     @Test

@@ -13,7 +13,9 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
+import java.lang.reflect.Proxy;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -66,6 +68,32 @@ final class PacedListingTest {
         assertThat(now.get() - start).isEqualTo(300_000_000L);
         listing.partitions("c", null, 10);
         assertThat(now.get() - start).isEqualTo(400_000_000L);
+    }
+
+    @Test
+    void theStoreRestsAsLongAsItHasWorkedAndTheCallersWorkCounts() {
+        AtomicLong latency = new AtomicLong(30);
+        List<Long> pauses = new ArrayList<>();
+        CatalogueListing slow = (CatalogueListing) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {CatalogueListing.class}, (proxy, method, arguments) -> {
+                    now.addAndGet(latency.get());
+                    return method.invoke(store.listing(), arguments);
+                });
+        PacedListing paced = new PacedListing(slow, Double.POSITIVE_INFINITY, now::get, nanos -> {
+            pauses.add(nanos);
+            now.addAndGet(nanos);
+        });
+
+        paced.partitions("c", null, 1);
+        latency.set(500);
+        paced.excerpts(List.of(new Excerpt.Request(KEY, -1, Long.MAX_VALUE)));
+        paced.prefetch(List.of(KEY), Prefetched.Scope.LIVE_SEGMENTS);
+        now.addAndGet(400);
+        paced.history(KEY, null, 1);
+        now.addAndGet(501);
+        paced.segments(KEY, Kept.LIVE, null, 1);
+
+        assertThat(pauses).containsExactly(30L, 500L, 100L);
     }
 
     @Test

@@ -8,7 +8,9 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.ClusterRecord;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +41,15 @@ public interface CatalogueListing extends AutoCloseable {
      * read.
      */
     void verify();
+
+    /**
+     * Returns how many rows per second a {@link PacedListing} reads at most, unless its caller chooses a rate. The default
+     * is infinite, which suits a store whose answers slow down as it gets busy. A store that answers at full speed until
+     * it throttles all of its clients needs a limit.
+     */
+    default double rowsPerSecond() {
+        return Double.POSITIVE_INFINITY;
+    }
 
     /**
      * Returns the records of all clusters, by cluster id.
@@ -90,6 +101,20 @@ public interface CatalogueListing extends AutoCloseable {
      */
     default List<Prefetched> prefetch(List<PartitionKey> keys, Prefetched.Scope scope) {
         return List.of(new Prefetched(segments(keys.get(0), Kept.LIVE, null, MAX_PAGE), null, null));
+    }
+
+    /**
+     * Reads the {@linkplain Excerpt excerpts} of as many leading partitions of a list as the store can read together, with
+     * a bounded number of rows. The cost must not depend on the segments that an excerpt omits.
+     *
+     * <p>A store may decline any partition, and the caller then lists that partition in full. It must decline if the
+     * excerpt would have an unreadable row, or more than {@link #MAX_PAGE} segments. By default, all are declined.
+     *
+     * @param requests from 1 to {@link #MAX_PAGE} partitions of one cluster
+     * @return at least one result, in the order of the requests; empty for a partition that is declined
+     */
+    default List<Optional<Excerpt>> excerpts(List<Excerpt.Request> requests) {
+        return Collections.nCopies(requests.size(), Optional.empty());
     }
 
     /**

@@ -7,16 +7,23 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A listing that reads at most a given number of rows per second, to limit the load that an audit puts on the brokers'
- * store. Each page counts as at least {@link #ROWS_OF_A_REQUEST} rows, which is about the fixed cost of a request.
+ * A listing that leaves the store's capacity to the brokers. After each request it lets the store rest for as long as that
+ * request took, so it keeps one connection busy for at most half of the time. It therefore reads quickly from an idle
+ * store, and slows down by itself when the store does. The caller's own work between two requests counts as rest.
+ *
+ * <p>The rows per second can be limited as well. Each request then counts as at least {@link #ROWS_OF_A_REQUEST} rows, which
+ * is about its fixed cost. Both limits apply to all threads together.
  */
 public final class PacedListing implements CatalogueListing {
 
@@ -26,10 +33,10 @@ public final class PacedListing implements CatalogueListing {
     private static final double NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final CatalogueListing listing;
-    private final double nanosPerRow;
+    private final double rowsPerSecond;
     private final LongSupplier nanoTime;
     private final LongConsumer pause;
-    private long nextAt;
+    private volatile long nextAt;
 
     /**
      * Wraps a listing, with a clock that tests can replace.
@@ -41,16 +48,21 @@ public final class PacedListing implements CatalogueListing {
             throw new IllegalArgumentException("rows per second must be above 0, not " + rowsPerSecond);
         }
         this.listing = listing;
-        this.nanosPerRow = NANOS / rowsPerSecond;
+        this.rowsPerSecond = rowsPerSecond;
         this.nanoTime = nanoTime;
         this.pause = pause;
         this.nextAt = nanoTime.getAsLong();
     }
 
+    /** Wraps a listing, with the store's own {@link #rowsPerSecond}. Closing the result closes the listing too. */
+    public static PacedListing of(CatalogueListing listing) {
+        return of(listing, listing.rowsPerSecond());
+    }
+
     /**
-     * Wraps a listing. Closing the result closes the listing too.
+     * Wraps a listing, with another limit than the store's own. Closing the result closes the listing too.
      *
-     * @param rowsPerSecond above 0; the limit for all threads together
+     * @param rowsPerSecond above 0; may be infinite
      */
     public static PacedListing of(CatalogueListing listing, double rowsPerSecond) {
         return new PacedListing(listing, rowsPerSecond, System::nanoTime, LockSupport::parkNanos);
@@ -62,40 +74,70 @@ public final class PacedListing implements CatalogueListing {
     }
 
     @Override
+    public double rowsPerSecond() {
+        return rowsPerSecond;
+    }
+
+    @Override
     public List<ClusterRecord> clusters() {
         return listing.clusters();
     }
 
     @Override
     public Page<ListedPartition> partitions(String clusterId, @Nullable String after, int limit) {
-        awaitTurn("listing of the partitions of " + clusterId);
-        return readAndCharge(listing.partitions(clusterId, after, limit));
+        return pacedPage(
+                "listing of the partitions of " + clusterId, () -> listing.partitions(clusterId, after, limit));
     }
 
     @Override
     public Page<SegmentRecord> segments(PartitionKey key, Kept kept, @Nullable String after, int limit) {
-        awaitTurn("listing of the segments of " + key);
-        return readAndCharge(listing.segments(key, kept, after, limit));
+        return pacedPage("listing of the segments of " + key, () -> listing.segments(key, kept, after, limit));
     }
 
     @Override
     public Page<RecordedChange> history(PartitionKey key, @Nullable String after, int limit) {
-        awaitTurn("listing of the history of " + key);
-        return readAndCharge(listing.history(key, after, limit));
+        return pacedPage("listing of the history of " + key, () -> listing.history(key, after, limit));
     }
 
     @Override
     public List<Prefetched> prefetch(List<PartitionKey> keys, Prefetched.Scope scope) {
-        awaitTurn("listing of the segments of " + keys.get(0));
-        List<Prefetched> partitions = listing.prefetch(keys, scope);
-        // Finding that a partition has no rows costs about as much as a row.
-        charge(partitions.stream().mapToInt(each -> Math.max(1, each.rows())).sum());
-        return partitions;
+        return paced(
+                "listing of the segments of " + keys.get(0),
+                () -> listing.prefetch(keys, scope),
+                // Finding that a partition has no rows costs about as much as a row.
+                found -> found.stream()
+                        .mapToInt(each -> Math.max(1, each.rows()))
+                        .sum());
+    }
+
+    @Override
+    public List<Optional<Excerpt>> excerpts(List<Excerpt.Request> requests) {
+        return paced(
+                "listing of the segments of " + requests.get(0).key(),
+                () -> listing.excerpts(requests),
+                found -> found.stream()
+                        .flatMap(Optional::stream)
+                        .mapToInt(excerpt -> 1 + excerpt.segments().size())
+                        .sum());
+    }
+
+    private <T> Page<T> pacedPage(String about, Supplier<Page<T>> request) {
+        return paced(about, request, page -> page.items().size());
+    }
+
+    /** Makes a request when it is due, and works out from its cost when the next one is. */
+    private <T> T paced(String about, Supplier<T> request, ToIntFunction<T> rows) {
+        awaitTurn(about);
+        long began = nanoTime.getAsLong();
+        T result = request.get();
+        long workAndRest = 2 * (nanoTime.getAsLong() - began);
+        long byRows = (long) (Math.max(ROWS_OF_A_REQUEST, rows.applyAsInt(result)) * NANOS / rowsPerSecond);
+        charge(began, Math.max(workAndRest, byRows));
+        return result;
     }
 
     private void awaitTurn(String about) {
-        long turn = takeTurn();
-        for (long left = turn - nanoTime.getAsLong(); left > 0; left = turn - nanoTime.getAsLong()) {
+        for (long left = nextAt - nanoTime.getAsLong(); left > 0; left = nextAt - nanoTime.getAsLong()) {
             if (Thread.currentThread().isInterrupted()) {
                 throw new StoreException.Unavailable(about + ": the thread is interrupted", null);
             }
@@ -103,22 +145,9 @@ public final class PacedListing implements CatalogueListing {
         }
     }
 
-    /** Unused time is not saved up, so there is no burst after a pause. */
-    private synchronized long takeTurn() {
-        long now = nanoTime.getAsLong();
-        long turn = nextAt - now > 0 ? nextAt : now;
-        nextAt = turn + (long) (ROWS_OF_A_REQUEST * nanosPerRow);
-        return turn;
-    }
-
-    /** Charges the rows beyond {@link #ROWS_OF_A_REQUEST}, which the next request then waits for. */
-    private synchronized void charge(int rows) {
-        nextAt += (long) (Math.max(0, rows - ROWS_OF_A_REQUEST) * nanosPerRow);
-    }
-
-    private <T> Page<T> readAndCharge(Page<T> page) {
-        charge(page.items().size());
-        return page;
+    /** Unused time is not saved up, so there is no burst after a pause. Requests that overlap add up. */
+    private synchronized void charge(long began, long nanos) {
+        nextAt = (nextAt - began > 0 ? nextAt : began) + nanos;
     }
 
     @Override

@@ -156,7 +156,7 @@ final class ObservabilityBrokerTest {
     /** Serves the check's metrics as node exporter would, hours after the check ended. */
     private static void serve(HttpServer server, String written) {
         byte[] late = written.replaceFirst(
-                        "(?m)^(shelfmark_check_completed_timestamp_seconds) .*", "$1 " + LONG_AGO / 1000)
+                        "(?m)^(shelfmark_check_completed_timestamp_seconds\\S*) .*", "$1 " + LONG_AGO / 1000)
                 .getBytes(StandardCharsets.UTF_8);
         server.createContext("/metrics", exchange -> {
             try (exchange) {
@@ -226,9 +226,9 @@ final class ObservabilityBrokerTest {
         String written = Files.readString(file);
         assertThat(written)
                 .contains("shelfmark_findings{cluster=\"" + cluster
-                        + "\",kind=\"STALLED_UPLOAD\",severity=\"error\"} 1\n")
+                        + "\",kind=\"STALLED_UPLOAD\",severity=\"error\",scope=\"full\"} 1\n")
                 .contains("shelfmark_oldest_finding_timestamp_seconds{cluster=\"" + cluster
-                        + "\",kind=\"STALLED_UPLOAD\",severity=\"error\"} " + LONG_AGO / 1000 + "\n");
+                        + "\",kind=\"STALLED_UPLOAD\",severity=\"error\",scope=\"full\"} " + LONG_AGO / 1000 + "\n");
         return withLeftovers(written, command);
     }
 

@@ -13,7 +13,9 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
+import dev.shelfmark.store.admin.Excerpt;
 import dev.shelfmark.store.admin.ListedPartition;
+import dev.shelfmark.store.admin.PacedListing;
 import dev.shelfmark.store.admin.PartitionScan;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -22,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -241,6 +244,51 @@ public abstract class ListingContract extends StoreContract {
             assertThat(each.summary()).isEqualTo(listing.summary(each.key()));
         });
         assertThat(scanned).isEqualTo(keys);
+    }
+
+    @Test
+    @DisplayName("An excerpt has both ends, the unfinished and the latest segments, unless the store declines it")
+    void excerpts() {
+        List<SegmentRecord> finished = partition.put(LongStream.range(0, 40)
+                .mapToObj(i -> Segments.finished(100 + i * 10, 109 + i * 10))
+                .toArray(SegmentRecord[]::new));
+        partition.put(Segments.deleted(0, 99));
+        List<SegmentRecord> expected = new ArrayList<>(partition.put(
+                Segments.started(300, 309),
+                Segments.in(SegmentState.DELETE_SEGMENT_STARTED, Segments.started(310, 319)),
+                Segments.deleted(500, 509)));
+        for (int i = 0; i < Excerpt.MARGIN; i++) {
+            expected.add(partition.putOne(Segments.deleted(250, 259)));
+        }
+        expected.addAll(finished.subList(0, 6));
+        expected.addAll(finished.subList(31, 40));
+        TestPartition unwritten = TestPartition.of(store(), cluster);
+        List<Excerpt.Request> requests = List.of(
+                new Excerpt.Request(partition.key(), 115, 450),
+                new Excerpt.Request(unwritten.key(), -1, Long.MAX_VALUE));
+
+        List<Optional<Excerpt>> found = new ArrayList<>();
+        CountingListener.Cost cost = counted.costOf(() -> found.addAll(listing.excerpts(requests)));
+
+        assertThat(found).hasSizeBetween(1, 2);
+        assertThat(cost.rows()).isLessThan(finished.size());
+        assertThat(found.get(0).stream()).allSatisfy(excerpt -> {
+            assertThat(excerpt.segments()).containsExactlyInAnyOrderElementsOf(expected);
+            assertThat(excerpt.summary()).isEqualTo(listing.summary(partition.key()));
+            assertThat(List.of(excerpt.omittedAfter(), excerpt.omittedBefore())).containsExactly(150L, 410L);
+        });
+        assertThat(listing.excerpts(requests.subList(1, 2)).get(0).stream())
+                .allMatch(excerpt ->
+                        excerpt.segments().isEmpty() && excerpt.summary().version() == 0);
+    }
+
+    @Test
+    @DisplayName("The store's own limit on the rows per second is one that a paced listing accepts")
+    void paced() {
+        partition.put(Segments.finished(0, 9));
+        assertThat(listing.rowsPerSecond()).isPositive();
+        assertThat(PacedListing.of(listing).segments(partition.key(), Kept.LIVE))
+                .hasSize(1);
     }
 
     @Test

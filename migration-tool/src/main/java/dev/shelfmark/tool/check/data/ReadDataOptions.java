@@ -38,6 +38,11 @@ public final class ReadDataOptions {
             description = "Read up to N segments at once. The default is ${DEFAULT-VALUE}.")
     private int readers = 4;
 
+    /** Whether the options ask for any segment to be read. */
+    public boolean isAsked() {
+        return share != null || verifyKeys;
+    }
+
     /**
      * Starts the storage plugin if the options ask for any segment to be read; returns null otherwise.
      *
@@ -48,7 +53,7 @@ public final class ReadDataOptions {
         if (readers < 1 || readers > MOST_READERS) {
             throw CommandException.usage("--readers must be from 1 to " + MOST_READERS);
         }
-        if (share == null && !verifyKeys) {
+        if (!isAsked()) {
             return null;
         }
         Function<UUID, DataCheck.Depth> depths = depths(context.now());

@@ -12,9 +12,6 @@ import picocli.CommandLine.Option;
 /** The options that select clusters, topics and partitions, and that limit how fast their rows are read. */
 public final class SelectionOptions {
 
-    /** The default limit. */
-    public static final int ROWS_PER_SECOND = 20_000;
-
     @Option(
             names = "--cluster",
             paramLabel = "ID",
@@ -37,11 +34,10 @@ public final class SelectionOptions {
     @Option(
             names = "--rows-per-second",
             paramLabel = "N",
-            defaultValue = "" + ROWS_PER_SECOND,
-            description = "Read at most N rows per second, to leave capacity for the brokers. Each request counts"
-                    + " as at least 100 rows. The default is ${DEFAULT-VALUE}, or unlimited if every"
-                    + " cluster is restoring.")
-    private double rowsPerSecond = ROWS_PER_SECOND;
+            description = "Read at most N rows per second. Each request counts as at least 100 rows. Even without"
+                    + " this limit, the command keeps the database busy for at most half of the time, and reads"
+                    + " at most 20000 rows per second from DynamoDB, unless every cluster is restoring.")
+    private @Nullable Double rowsPerSecond;
 
     /** Returns the filter that the options describe. */
     public PartitionFilter filter() {
@@ -54,7 +50,7 @@ public final class SelectionOptions {
      * @throws CommandException if an option is out of range
      */
     public CatalogueListing openListing(StoreHandle store) {
-        if (!(rowsPerSecond > 0)) {
+        if (rowsPerSecond != null && !(rowsPerSecond > 0)) {
             throw CommandException.usage("--rows-per-second must be above 0");
         }
         if (partitions.stream().anyMatch(number -> number < 0)) {
@@ -63,13 +59,16 @@ public final class SelectionOptions {
         CatalogueListing listing = store.listing();
         listing.verify();
         store.warnOfRefusals();
+        if (rowsPerSecond != null && !(listing instanceof TopicCopy)) {
+            return PacedListing.of(listing, rowsPerSecond);
+        }
         // No broker needs the capacity of a paused catalogue, and all brokers wait for its recovery.
         boolean closed = listing.clusters().stream().allMatch(cluster -> cluster.state() == ClusterState.RESTORING);
-        return closed && rowsPerSecond == ROWS_PER_SECOND ? listing : paced(listing, rowsPerSecond);
+        return closed ? listing : paced(listing);
     }
 
-    /** Limits the rate at which a catalogue is read. A copy in memory needs no limit. */
-    public static CatalogueListing paced(CatalogueListing listing, double rowsPerSecond) {
-        return listing instanceof TopicCopy ? listing : PacedListing.of(listing, rowsPerSecond);
+    /** Reads a catalogue at a pace that leaves capacity for the brokers. A copy in memory needs no pauses. */
+    public static CatalogueListing paced(CatalogueListing listing) {
+        return listing instanceof TopicCopy ? listing : PacedListing.of(listing);
     }
 }

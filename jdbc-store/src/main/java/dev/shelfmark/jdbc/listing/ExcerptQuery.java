@@ -1,0 +1,156 @@
+package dev.shelfmark.jdbc.listing;
+
+import static dev.shelfmark.store.admin.CatalogueListing.MAX_PAGE;
+
+import dev.shelfmark.jdbc.connection.Session;
+import dev.shelfmark.jdbc.partition.Columns;
+import dev.shelfmark.jdbc.partition.Rows;
+import dev.shelfmark.jdbc.partition.SegmentColumns;
+import dev.shelfmark.store.PartitionSummary;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.admin.Excerpt;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jdbi.v3.core.statement.Query;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the {@linkplain Excerpt excerpts} of a set of partitions with one statement. A partition gets none if its excerpt
+ * would fill more than a page, or has a row that cannot be understood. The listing's pages report such rows.
+ */
+public final class ExcerptQuery {
+
+    /** Each partition costs some twenty random reads, and the statement must end in time even if none is cached. */
+    private static final int PARTITIONS_OF_SET = 100;
+
+    /** More than the statement returns of one partition, so the first partition is always complete. */
+    private static final int ROWS_OF_SET = 5 * MAX_PAGE;
+
+    /**
+     * Selects a row for the summary of each partition, and rows for its segments. Each part reads a range of one index, in
+     * that index's order. {@code offset 0} keeps the planner from repeating the search for the bounds in every part.
+     */
+    public static final String SET = """
+            select wanted.ordinal, found.*
+            from unnest(:topicIds, :partitions, :upTos, :froms)
+              with ordinality as wanted (topic_id, partition, up_to, from_offset, ordinal)
+            cross join lateral (
+              select t.partition_id, t.version, t.topic_name, t.live_segments, t.max_offset_span, t.deletion
+              from <schema>.topic_partition t
+              where t.cluster_id = :clusterId and t.topic_id = wanted.topic_id and t.partition = wanted.partition
+              limit 1
+            ) p
+            cross join lateral (
+              select
+                (select coalesce(max(margin.start_offset), wanted.up_to) from (
+                  select s.start_offset from <schema>.segment s
+                  where s.partition_id = p.partition_id and s.state = 1 and s.start_offset > wanted.up_to
+                  order by s.start_offset limit :margin) margin) as omitted_after,
+                (select coalesce(min(margin.start_offset), -1) from (
+                  select s.start_offset from <schema>.segment s
+                  where s.partition_id = p.partition_id and s.state = 1 and s.start_offset < wanted.from_offset
+                  order by s.start_offset desc limit :margin) margin) as omitted_before
+              offset 0
+            ) bounds
+            cross join lateral (
+              select p.version as head_version, p.topic_name, p.live_segments, p.max_offset_span, p.deletion,
+                     array_send(highest.epochs) as highest_epochs, array_send(highest.offsets) as highest_offsets,
+                     bounds.omitted_after, bounds.omitted_before,
+            """ + SegmentColumns.SELECTED + """
+              from (
+                select array_agg(e.leader_epoch) as epochs, array_agg(e.highest_offset) as offsets
+                from <schema>.epoch_highest_offset e
+                where e.partition_id = p.partition_id and e.version > 0
+              ) highest
+              left join <schema>.segment s on false
+            """
+            + unionOfRange("s.state <> 1 and s.deleted_at is null")
+            + unionOfRange("s.state = 1 and s.start_offset <= bounds.omitted_after")
+            + unionOfRange("s.state = 1 and s.start_offset > bounds.omitted_after"
+                    + " and s.start_offset >= bounds.omitted_before")
+            + unionOfRange("s.deleted_at is not null and s.start_offset >= bounds.omitted_before")
+            + unionOf("order by s.version desc limit :margin")
+            + """
+            ) found
+            order by wanted.ordinal
+            limit :rowsOfSet
+            """;
+
+    private ExcerptQuery() {}
+
+    /** Selects one row more than a page holds, to see whether the excerpt is too large. */
+    private static String unionOfRange(String condition) {
+        return unionOf("and " + condition + " order by s.start_offset limit :page + 1");
+    }
+
+    private static String unionOf(String selection) {
+        return "union all (select null, null, null, null, null, null, null, null, null, " + SegmentColumns.SELECTED
+                + "from <schema>.segment s where s.partition_id = p.partition_id " + selection + ")\n";
+    }
+
+    /** Answers the leading requests that fit into a set, at least one. The partitions belong to one cluster. */
+    static List<Optional<Excerpt>> read(Session session, List<Excerpt.Request> all) {
+        List<Excerpt.Request> requests = all.subList(0, Math.min(all.size(), PARTITIONS_OF_SET));
+        Query query = session.query(SET)
+                .bind("clusterId", requests.get(0).key().clusterId())
+                .bind("margin", Excerpt.MARGIN)
+                .bind("page", MAX_PAGE)
+                .bind("rowsOfSet", ROWS_OF_SET);
+        Columns.arrays(query, requests)
+                .ids("topicIds", request -> request.key().topicId())
+                .ints("partitions", request -> request.key().partition())
+                .longs("upTos", Excerpt.Request::upTo)
+                .longs("froms", Excerpt.Request::from);
+        List<Collected> partitions =
+                Stream.generate(Collected::new).limit(requests.size()).toList();
+        List<Integer> partitionOfEachRow = query.map(session.counting(row -> {
+                    int index = row.getInt("ordinal") - 1;
+                    partitions.get(index).add(row);
+                    return index;
+                }))
+                .list();
+        // At the limit, the partition of the last row may have more. The next set begins with that partition.
+        int complete =
+                partitionOfEachRow.size() < ROWS_OF_SET ? requests.size() : partitionOfEachRow.get(ROWS_OF_SET - 1);
+        return partitions.stream().limit(complete).map(Collected::toExcerpt).toList();
+    }
+
+    /** The rows of one partition. A partition that was never written has none. */
+    private static final class Collected {
+
+        private final Map<UUID, SegmentRecord> segments = new HashMap<>();
+        private @Nullable PartitionSummary summary;
+        private long omittedAfter;
+        private long omittedBefore;
+        private boolean hasUnreadableRow;
+
+        void add(ResultSet row) throws SQLException {
+            try {
+                if (row.getObject("head_version") == null) {
+                    SegmentRecord segment = SegmentColumns.read(row);
+                    segments.put(segment.segmentId(), segment);
+                } else {
+                    summary = Rows.summary(row);
+                    omittedAfter = row.getLong("omitted_after");
+                    omittedBefore = row.getLong("omitted_before");
+                }
+            } catch (StoreException.Corrupt | IllegalArgumentException reportedByThePages) {
+                hasUnreadableRow = true;
+            }
+        }
+
+        Optional<Excerpt> toExcerpt() {
+            if (summary == null || hasUnreadableRow || segments.size() > MAX_PAGE) {
+                return Optional.empty();
+            }
+            return Optional.of(new Excerpt(summary, List.copyOf(segments.values()), omittedAfter, omittedBefore));
+        }
+    }
+}
