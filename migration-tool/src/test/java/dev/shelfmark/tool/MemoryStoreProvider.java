@@ -242,7 +242,7 @@ public final class MemoryStoreProvider implements StoreProvider {
             return new SchemaStatus(
                     schemaVersion,
                     supportedVersion,
-                    List.of("V1 segments", "V2 audit views", "V3 more", "V4 fewer")
+                    List.of("V1 segments", "V2 audit views", "V3 more", "V4 fewer", "V5 others")
                             .subList(schemaVersion, supportedVersion));
         }
 

@@ -4,8 +4,8 @@ import dev.shelfmark.jdbc.connection.SchemaName;
 import dev.shelfmark.store.StoreException;
 
 /**
- * The schema versions that a build can work with: its own, and at least the one before it, so that brokers can be
- * upgraded one by one before the schema is.
+ * The range of schema versions that a build can work with. It includes every version that the previous release may have
+ * left behind, so that the brokers can be upgraded one by one before the schema is.
  *
  * @param oldest the oldest version that this build can work with
  * @param supported this build's version, which is the number of its last migration
@@ -14,8 +14,8 @@ public record SchemaVersion(int oldest, int supported) {
 
     public static final SchemaVersion CURRENT = new SchemaVersion(3, 4);
 
-    /** The release that brings a schema to the oldest version that this build can work with. */
-    private static final String PREVIOUS_RELEASE = "0.3.0";
+    /** The last release that can upgrade a schema older than {@link #oldest}. */
+    private static final String UPGRADES_OLDER_SCHEMAS = "0.3.0";
 
     /** Throws {@link StoreException.SchemaMismatch} unless this build can work with the version found. */
     public void require(int found, SchemaName schema) {
@@ -34,7 +34,7 @@ public record SchemaVersion(int oldest, int supported) {
         if (found > 0 && found < oldest) {
             throw new StoreException.SchemaMismatch(
                     "the schema " + schema.name() + " is at version " + found + ", which is too old for this release:"
-                            + " first upgrade the brokers and the schema to Shelfmark " + PREVIOUS_RELEASE
+                            + " first upgrade the brokers and the schema to Shelfmark " + UPGRADES_OLDER_SCHEMAS
                             + ", one release at a time",
                     null);
         }

@@ -4,8 +4,8 @@ package dev.shelfmark.tool.check;
  * The rule that produced a finding. The cause determines the severity, and what {@code repair} and {@code clean} may do.
  * A partition's findings are repaired in this order.
  *
- * <p>Operators only see a finding's {@link FindingType} and its detail, so each detail must make sense without the cause.
- * However, release 0.3.0 published these names in the JSON and CSV field {@code cause}, so they must not change.
+ * <p>Operators only see a finding's {@link FindingType} and its detail, so each detail must make sense without the
+ * cause. However, scripts see these names in the JSON and CSV field {@code cause}, so they must not change.
  */
 public enum FindingCause {
     /** A broker has seen more than the catalogue holds now, or cannot read another broker's coordination state. */

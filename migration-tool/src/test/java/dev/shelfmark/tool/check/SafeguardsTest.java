@@ -23,7 +23,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.Nullable;
@@ -98,14 +97,7 @@ final class SafeguardsTest extends TieredCluster {
     }
 
     static Stream<Row> safeguards() {
-        Row oldPlugin = new Row(
-                "a broker of the previous release",
-                null,
-                "does not report",
-                test -> test.report(1, Shell.NOW, "0.3.0", Map.of()),
-                test -> test.report(1, Shell.NOW, Map.of()));
-        return Stream.of(Stream.of(Safeguard.values()).map(SafeguardsTest::ofBroker), Stream.of(oldPlugin), ofMarker())
-                .flatMap(Function.identity());
+        return Stream.concat(Stream.of(Safeguard.values()).map(SafeguardsTest::ofBroker), ofMarker());
     }
 
     private static Stream<Row> ofMarker() {
@@ -372,10 +364,6 @@ final class SafeguardsTest extends TieredCluster {
     }
 
     private void report(int broker, Instant at, Map<Safeguard, String> off) {
-        report(broker, at, "0.4.0", off);
-    }
-
-    private void report(int broker, Instant at, String version, Map<Safeguard, String> off) {
         shell.store()
                 .heartbeat(new BrokerHeartbeat(
                         Shell.CLUSTER,
@@ -385,7 +373,7 @@ final class SafeguardsTest extends TieredCluster {
                         record().state() == ClusterState.BRIDGED
                                 ? BrokerHeartbeat.Mode.BRIDGE
                                 : BrokerHeartbeat.Mode.CATALOGUE,
-                        version,
+                        "0.4.0",
                         record().state(),
                         record().revision(),
                         Duration.ofSeconds(30),

@@ -64,7 +64,11 @@ final class Journal {
          */
         private EpochOffset highestRecorded = EpochOffset.NONE;
 
-        /** False for a partition from a file of release 0.3.0, in which a new generation may have erased that offset. */
+        /**
+         * False if the file did not record that offset, so that a new generation may have erased it. Release 0.4.0 can
+         * leave such partitions behind, because it keeps older entries as they are until it first examines the
+         * partition.
+         */
         private boolean knowsHighestRecorded;
 
         /** When the catalogue was last seen to have reached the watermark. */
@@ -134,7 +138,7 @@ final class Journal {
             // A new replica, or one that has caught up with the end of its tiering, starts afresh.
             append(key, new JournalEntry.Position(Watermark.NONE, Optional.of(EpochOffset.NONE)));
         } else if (partition != null && !partition.knowsHighestRecorded) {
-            // The journal of release 0.3.0 decides alone this one time.
+            // We cannot tell whether a repair has accepted a loss, so trust the journal this once.
             append(
                     key,
                     new JournalEntry.Position(Watermark.NONE, Optional.of(lastRemote.max(partition.highestRecorded))));
@@ -155,7 +159,7 @@ final class Journal {
     /** Adds an entry. Never blocks: it is on disk after {@link #awaitSync}. */
     synchronized void append(PartitionKey key, JournalEntry entry) {
         if (!partitions.containsKey(key)) {
-            // Without this line, the partition would look like one of release 0.3.0 at the next start.
+            // Without this line, the next start would take the highest recorded offset to be unknown.
             JournalEntry first = new JournalEntry.Position(Watermark.NONE, Optional.of(EpochOffset.NONE));
             write(key, first);
         }

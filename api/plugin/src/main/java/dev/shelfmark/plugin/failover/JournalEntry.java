@@ -44,8 +44,8 @@ sealed interface JournalEntry {
     /**
      * A watermark without rows. It keeps a partition's watermark when its other entries have expired.
      *
-     * @param highestRecorded the highest offset that the journal has ever had for this replica. Release 0.3.0 neither
-     *     writes nor reads it
+     * @param highestRecorded the highest offset that the journal has ever recorded for this replica, or empty if this
+     *     entry does not say
      */
     record Position(Watermark watermark, Optional<EpochOffset> highestRecorded) implements JournalEntry {
 

@@ -33,8 +33,9 @@ import java.util.zip.CRC32C;
  * 91d4e6b0 POSITION  2Yx1o4nJ 7         17983…   0           4:199   17983…  highest-recorded
  * </pre>
  *
- * <p>A segment is its values, with commas between them. Each line stands by itself, so a damaged one costs no other. The word
- * {@code false} has no meaning any more, but keeps the format that 0.3.0 reads and writes.
+ * <p>A segment is its values, with commas between them. Each line stands by itself, so a damaged one costs no other.
+ * The word {@code false} has no meaning any more, but the previous release expects it, and must be able to read the
+ * file after a downgrade.
  *
  * @param timeMs when the entry was made, in milliseconds since 1970
  */

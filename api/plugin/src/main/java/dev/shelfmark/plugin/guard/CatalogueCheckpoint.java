@@ -47,7 +47,9 @@ record CatalogueCheckpoint(
     private static final Set<String> SINGLE_KEYS =
             Set.of("catalogue", "source-of-truth", "revision", "address", "directory", "server");
 
-    /** Release 0.3.0 ignored these lines, but left them in the file of a broker that never committed anything. */
+    /**
+     * Keys from early releases. They can survive in the file of an idle broker, which has had no reason to rewrite it.
+     */
     private static final Set<String> OBSOLETE_KEYS =
             Set.of("process", "synchronous", "joined-round", "concluded-round", "suspicion", "doubt", "missing");
 

@@ -376,7 +376,7 @@ class JournalTest {
         assertThat(offsetsAfterStart(4, 49)).isEqualTo(Map.of(4, 49L));
     }
 
-    private void writeFileOfRelease030(JournalEntry... entries) throws IOException {
+    private void writeFileWithoutHighestRecorded(JournalEntry... entries) throws IOException {
         List<String> lines = new ArrayList<>(List.of("version 1", "cluster c", "broker 1", "catalogue catalogue-1"));
         Stream.of(entries)
                 .forEach(entry -> lines.add(JournalLine.of(ORDERS, 0, entry).text()));
@@ -384,8 +384,8 @@ class JournalTest {
     }
 
     @Test
-    void afterARepairTheJournalOfRelease030DecidesAloneOnce() throws IOException {
-        writeFileOfRelease030(repair());
+    void afterARepairAnOldJournalDecidesAloneOnce() throws IOException {
+        writeFileWithoutHighestRecorded(repair());
         start();
 
         assertThat(offsetsAfterStart(4, 99)).isEmpty();
@@ -394,8 +394,8 @@ class JournalTest {
     }
 
     @Test
-    void withoutARepairTheJournalOfRelease030IsComparedAtOnce() throws IOException {
-        writeFileOfRelease030(upload(10));
+    void withoutARepairAnOldJournalIsComparedAtOnce() throws IOException {
+        writeFileWithoutHighestRecorded(upload(10));
 
         assertThat(offsetsAfterStart(4, 29)).isEqualTo(Map.of(4, 29L));
     }

@@ -15,12 +15,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 
-/** The plugin of release 0.3.0. It is built from the repository's history once, and kept in {@code target}. */
+/** The plugin of the previous release. It is built from the repository's history once, and kept in {@code target}. */
 final class PreviousRelease {
 
-    static final String VERSION = "0.3.0";
+    static final String VERSION = "0.4.0";
 
-    private static final String COMMIT = "44eccc86";
+    private static final String COMMIT = "8ddfac8a";
     private static final Path SOURCES = Path.of("target/releases", VERSION).toAbsolutePath();
     private static final Duration BUILD_LIMIT = Duration.ofMinutes(15);
 

@@ -32,13 +32,6 @@ import picocli.CommandLine;
 /** The names that people have put into their settings, scripts and alerts stay. Other tests keep the pages true. */
 class ReleasedNamesTest {
 
-    /** The last release had replaced these names, and announced their end. */
-    private static final Set<String> ENDED = Set.of(
-            "metric shelfmark_anomalies",
-            "metric shelfmark_oldest_anomaly_timestamp_seconds",
-            "metric shelfmark_healing_rounds_total",
-            "metric shelfmark_changes_written_again_total");
-
     @BeforeAll
     static void recordIfAsked() throws IOException {
         Optional<Path> release = Releases.toRecord();
@@ -61,7 +54,6 @@ class ReleasedNamesTest {
     void everyReleasedNameStillExists(Path release) throws IOException {
         Set<String> gone = new TreeSet<>(Files.readAllLines(release.resolve("names.txt")));
         gone.removeAll(names());
-        gone.removeAll(ENDED);
         // The tests below try these, because the pages do not show a name that only an alias keeps alive.
         gone.removeIf(name -> name.startsWith("shelfmark") || name.startsWith("setting ") || name.startsWith("kind "));
 

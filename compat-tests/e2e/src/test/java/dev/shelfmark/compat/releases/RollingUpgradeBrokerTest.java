@@ -45,7 +45,7 @@ final class RollingUpgradeBrokerTest {
                 for (Broker broker : cluster.brokers()) {
                     assertThat(shelfmark.ask("upgrade-schema").exits(1).output())
                             .as("an upgrade of the schema that comes too early")
-                            .contains("still run release 0.3", "broker " + broker.id());
+                            .contains("still run release 0.4", "broker " + broker.id());
                     broker.configure(CLASS_PATH, catalogue.pluginDirectory() + "/*");
                     cluster.restart(broker);
                     topic.awaitInSync(0, Set.of(1, 2));

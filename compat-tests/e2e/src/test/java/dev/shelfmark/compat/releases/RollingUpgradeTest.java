@@ -106,7 +106,7 @@ class RollingUpgradeTest {
 
         if (catalogue instanceof JdbcCatalogue) {
             assertThat(shelfmark("upgrade-schema").exits(1).output())
-                    .contains("still run release 0.3: broker 1 of cluster " + CLUSTER + ".");
+                    .contains("still run release 0.4: broker 1 of cluster " + CLUSTER + ".");
             assertThat(administration.schema().current()).isEqualTo(3);
         }
 

@@ -31,9 +31,6 @@ public final class BrokerSafeguards {
      */
     public record Notice(Level level, String text) {}
 
-    private static final String NOT_REPORTED =
-            "the plugin of release 0.3 does not report whether its safeguards are on";
-
     private BrokerSafeguards() {}
 
     /** Returns the notices about the brokers that have a recent heartbeat and have not shut down. */
@@ -44,7 +41,6 @@ public final class BrokerSafeguards {
             notices.addAll(group(
                     running, levelOf(safeguard), beat -> beat.safeguardsOff().get(safeguard)));
         }
-        notices.addAll(group(running, Level.NOTE, beat -> beat.version().startsWith("0.3.") ? NOT_REPORTED : null));
         return notices;
     }
 

@@ -25,12 +25,15 @@ import java.util.stream.Collectors;
  */
 public record SchemaUpgrade(List<BrokerHeartbeat> running, List<BrokerHeartbeat> stopped) {
 
-    private static final String PREVIOUS_RELEASE = "0.3";
+    private static final String PREVIOUS_RELEASE = "0.4";
 
-    private static final Pattern OLDER_RELEASES = Pattern.compile("0\\.[12]\\..*");
+    private static final Pattern OLDER_RELEASES = Pattern.compile("0\\.[123]\\..*");
 
-    /** The latest schema that the previous release works with. */
-    private static final int PREVIOUS_SCHEMA = 3;
+    /** The oldest PostgreSQL schema that the previous release works with. */
+    private static final int OLDEST_PREVIOUS_SCHEMA = 3;
+
+    /** The latest PostgreSQL schema that the previous release works with. */
+    private static final int PREVIOUS_SCHEMA = 4;
 
     private static final String STEPS = "docs/guides/lifecycle.md#upgrade-the-plugin";
 
@@ -40,7 +43,9 @@ public record SchemaUpgrade(List<BrokerHeartbeat> running, List<BrokerHeartbeat>
      */
     public static SchemaUpgrade read(StoreAdministration administration, Instant now) {
         SchemaStatus schema = administration.schema();
-        boolean pausesThem = schema.current() == PREVIOUS_SCHEMA && schema.supported() > PREVIOUS_SCHEMA;
+        boolean pausesThem = schema.current() >= OLDEST_PREVIOUS_SCHEMA
+                && schema.current() <= PREVIOUS_SCHEMA
+                && schema.supported() > PREVIOUS_SCHEMA;
         List<ClusterRecord> clusters = pausesThem ? administration.clusters() : List.of();
         List<BrokerHeartbeat> running = new ArrayList<>();
         List<BrokerHeartbeat> stopped = new ArrayList<>();
@@ -59,7 +64,7 @@ public record SchemaUpgrade(List<BrokerHeartbeat> running, List<BrokerHeartbeat>
 
     /**
      * Fails if a running broker is older than the previous release, because this command could write records that such
-     * a broker misreads. PostgreSQL's schema version rules that out, but DynamoDB's is the same for both releases.
+     * a broker misreads. The schema version cannot rule that out, because several releases work with the same version.
      */
     public static void requireNoOlderBrokers(StoreAdministration administration, Instant now) {
         List<BrokerHeartbeat> older = new ArrayList<>();
