@@ -80,7 +80,7 @@ record DynamoDbAdministration(
 
     @Override
     public List<ClusterRecord> clusters() {
-        // Commands begin with this read. It works on a newer schema too.
+        // Commands begin with this read, so it rejects a schema that is too old. A newer schema can still be read.
         TableSchema.requireUpgradable(table);
         return clusterTable.list();
     }
@@ -128,7 +128,7 @@ record DynamoDbAdministration(
     /**
      * Deletes the items of a partition key, a page at a time.
      *
-     * @param first receives each sort key before its item is deleted
+     * @param first is called with each sort key before the item is deleted
      */
     private void deleteAll(String pk, Consumer<String> first) {
         Query query = new Query(pk).limit(DELETED_AT_ONCE);
@@ -157,8 +157,8 @@ record DynamoDbAdministration(
                 .filter(HighestItem::is)
                 .map(Item::sortKey)
                 .toList();
-        // The summary and its registry item are deleted atomically, because either without the other looks like damage.
-        // Any commit since the reads has changed the version.
+        // The summary and its registry item are deleted atomically, because either one without the other looks like
+        // damage. If a broker has committed since the reads above, the condition on the version fails.
         List<Write> writes = new ArrayList<>(List.of(
                 Write.delete(Item.of(pk, ItemKeys.SUMMARY)).onlyIf("#currentVersion = ?", version),
                 Write.delete(Item.of(ItemKeys.registry(key.clusterId()), ItemKeys.registered(key)))));

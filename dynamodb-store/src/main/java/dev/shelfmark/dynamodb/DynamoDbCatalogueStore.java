@@ -115,14 +115,14 @@ final class DynamoDbCatalogueStore implements CatalogueStore {
         return PartitionWriter.MAX_SEGMENTS;
     }
 
-    /** Returns 0: DynamoDB's time to live removes the records. */
+    /** Always returns 0, because DynamoDB's time to live removes the records. */
     @Override
     public int purgeDeleted(String clusterId, int limit) {
         table.ensureOpen("purge of deleted segments");
         return 0;
     }
 
-    /** Returns 0: DynamoDB's time to live removes the history. */
+    /** Always returns 0, because DynamoDB's time to live removes the history. */
     @Override
     public int purgeHistory(int limit) {
         table.ensureOpen("purge of the history");

@@ -32,12 +32,13 @@ public final class DynamoDbStoreProvider implements StoreProvider {
     }
 
     /**
-     * Returns the loader that isolates the store from other plugins' SDKs. On the JVM's own class path no such loader
-     * is possible; there the single jar relies on its relocated packages.
+     * Returns the class loader that isolates the store from the AWS SDKs of other plugins. If the plugin is on the
+     * JVM's own class path, we cannot create such a loader, and rely on the relocated packages of the single jar
+     * instead.
      */
     private static ClassLoader storeLoader() {
         ClassLoader own = DynamoDbStoreProvider.class.getClassLoader();
-        // By name, because each loader has its own copy of that class.
+        // Compare names, because each loader has its own copy of the class StoreClassLoader.
         boolean isolated = StoreClassLoader.NAME.equals(own.getName());
         return own instanceof URLClassLoader plugin && !isolated ? new StoreClassLoader(plugin) : own;
     }

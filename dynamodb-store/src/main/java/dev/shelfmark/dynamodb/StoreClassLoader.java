@@ -8,15 +8,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads the store and the AWS SDK from the plugin's jars, and shows them no other resources. Kafka's class loader for
- * plugins also lists the resources of the broker's class path. The SDK asks the loader of its own classes for HTTP
- * clients and interceptors, and would fail if it found the ones of another plugin's SDK.
+ * Loads the store and the AWS SDK from the plugin's jars, and hides all other resources from them.
+ *
+ * <p>Kafka's class loader for plugins also lists the resources on the broker's class path. The SDK searches these
+ * resources for HTTP clients and interceptors, and would fail if it found those of another plugin's SDK.
  */
 final class StoreClassLoader extends URLClassLoader {
 
     static final String NAME = "shelfmark-dynamodb";
 
-    /** Everything else, the interfaces of stores above all, is shared with the plugin. */
+    /** All other packages are shared with the plugin, in particular the store SPI. */
     private static final List<String> OWN_PACKAGES = List.of("dev.shelfmark.dynamodb.", "software.amazon.awssdk.");
 
     static {

@@ -97,7 +97,7 @@ record JdbcAdministration(
 
     @Override
     public List<ClusterRecord> clusters() {
-        // Commands begin with this read. It works on a newer schema too.
+        // Commands begin with this read, so it rejects a schema that is too old. A newer schema can still be read.
         new StartupChecks(database).requireUpgradable();
         return clusterDao.all();
     }
@@ -189,7 +189,7 @@ record JdbcAdministration(
         database.close();
     }
 
-    /** Precedes every change: an older build does not know what a change means in a newer schema. */
+    /** Called before every change, because an older build cannot know how to change a newer schema correctly. */
     private void ensureSupported() {
         new StartupChecks(database).requireVersion();
     }

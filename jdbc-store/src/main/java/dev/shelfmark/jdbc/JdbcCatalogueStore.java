@@ -37,8 +37,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * A {@link CatalogueStore} on PostgreSQL. Reads and commits are single statements in autocommit mode; only reading a
- * whole partition or a set opens a transaction, so that the driver can fetch the rows in portions.
+ * A {@link CatalogueStore} on PostgreSQL. Reads and commits are single statements in autocommit mode. Only the read of
+ * a whole partition, or of a set of partitions, opens a transaction, because the driver needs one to fetch the rows in
+ * batches.
  */
 final class JdbcCatalogueStore implements CatalogueStore, BatchVersionReader {
 

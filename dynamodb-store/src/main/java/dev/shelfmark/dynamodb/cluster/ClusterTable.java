@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Cluster records and brokers' heartbeats.
+ * Reads and writes the clusters' records and the brokers' heartbeats. Their items look like this:
  *
  * <pre>
  * pk         "clusters"
@@ -61,16 +61,16 @@ public final class ClusterTable {
         return call.get(ItemKeys.CLUSTERS, ItemKeys.cluster(clusterId)).map(ClusterTable::cluster);
     }
 
-    /** Reads the records of all clusters. */
     public List<ClusterRecord> list() {
         List<Item> items = table.reading("clusters", "list of clusters").list(new Query(ItemKeys.CLUSTERS));
         return items.stream().map(ClusterTable::cluster).toList();
     }
 
     /**
-     * Writes a record if the one in the table is of the previous revision, and returns whether it did. If an earlier
-     * attempt got no answer, the condition may have failed because that attempt was applied; the item that DynamoDB
-     * returns shows this.
+     * Writes a record if the stored one has the previous revision, and returns whether the record was written.
+     *
+     * <p>If an earlier attempt got no answer, the condition may fail merely because that attempt was applied. We
+     * recognise this case by the stored item, which DynamoDB returns with the failure.
      */
     public boolean put(ClusterRecord next) {
         Item item = item(next);
@@ -82,13 +82,12 @@ public final class ClusterTable {
         return refusal == null || (refusal.mayBeApplied() && refusal.found(0).equals(Optional.of(item)));
     }
 
-    /** The condition that a cluster is in a state. */
+    /** Returns an action that fails its transaction unless the cluster is in the given state. */
     public static Write inState(String clusterId, ClusterState state) {
         return Write.check(Item.of(ItemKeys.CLUSTERS, ItemKeys.cluster(clusterId)))
                 .onlyIf("#state = ?", state);
     }
 
-    /** Converts a cluster's record to its item. */
     public static Item item(ClusterRecord cluster) {
         return Item.of(ItemKeys.CLUSTERS, ItemKeys.cluster(cluster.clusterId()))
                 .with("state", cluster.state())
@@ -99,7 +98,6 @@ public final class ClusterTable {
                 .with("condition", cluster.condition());
     }
 
-    /** Parses a cluster's item. */
     public static ClusterRecord cluster(Item item) {
         return item.parse(() -> {
             ClusterState state = item.constant("state", ClusterState.class);
@@ -120,7 +118,7 @@ public final class ClusterTable {
                 .with("incarnation", beat.incarnation())
                 .with("beats", beat.beats())
                 .with("mode", beat.mode())
-                // Not "version", which is the sort key of a local index: heartbeats do not belong in it.
+                // An attribute named "version" would put the heartbeat into the local index of changes.
                 .with("pluginVersion", beat.version())
                 .with("acknowledged", beat.acknowledged())
                 .with("acknowledgedRevision", beat.acknowledgedRevision())

@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Converts statuses and registrations to attributes, and back.
+ * Converts a broker's status and registration to attributes, and back. The attributes have kept their original names:
+ * {@code closure} is the reason for a pause, and {@code acknowledgedFence} is the acknowledged repair lock.
  *
  * <pre>
  * status                                                     registration
@@ -26,8 +27,9 @@ import java.util.Set;
  *                                                            refusal      as closure, with process and at, if any
  * </pre>
  *
- * <p>Only a broker rewrites its own items, so those of a broker that was removed long ago may still have the attributes of
- * schema version 1. They count as empty, as they do in PostgreSQL, where an upgrade has dropped those columns.
+ * <p>Each broker rewrites only its own items, so a broker that was removed long ago may have left items in the format
+ * of schema version 1. We treat these items as empty, just as PostgreSQL does after an upgrade has dropped the old
+ * columns.
  *
  * <p>A quarantined partition takes at most 370 bytes, so {@link QuarantineNotice#MAX_NAMED} fit into an item of 400 KB.
  */
@@ -38,7 +40,6 @@ final class CoordinationItems {
 
     private CoordinationItems() {}
 
-    /** Adds a status to an item. */
     static Item withStatus(Item item, BrokerStatus status) {
 
         QuarantineNotice notice = status.quarantine();
@@ -55,7 +56,6 @@ final class CoordinationItems {
                                 .with("acknowledgedFence", notice.acknowledgedLock()));
     }
 
-    /** Adds a registration to an item. */
     static Item withRegistration(Item item, BrokerRegistration registration) {
         return item.with("state", registration.state())
                 .with("process", registration.process())
@@ -95,7 +95,6 @@ final class CoordinationItems {
                 .toList();
     }
 
-    /** Reads a status. */
     static BrokerStatus readStatus(String clusterId, Item item) {
         if (item.has(ONLY_IN_STATUS_OF_VERSION_1)) {
             return BrokerStatus.NONE;
@@ -112,7 +111,6 @@ final class CoordinationItems {
                         notice.number("acknowledgedFence")));
     }
 
-    /** Reads a registration. */
     static BrokerRegistration readRegistration(Item item) {
         if (item.has(ONLY_IN_REGISTRATION_OF_VERSION_1)) {
             return BrokerRegistration.NONE;

@@ -23,7 +23,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The coordination state: catalogues' ids and repair locks, and brokers' records. {@link CoordinationItems} has the other attributes.
+ * Reads and writes a cluster's coordination state: the catalogue's id, the repair lock and the brokers' records. The
+ * three kinds of item below share a partition key, so that a poll is a single query. {@link CoordinationItems} lists
+ * the attributes of a status and of a registration.
  *
  * <pre>
  * pk               "progress#lkc-1"               the same                 the same
@@ -70,7 +72,9 @@ public final class CoordinationTable {
                         DatabaseServer.UNKNOWN));
     }
 
-    /** Registrations sort after all brokers' records, so each completes a record that was already read. */
+    /**
+     * Registrations sort after all the brokers' records, so a registration is added to the record that was read before.
+     */
     private static BrokerRecord broker(String clusterId, Item item, Map<Integer, BrokerRecord> before) {
         int brokerId = brokerId(item);
         try {
@@ -102,7 +106,9 @@ public final class CoordinationTable {
         }
     }
 
-    /** Empties the statuses, the registrations and the repair lock that cannot be read. Readable counters stay. */
+    /**
+     * Resets any status, registration or repair lock that cannot be read. A broker's counter is kept if it is readable.
+     */
     public void discardUnreadable(String clusterId) {
         Call call = table.reading("progress", "coordination state of cluster " + clusterId);
         for (Item item : call.list(new Query(ItemKeys.coordination(clusterId)))) {
@@ -124,7 +130,7 @@ public final class CoordinationTable {
         }
         long counter = isReadable(() -> item.number(COUNTER)) ? Math.max(0, item.number(COUNTER)) : 0;
         Item counted = Item.of(ItemKeys.coordination(clusterId), item.sortKey()).with(COUNTER, counter);
-        // Without a condition on the counter, which may be what cannot be read.
+        // Write unconditionally, because the counter itself may be the unreadable part.
         table.changing("progress.discard", "record of broker " + brokerId + " of cluster " + clusterId)
                 .transaction(Write.put(CoordinationItems.withStatus(counted, BrokerStatus.NONE)));
     }
@@ -139,10 +145,10 @@ public final class CoordinationTable {
     }
 
     /**
-     * Gives a catalogue an id, which releases its repair lock.
+     * Sets the catalogue's id, and releases the repair lock.
      *
-     * @param current the id that it must have now; null for none
-     * @return false if it has another id
+     * @param current the id that the catalogue is expected to have, or null if it should have none yet
+     * @return false if the catalogue has a different id
      */
     public boolean putId(String clusterId, @Nullable String current, String id, Set<String> replaces) {
         Item item = Item.of(ItemKeys.coordination(clusterId), CATALOGUE)
@@ -171,7 +177,7 @@ public final class CoordinationTable {
                         && find(clusterId).map(CoordinationState::repairLock).equals(Optional.of(next)));
     }
 
-    /** Replaces a broker's record, unless its counter is higher. */
+    /** Replaces a broker's record, unless the stored record has a higher counter. */
     public void put(String clusterId, BrokerRecord brokerRecord) {
         Item counted = Item.of(ItemKeys.coordination(clusterId), ItemKeys.broker(brokerRecord.brokerId()))
                 .with(COUNTER, brokerRecord.counter());
@@ -181,7 +187,6 @@ public final class CoordinationTable {
         table.changing("progress.put", about).transaction(put);
     }
 
-    /** Replaces a broker's registration. */
     public void put(String clusterId, int brokerId, BrokerRegistration registration) {
         Item key = Item.of(ItemKeys.coordination(clusterId), PRESENCE_PREFIX + ItemKeys.broker(brokerId));
         Item item = CoordinationItems.withRegistration(key, registration);

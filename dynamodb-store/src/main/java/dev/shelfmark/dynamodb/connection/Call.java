@@ -28,13 +28,13 @@ import software.amazon.awssdk.services.dynamodb.model.TransactWriteItemsRequest;
 import software.amazon.awssdk.services.dynamodb.model.WriteRequest;
 
 /**
- * One task on the table, such as a read or a commit. Its requests share a deadline. Every read is strongly consistent,
- * and every request reports the capacity that it consumed.
+ * One operation on the table, such as a read or a commit, which may consist of several requests with a common deadline.
+ * All reads are strongly consistent, and every request reports the capacity that it consumed.
  *
- * @param operation one of a small fixed set, for the listener
- * @param about what the task does, for messages, such as {@code commit to ...}
- * @param changes whether it may change something, so that a lost answer leaves the outcome unknown
- * @param deadline when it must have ended, retries included
+ * @param operation the name that the listener sees, from a small fixed set
+ * @param about a description for error messages, such as {@code commit to ...}
+ * @param changes whether the operation writes, in which case a lost answer leaves the outcome unknown
+ * @param deadline the time limit for all requests, including retries
  */
 public record Call(DynamoDbTable table, String operation, String about, boolean changes, Deadline deadline) {
 
@@ -59,7 +59,10 @@ public record Call(DynamoDbTable table, String operation, String about, boolean 
         return response.hasItem() ? Optional.of(new Item(response.item())) : Optional.empty();
     }
 
-    /** Returns the next page of a query, which may be empty even if more follow: the limit applies before the filter. */
+    /**
+     * Returns the next page of a query, which may be empty even if more pages follow, because DynamoDB applies the
+     * limit before the filter.
+     */
     public List<Item> page(Query query) {
         var request =
                 query.request().tableName(table.name()).consistentRead(true).returnConsumedCapacity(TOTAL);
@@ -69,7 +72,7 @@ public record Call(DynamoDbTable table, String operation, String about, boolean 
         return response.items().stream().map(Item::new).toList();
     }
 
-    /** Passes on every item that a query finds, page by page. */
+    /** Passes every item that a query finds to the consumer, reading one page at a time. */
     public void query(Query query, Consumer<Item> items) {
         do {
             page(query).forEach(items);
@@ -129,7 +132,10 @@ public record Call(DynamoDbTable table, String operation, String about, boolean 
         });
     }
 
-    /** Sends batches. {@code send} returns what was not processed for lack of throughput, which is sent again. */
+    /**
+     * Sends the elements in batches. {@code send} returns those that DynamoDB left unprocessed for lack of throughput,
+     * and they are sent again.
+     */
     private <T> void sendInBatches(List<T> all, int size, UnaryOperator<List<T>> send) {
         for (int from = 0; from < all.size(); from += size) {
             List<T> open = all.subList(from, Math.min(from + size, all.size()));
@@ -145,7 +151,7 @@ public record Call(DynamoDbTable table, String operation, String about, boolean 
         }
     }
 
-    /** A batch names one table only, but the response may call it by its name or by its ARN. */
+    /** Our batches involve only one table, but the response may identify that table by its name or by its ARN. */
     private static <T> List<T> flatten(Map<String, List<T>> byTable) {
         return byTable.values().stream().flatMap(List::stream).toList();
     }
@@ -154,14 +160,17 @@ public record Call(DynamoDbTable table, String operation, String about, boolean 
         return flatten(byTable).size();
     }
 
-    /** Sends a transaction, the only way in which brokers may write. Returns empty if it was applied. */
+    /**
+     * Sends a transaction, which is the only kind of write that the brokers' IAM policy allows. Returns empty on
+     * success.
+     */
     public Optional<ConditionFailedException> transaction(Write... writes) {
         return transaction(UUID.randomUUID().toString(), List.of(writes));
     }
 
     /**
-     * Sends a transaction, and again with the same client token if an answer is lost. DynamoDB applies it at most once
-     * within ten minutes, which is longer than the deadline of any call.
+     * Sends a transaction, and repeats it with the same client token if the answer is lost. The token makes the
+     * transaction idempotent for ten minutes, which is longer than the deadline of any call.
      */
     public Optional<ConditionFailedException> transaction(String token, List<Write> writes) {
         var actions = writes.stream().map(write -> write.action(table.name())).toList();

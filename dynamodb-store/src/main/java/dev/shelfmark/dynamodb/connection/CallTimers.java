@@ -8,14 +8,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * The timers of the SDK, made to preserve interrupts. When a call times out, the SDK interrupts its thread, and
- * afterwards clears the interrupt flag. This would also clear someone else's interrupt that arrived during a read from
- * a socket, because such a read does not react to interrupts. So the timer first notes whether the thread is already
- * interrupted.
+ * The executor that runs the SDK's timeouts, extended so that interrupts are not lost.
+ *
+ * <p>When a call times out, the SDK interrupts the calling thread and then clears the interrupt flag. However, a socket
+ * read ignores interrupts, so someone else may have interrupted the thread in the meantime, and that interrupt would be
+ * cleared too. Before a timeout fires, we therefore note whether the thread is already interrupted, and restore the
+ * flag after the call.
  */
 final class CallTimers extends ScheduledThreadPoolExecutor {
 
-    /** As many as the SDK uses by default; ending a call may take a moment. */
+    /** The SDK's default. One thread is not enough, because aborting a call can take a moment. */
     private static final int THREADS = 5;
 
     private final Set<Thread> interrupted = ConcurrentHashMap.newKeySet();
@@ -44,7 +46,7 @@ final class CallTimers extends ScheduledThreadPoolExecutor {
                 unit);
     }
 
-    /** Makes a call on this thread. If someone else interrupts it meanwhile, its interrupt flag is set afterwards. */
+    /** Runs a call on the current thread, and restores any interrupt from elsewhere that the SDK has cleared. */
     <T> T keepingInterrupts(Supplier<T> call) {
         Thread caller = Thread.currentThread();
         interrupted.remove(caller);

@@ -6,7 +6,9 @@ import java.util.Optional;
 import software.amazon.awssdk.services.dynamodb.model.CancellationReason;
 import software.amazon.awssdk.services.dynamodb.model.TransactionCanceledException;
 
-/** DynamoDB cancelled a transaction because the condition of at least one action failed. Actions count from 0. */
+/**
+ * DynamoDB cancelled a transaction because the condition of at least one action failed. Actions are numbered from 0.
+ */
 public final class ConditionFailedException extends RuntimeException {
 
     private final List<CancellationReason> reasons;
@@ -27,7 +29,7 @@ public final class ConditionFailedException extends RuntimeException {
         return conditionFailed(reasons.get(action));
     }
 
-    /** Returns the item for which the condition of a put failed, if there is one. */
+    /** Returns the stored item that failed the condition of a put, if there is such an item. */
     public Optional<Item> found(int action) {
         CancellationReason reason = reasons.get(action);
         return failed(action) && reason.hasItem() ? Optional.of(new Item(reason.item())) : Optional.empty();

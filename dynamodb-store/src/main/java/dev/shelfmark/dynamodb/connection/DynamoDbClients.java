@@ -24,8 +24,9 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClientBuilder;
 
 /**
- * The SDK's client, and what must be closed with it. The client itself never retries. {@link DynamoDbTable} does,
- * because only that class knows whether an earlier attempt may have been applied.
+ * Creates the SDK's client, and owns the resources that must be closed with it. The client's own retries are turned
+ * off. {@link DynamoDbTable} retries instead, because it needs to know whether an earlier attempt may have been
+ * applied.
  *
  * <p>Apache's HTTP client is the smallest one that limits its pool and the wait for a connection. The smaller
  * alternative uses the JDK's HttpURLConnection, which keeps five idle connections per host for any number of threads,
@@ -33,7 +34,9 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClientBuilder;
  */
 public final class DynamoDbClients implements AutoCloseable {
 
-    /** Longer than the interval at which brokers poll, and shorter than DynamoDB keeps an idle connection. */
+    /**
+     * Longer than the brokers' poll interval, but shorter than the time after which DynamoDB closes an idle connection.
+     */
     private static final Duration IDLE = Duration.ofSeconds(45);
 
     private static final int NAME_LENGTH = 50;
@@ -90,7 +93,10 @@ public final class DynamoDbClients implements AutoCloseable {
         return Optional.ofNullable(calledAddress.last);
     }
 
-    /** The SDK chooses the address, from the region, the credentials' account, or variables such as AWS_ENDPOINT_URL. */
+    /**
+     * Records the address for error messages. We cannot compute it, because the SDK derives it from the region, the
+     * account of the credentials, and variables such as AWS_ENDPOINT_URL.
+     */
     private static final class CalledAddress implements ExecutionInterceptor {
         private volatile @Nullable String last;
 
@@ -106,7 +112,7 @@ public final class DynamoDbClients implements AutoCloseable {
         return timers.keepingInterrupts(() -> SDK.call(() -> call.apply(client)));
     }
 
-    /** Returns the name as role sessions and user agents allow it. */
+    /** Converts the name to a form that is valid both as a role session name and in a user agent. */
     private static String printable(String applicationName) {
         String printable = applicationName.replaceAll("[^A-Za-z0-9=,.@-]", "-");
         return printable.length() < 2 ? "shelfmark" : printable.substring(0, Math.min(printable.length(), NAME_LENGTH));
@@ -117,7 +123,7 @@ public final class DynamoDbClients implements AutoCloseable {
         client.close();
         credentials.close();
         http.close();
-        // Not shutdownNow(): calls under way still need their timeouts.
+        // Calls in progress still need their timeouts, so shutdownNow() would be wrong here.
         timers.shutdown();
     }
 }

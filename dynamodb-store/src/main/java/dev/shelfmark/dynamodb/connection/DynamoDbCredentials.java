@@ -28,10 +28,15 @@ import software.amazon.awssdk.services.sts.auth.StsAssumeRoleCredentialsProvider
 import software.amazon.awssdk.services.sts.auth.StsWebIdentityTokenFileCredentialsProvider;
 import software.amazon.awssdk.utils.SdkAutoCloseable;
 
-/** The credentials that the settings choose, and what must be closed with them. Requests them on first use. */
+/**
+ * Provides AWS credentials from the source that the settings select. They are first requested when a call needs them.
+ */
 final class DynamoDbCredentials implements AwsCredentialsProvider, AutoCloseable {
 
-    /** There are no credentials, so nothing was sent. After other client-side failures, that is not certain. */
+    /**
+     * No credentials could be obtained. Unlike other failures in the client, this one proves that the request was not
+     * sent.
+     */
     static final class Missing extends SdkClientException {
         Missing(RuntimeException cause) {
             super(SdkClientException.builder().message("no credentials").cause(cause));
@@ -63,7 +68,10 @@ final class DynamoDbCredentials implements AwsCredentialsProvider, AutoCloseable
                 .build());
     }
 
-    /** A client that the SDK creates itself would search for an HTTP client, and would have no time limit of ours. */
+    /**
+     * We build the STS client ourselves, because the SDK's default would search the class path for an HTTP client and
+     * ignore our timeouts.
+     */
     private StsClient sts(AwsCredentialsProvider login) {
         return closing(StsClient.builder()
                 .region(Region.of(config.region()))

@@ -19,7 +19,7 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
-/** The settings {@code dynamodb.*}: their definitions, and their values with the right types. */
+/** Defines and validates the {@code dynamodb.*} settings, and gives typed access to their values. */
 public final class DynamoDbStoreConfig {
 
     public static final String REGION = "dynamodb.region";
@@ -108,12 +108,10 @@ public final class DynamoDbStoreConfig {
         requireApart(ACCESS_KEY_ID, WEB_IDENTITY_TOKEN_FILE);
     }
 
-    /** Returns the AWS region of the table. */
     public String region() {
         return (String) value(REGION);
     }
 
-    /** Returns the value of {@code dynamodb.table}. */
     public String table() {
         return (String) value(TABLE);
     }
@@ -137,19 +135,21 @@ public final class DynamoDbStoreConfig {
         });
     }
 
-    /** Omits the value, which may contain a secret. */
+    /** The message leaves out the URL, because it may contain a secret. */
     private static ConfigException badEndpoint(String why) {
         return new ConfigException("Invalid value for configuration " + ENDPOINT + ": " + why);
     }
 
-    /** Checked here because the SDK makes a host name of any text, and then each request fails. */
+    /**
+     * The SDK would turn any string into a host name, so a mistyped region would only show when every request fails.
+     */
     private static void checkRegion(String name, @Nullable Object region) {
         if (region != null && !REGION_CODE.matcher((String) region).matches()) {
             throw new ConfigException(name, region, "must be the code of a region, such as eu-central-1");
         }
     }
 
-    /** Returns a text or a secret; empty if it is blank. */
+    /** Returns the value of a string or password setting, or empty if it is blank. */
     Optional<String> text(String name) {
         String text = value(name) instanceof Password secret ? secret.value() : (String) value(name);
         return text.isBlank() ? Optional.empty() : Optional.of(text);
@@ -160,7 +160,6 @@ public final class DynamoDbStoreConfig {
         return Duration.ofMillis((Integer) value(name));
     }
 
-    /** Returns how many connections the store holds at most. */
     public int maxConnections() {
         return number(MAX_CONNECTIONS);
     }

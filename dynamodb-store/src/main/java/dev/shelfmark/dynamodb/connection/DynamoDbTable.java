@@ -24,15 +24,17 @@ import software.amazon.awssdk.services.dynamodb.model.TransactionCanceledExcepti
 import software.amazon.awssdk.utils.builder.SdkBuilder;
 
 /**
- * The table and the client that reaches it. Sends the requests of {@link Call}s: retries those that may succeed later,
- * within limits and with growing, jittered pauses, and translates other failures into
- * {@link StoreException}s.
+ * The connection to the table, through which every {@link Call} sends its requests. Transient failures are retried with
+ * exponential backoff and jitter, up to a limit, and all other failures are translated into {@link StoreException}s.
  */
 public final class DynamoDbTable implements AutoCloseable {
 
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(40), Duration.ofSeconds(1));
 
-    /** The longest pause, plus time for the next response. A retry cut short would look like a network failure. */
+    /**
+     * The longest pause, plus time for the next response. With less time left, the deadline would abort the retry,
+     * which looks like a network failure.
+     */
     private static final Duration ANOTHER_ATTEMPT = BACKOFF.longest().plusMillis(500);
 
     final StoreListener listener;
@@ -51,7 +53,6 @@ public final class DynamoDbTable implements AutoCloseable {
         this.clients = DynamoDbClients.of(config, context.applicationName(), interceptors);
     }
 
-    /** Returns the store's settings. */
     public DynamoDbStoreConfig config() {
         return config;
     }
@@ -61,28 +62,28 @@ public final class DynamoDbTable implements AutoCloseable {
         return config.table();
     }
 
-    /** Starts the time limit that a setting defines. */
+    /** Returns a deadline that starts now, and lasts as long as the given setting says. */
     public Deadline deadline(String setting) {
         return Deadline.in(config.duration(setting));
     }
 
-    /** Describes a read, and starts its time limit. */
+    /** Begins a read with the default time limit. */
     public Call reading(String operation, String about) {
         return reading(operation, about, deadline(DynamoDbStoreConfig.CALL_TIMEOUT));
     }
 
-    /** Describes a read that shares the deadline of a larger task. */
+    /** Begins a read that shares the deadline of a larger operation. */
     public Call reading(String operation, String about, Deadline deadline) {
         return new Call(this, operation, about, false, deadline);
     }
 
-    /** Describes a change, and starts its time limit. */
+    /** Begins a write with the default time limit. */
     public Call changing(String operation, String about) {
         return new Call(this, operation, about, true, deadline(DynamoDbStoreConfig.CALL_TIMEOUT));
     }
 
     /**
-     * Sends a request until it is answered.
+     * Sends a request, and retries transient failures within the call's limits.
      *
      * @param rows counts the items that were read or written, for the listener
      * @throws ConditionFailedException if it is a transaction, and one of its conditions failed
@@ -127,7 +128,7 @@ public final class DynamoDbTable implements AutoCloseable {
             clockOffset =
                     Duration.between(Instant.now(), DateTimeFormatter.RFC_1123_DATE_TIME.parse(date, Instant::from));
         } catch (DateTimeParseException e) {
-            // A proxy's odd header must not fail a request that has succeeded. This machine's clock counts then.
+            // A malformed header from a proxy must not fail a successful request, so fall back on this machine's clock.
             clockOffset = Duration.ZERO;
         }
     }
@@ -145,9 +146,9 @@ public final class DynamoDbTable implements AutoCloseable {
     }
 
     /**
-     * Whether a call may keep waiting for a busy table after its last regular attempt. A broker's call may not: the
-     * plugin repeats the call, and needs the thread meanwhile. A command's call is not repeated, so it uses its whole
-     * time limit.
+     * Whether a call may keep retrying a busy table after its last regular attempt. A broker gives up, because the
+     * plugin will repeat the call and needs the thread in the meantime. The command has no second chance, so it uses
+     * its whole time limit.
      */
     private boolean mayKeepWaiting(Deadline deadline) {
         return !isBroker && deadline.nanosLeft() > ANOTHER_ATTEMPT.toNanos();
@@ -159,7 +160,7 @@ public final class DynamoDbTable implements AutoCloseable {
         return clients.call(client -> api.apply(client, request.build()));
     }
 
-    /** Throws if the store is closed. For calls that send no request. */
+    /** Throws if the store is closed. Methods that send no request use this, so that they fail like all others. */
     public void ensureOpen(String about) {
         if (closed.getCount() == 0) {
             throw new StoreException.Unavailable(about + ": the store is closed", null);
@@ -186,12 +187,18 @@ public final class DynamoDbTable implements AutoCloseable {
                 : new StoreException.Unavailable(message, null);
     }
 
-    /** Returns a failure that says what is wrong with the table, in a sentence that begins with its name. */
+    /**
+     * Creates an exception about the table's schema. {@code what} continues a sentence that begins with the table's
+     * name.
+     */
     public StoreException mismatch(String what) {
         return new StoreException.SchemaMismatch("DynamoDB table " + name() + " " + what, null);
     }
 
-    /** A missing table causes the same error as one that is still being created, so this asks for its status. */
+    /**
+     * DynamoDB reports a missing table and one that is still being created with the same error, so we look up the
+     * table's status.
+     */
     StoreException notFound(Call call, Throwable cause) {
         try {
             var found = sendOnce(call, DescribeTableRequest.builder().tableName(name()), DynamoDbClient::describeTable);

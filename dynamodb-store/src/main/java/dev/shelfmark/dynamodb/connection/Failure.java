@@ -28,18 +28,18 @@ import software.amazon.awssdk.services.dynamodb.model.TransactionConflictExcepti
 import software.amazon.awssdk.services.dynamodb.model.TransactionInProgressException;
 
 /**
- * What a failed attempt means. The only place that knows DynamoDB's error codes; it never interprets the text of a
- * message.
+ * Classifies a failed request. This is the only class that knows DynamoDB's error codes, and it never relies on the
+ * text of a message.
  *
- * @param kind what to do about it
+ * @param kind the category, which decides whether the request is retried
  * @param code DynamoDB's error code, or the kind of failure on the client's side
  */
 record Failure(Kind kind, String code) {
 
     enum Kind {
-        /** Throttled, or in conflict with another transaction: nothing was applied. */
+        /** Throttled, or in conflict with another transaction. Nothing was applied. */
         BUSY,
-        /** The table was just created or changed, and does not take this request yet: nothing was applied. */
+        /** The table was just created or changed, and cannot accept this request yet. Nothing was applied. */
         NOT_READY,
         /** The request never reached DynamoDB. */
         NOT_SENT,
@@ -53,7 +53,7 @@ record Failure(Kind kind, String code) {
         NO_TABLE,
         /** DynamoDB will never accept this request. */
         INVALID,
-        /** The endpoint does not know an operation that DynamoDB has. */
+        /** The endpoint, usually an emulator, does not implement this operation. */
         NOT_OFFERED,
         /** The thread was interrupted while it waited for the answer. */
         INTERRUPTED
@@ -97,7 +97,7 @@ record Failure(Kind kind, String code) {
         return endsByItself() || kind == Kind.NOT_SENT || kind == Kind.UNCLEAR || kind == Kind.CLOCK;
     }
 
-    /** Whether DynamoDB is healthy, and only asks for a later retry. */
+    /** Whether DynamoDB is healthy, and merely asks us to retry later. */
     boolean endsByItself() {
         return kind == Kind.BUSY || kind == Kind.NOT_READY;
     }
@@ -176,7 +176,7 @@ record Failure(Kind kind, String code) {
         if (refused instanceof ItemCollectionSizeLimitExceededException || code.equals("ValidationException")) {
             return new Failure(Kind.INVALID, code);
         }
-        // All others are internal errors of DynamoDB.
+        // We treat any other code as an internal error of DynamoDB.
         return new Failure(code.equals("UnknownOperationException") ? Kind.NOT_OFFERED : Kind.UNCLEAR, code);
     }
 
@@ -196,7 +196,9 @@ record Failure(Kind kind, String code) {
         return new Failure(Kind.BUSY, code);
     }
 
-    /** Without credentials, nothing was sent. Whether someone must act depends on why there are none. */
+    /**
+     * The request was not sent. It is worth retrying if the source of the credentials was merely busy or unreachable.
+     */
     private static Failure ofCredentials(DynamoDbCredentials.Missing credentials) {
         SdkServiceException refused = Causes.first(credentials, SdkServiceException.class);
         if (refused instanceof AwsServiceException aws && isClockSkew(aws)) {
@@ -230,7 +232,8 @@ record Failure(Kind kind, String code) {
             case NO_TABLE -> call.table().notFound(call, cause);
             case NOT_OFFERED -> new StoreException.Unsupported(message, cause);
             case CLOCK, DENIED -> new StoreException.AccessDenied(message, cause);
-            // Reads are always valid for a table with Shelfmark's layout.
+            // Our reads are valid for any table with Shelfmark's layout, so a rejected read means that the layout is
+            // wrong.
             case INVALID ->
                 call.changes()
                         ? new StoreException.Unsupported(message, cause)
@@ -265,7 +268,7 @@ record Failure(Kind kind, String code) {
         if (code.startsWith("AccessDenied")) {
             return ": " + serviceMessage(cause) + "; compare the IAM policy with docs/guides/dynamodb.md#permissions";
         }
-        // Other answers are not quoted, because one about a wrong signature contains the request's session token.
+        // We do not quote other responses, because the one about a wrong signature contains the session token.
         boolean blamesCredentials = code.equals(NO_CREDENTIALS) || (DENIALS.contains(code) && !code.startsWith("KMS"));
         return blamesCredentials ? "; check the credentials under dynamodb.credentials.*" : "";
     }
@@ -277,7 +280,9 @@ record Failure(Kind kind, String code) {
                 : Objects.requireNonNullElse(refused.awsErrorDetails().errorMessage(), "no reason was given");
     }
 
-    /** With credentials that name an account, the SDK calls another host than the region's usual one. */
+    /**
+     * If the credentials include an account id, the SDK calls an account-specific host, which a firewall may not allow.
+     */
     private String accountEndpointAdvice(Call call) {
         return kind == Kind.NOT_SENT && call.table().withAddress().contains(".ddb.")
                 ? "; this is the account's own endpoint: allow it in DNS and firewalls, or set the environment variable"

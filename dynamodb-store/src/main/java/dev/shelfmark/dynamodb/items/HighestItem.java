@@ -7,10 +7,12 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Highest offsets by leader epoch, in one item for every 64 epochs. Such an item usually stays below the 1 KB that
- * DynamoDB bills at least. If a commit raises epochs in more items than fit into its transaction, it writes them to one
- * item of its own. Readers take the highest value that they find for an epoch. So a
- * {@linkplain PartitionSummary#WITHDRAWN withdrawal} has no effect on an epoch that is in several items.
+ * Stores a partition's highest offsets, in one item for every 64 leader epochs. Such an item usually stays below 1 KB,
+ * which is the smallest size that DynamoDB bills for.
+ *
+ * <p>A commit may raise epochs in more items than fit into its transaction. It then writes all of them to one extra
+ * item, and readers take the highest value that they find for each epoch. As a consequence, a
+ * {@linkplain PartitionSummary#WITHDRAWN withdrawal} has no effect on an epoch that appears in several items.
  *
  * <pre>
  * pk        "partition#lkc-1/AAAAAAAAAAAAAAAAAAAAAQ-7"
@@ -26,14 +28,13 @@ public final class HighestItem {
 
     private HighestItem() {}
 
-    /** Returns whether the item holds highest offsets. */
     public static boolean is(Item item) {
         return item.sortKey().startsWith(ItemKeys.HIGHEST_PREFIX);
     }
 
     /**
-     * Groups the raised epochs by the sort key of the item to write. If there are more than {@code maxActions}, returns
-     * a single group instead.
+     * Groups the raised epochs by the sort key of the item to write. If that would make more than {@code maxActions}
+     * groups, returns a single group instead.
      */
     public static Map<String, NavigableMap<Integer, Long>> group(
             NavigableMap<Integer, Long> raised, long version, int maxActions) {

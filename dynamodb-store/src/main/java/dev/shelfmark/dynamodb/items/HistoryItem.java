@@ -12,9 +12,9 @@ import java.util.List;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /**
- * The changes of one commit, in one item: DynamoDB bills by the KB, which holds about six of them. The item has another
- * partition key than the partition's other items, so it does not count towards their 10 GB or their throughput. It is
- * in no index.
+ * The history of one commit. All its changes share an item, because DynamoDB bills by the KB, and about six changes fit
+ * into one KB. History items have their own partition key and are in no index, so they count towards neither the 10 GB
+ * limit nor the throughput of the partition's other items.
  *
  * <pre>
  * pk            "history#lkc-1/AAAAAAAAAAAAAAAAAAAAAQ-7"

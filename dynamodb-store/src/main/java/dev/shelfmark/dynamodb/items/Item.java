@@ -16,17 +16,17 @@ import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /**
- * An item of the table. Reading a missing attribute, or one of another type, throws {@link StoreException.Corrupt} with
- * a message that names it.
+ * A typed view of an item's attributes. If an attribute is missing or has the wrong type, the getters throw
+ * {@link StoreException.Corrupt} with the attribute's name.
  */
 public record Item(Map<String, AttributeValue> attributes) {
 
-    /** Begins an item to write. */
+    /** Creates an item that has only its key so far. */
     public static Item of(String pk, String sk) {
         return new Item(new HashMap<>(ItemKeys.of(pk, sk)));
     }
 
-    /** Begins a map that is the value of another item's attribute. */
+    /** Creates an empty map, to be used as an attribute of another item. */
     public static Item nested() {
         return new Item(new HashMap<>());
     }
@@ -39,7 +39,10 @@ public record Item(Map<String, AttributeValue> attributes) {
         return this;
     }
 
-    /** Converts a text, a number, a boolean, bytes, a constant (by its name), a nested item, or a collection of these. */
+    /**
+     * Converts a string, a number, a boolean, a byte array, an enum constant (by name), a nested item, or a collection
+     * of these.
+     */
     static AttributeValue value(Object value) {
         if (value instanceof String text) {
             return AttributeValue.fromS(text);
@@ -59,7 +62,9 @@ public record Item(Map<String, AttributeValue> attributes) {
         return (AttributeValue) value;
     }
 
-    /** Returns the size in bytes by DynamoDB's rules, for an item of texts, numbers, booleans, bytes and maps. */
+    /**
+     * Returns the size in bytes by DynamoDB's rules, for an item made of strings, numbers, booleans, bytes and maps.
+     */
     long size() {
         return size(attributes);
     }
@@ -73,7 +78,7 @@ public record Item(Map<String, AttributeValue> attributes) {
     private static long size(AttributeValue value) {
         return switch (value.type()) {
             case S -> utf8Length(value.s());
-            // A byte for two digits, and one more.
+            // One byte for every two digits, plus one.
             case N -> (value.n().length() + 1) / 2 + 1;
             case B -> value.b().asByteBuffer().remaining();
             case BOOL -> 1;
@@ -87,22 +92,18 @@ public record Item(Map<String, AttributeValue> attributes) {
         return text.getBytes(StandardCharsets.UTF_8).length;
     }
 
-    /** Returns the item's key within its partition key. */
     public String sortKey() {
         return text(ItemKeys.SK);
     }
 
-    /** Returns whether the item has the attribute. */
     public boolean has(String name) {
         return attributes.containsKey(name);
     }
 
-    /** Returns a string attribute. A missing one or another type is reported as corrupt. */
     public String text(String name) {
         return typed(name, attribute(name).s(), "text");
     }
 
-    /** Returns a number attribute. A missing one or another type is reported as corrupt. */
     public long number(String name) {
         return number(name, attribute(name).n());
     }
@@ -116,7 +117,6 @@ public record Item(Map<String, AttributeValue> attributes) {
         return (int) number;
     }
 
-    /** Returns a boolean attribute. */
     public boolean flag(String name) {
         return typed(name, attribute(name).bool(), "a boolean");
     }
@@ -132,7 +132,10 @@ public record Item(Map<String, AttributeValue> attributes) {
         return typed(name, attribute(name).hasM() ? attribute(name).m() : null, "a map");
     }
 
-    /** Returns a map as an item. It gets this item's key, for its error messages. */
+    /**
+     * Returns a map attribute as an item. The result inherits this item's key, so that its error messages can say where
+     * it is.
+     */
     public Item item(String name) {
         Item inner = of(text(ItemKeys.PK), sortKey());
         inner.attributes.putAll(map(name));
@@ -161,7 +164,7 @@ public record Item(Map<String, AttributeValue> attributes) {
         return value;
     }
 
-    /** Returns the constant with the name in an attribute. Throws if this build does not know it. */
+    /** Returns the enum constant that an attribute names, and throws if this build does not know the name. */
     public <E extends Enum<E>> E constant(String name, Class<E> type) {
         try {
             return Enum.valueOf(type, text(name));
@@ -186,7 +189,7 @@ public record Item(Map<String, AttributeValue> attributes) {
                 cause);
     }
 
-    /** Makes a record from this item, and reports values that the record refuses as corrupt. */
+    /** Runs a parser on this item. If a constructor rejects the values, the item is reported as corrupt. */
     public <T> T parse(Supplier<T> parser) {
         try {
             return parser.get();

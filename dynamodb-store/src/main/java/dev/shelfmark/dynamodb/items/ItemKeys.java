@@ -44,9 +44,9 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
  * }</pre>
  *
  * <p>A partition's items, except its history, share one partition key, because only local indexes can be read
- * consistently. DynamoDB limits such a collection to 10 GB. {@code HEAD} and {@code HIGHEST#} sort before
+ * consistently. DynamoDB limits such an item collection to 10 GB. {@code HEAD} and {@code HIGHEST#} sort before
  * {@code SEGMENT#}, so one short query reads both. A partition key begins with a kind and {@code #}, and ends with the
- * topic id and the partition. So no cluster id, whatever its characters, leads to the items of another cluster.
+ * topic id and the partition. The keys of two clusters therefore cannot collide, whatever characters their ids contain.
  */
 public final class ItemKeys {
 
@@ -79,7 +79,7 @@ public final class ItemKeys {
 
     public static final String SHELFMARK = "shelfmark";
     public static final String SCHEMA = "schema";
-    /** Has no item. A broker tests its permission to write here. */
+    /** The partition key on which a broker tests its permission to write. No item is ever stored under it. */
     public static final String PROBE = "probe";
 
     public static final String CLUSTERS = "clusters";
@@ -87,12 +87,15 @@ public final class ItemKeys {
     public static final String CHECKPOINT_PREFIX = "CHECKPOINT#";
     public static final String SUMMARY = "HEAD";
     static final String HIGHEST_PREFIX = "HIGHEST#";
-    /** Contains no epoch. It sorts among the highest offsets, so that every read of them or of the changes finds it. */
+    /**
+     * The item that records when an import last removed records. It sorts among the highest offsets, so that every read
+     * of these offsets or of the changes finds it.
+     */
     public static final String REMOVED = HIGHEST_PREFIX + "removed";
 
     public static final String SEGMENT_PREFIX = "SEGMENT#";
 
-    /** The patterns of the partition keys under which brokers write. Only the owner writes under any other. */
+    /** The patterns of the partition keys under which brokers write. All other keys are reserved for the owner. */
     public static final List<String> WRITTEN_BY_BROKERS =
             List.of("brokers#*", "history#*", "partition#*", PROBE, "progress#*", "registry#*");
 
@@ -129,7 +132,7 @@ public final class ItemKeys {
         return "history#" + key;
     }
 
-    /** Returns a version as text that sorts like the number. */
+    /** Formats a version so that the strings sort in numeric order. */
     public static String changed(long version) {
         return ZeroPadded.of(version, ZeroPadded.LONG);
     }
@@ -160,9 +163,9 @@ public final class ItemKeys {
     }
 
     /**
-     * Returns the partition that a text from {@link #registered(PartitionKey)} names.
+     * Parses a sort key that {@link #registered(PartitionKey)} has produced.
      *
-     * @throws IllegalArgumentException if the text names no partition
+     * @throws IllegalArgumentException if the string is not such a key
      */
     public static PartitionKey registered(String clusterId, String registered) {
         int dash = registered.length() - ZeroPadded.INT - 1;
@@ -190,12 +193,11 @@ public final class ItemKeys {
         return "PROGRESS#" + source + "#";
     }
 
-    /** The prefix of a source's progress that was loaded while its checkpoint was at this offset. */
+    /** Returns the prefix for the progress that was saved while the source's checkpoint was at the given offset. */
     public static String progress(int source, long checkpoint) {
         return progress(source) + offset(checkpoint) + "#";
     }
 
-    /** Returns a segment's sort key. */
     public static String segment(UUID segmentId) {
         return SEGMENT_PREFIX + TextualId.of(segmentId);
     }
@@ -210,12 +212,11 @@ public final class ItemKeys {
         return HIGHEST_PREFIX + "at-" + version;
     }
 
-    /** Returns a segment's place in the order of {@link Selection.WithTxnIndex}, as text that sorts in this order. */
+    /** Returns a segment's position, which is a string that sorts in the order of {@link Selection.WithTxnIndex}. */
     public static String position(SegmentRecord segment) {
         return position(segment.startOffset(), segment.segmentId());
     }
 
-    /** Returns the position of a segment with this start offset and id. */
     public static String position(long startOffset, UUID segmentId) {
         HexFormat hex = HexFormat.of();
         return offset(startOffset) + "#" + hex.toHexDigits(segmentId.getMostSignificantBits())

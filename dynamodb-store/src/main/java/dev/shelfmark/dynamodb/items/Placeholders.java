@@ -16,7 +16,10 @@ final class Placeholders {
     final Map<String, String> names = new HashMap<>();
     final Map<String, AttributeValue> values = new HashMap<>();
 
-    /** Returns an expression in DynamoDB's syntax. In the text, {@code #name} is an attribute and {@code ?} a value. */
+    /**
+     * Converts an expression to DynamoDB's syntax. In the input, {@code #name} stands for an attribute and {@code ?}
+     * for the next argument.
+     */
     String expression(String text, Object... arguments) {
         Iterator<Object> next = List.of(arguments).iterator();
         return NAME_OR_VALUE

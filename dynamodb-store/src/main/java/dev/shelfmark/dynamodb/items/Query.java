@@ -6,8 +6,8 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.QueryRequest;
 
 /**
- * A query of one partition key, and how far it has been read. In conditions, {@code #name} is an attribute and {@code ?}
- * a value.
+ * A query on one partition key, which also remembers where its next page begins. In conditions, {@code #name} stands
+ * for an attribute and {@code ?} for a value.
  */
 public final class Query {
 
@@ -43,7 +43,7 @@ public final class Query {
         return this;
     }
 
-    /** Sets the key after which the next page begins; empty for none. */
+    /** Sets the key after which the next page begins. With an empty map, the query starts from the beginning. */
     public Query after(Map<String, AttributeValue> key) {
         last = key;
         return this;

@@ -53,12 +53,11 @@ public final class SegmentItem {
     /** DynamoDB's limit on an item together with its entries in all local indexes. */
     private static final long MAX_BYTES = 400 * 1024;
 
-    /** What an index entry takes besides its attributes, and the keys of the indexes that a segment enters later. */
+    /** Allows for the overhead of an index entry, and for the index keys that a segment gains when it is finished. */
     private static final long ALLOWANCE_BYTES = 300;
 
     private SegmentItem() {}
 
-    /** Returns whether the item is a segment's. */
     public static boolean is(Item item) {
         return item.sortKey().startsWith(ItemKeys.SEGMENT_PREFIX);
     }
@@ -96,8 +95,8 @@ public final class SegmentItem {
     }
 
     /**
-     * A finished segment is in more indexes than one that is being copied. So the size is checked for the finished
-     * state from the start: if only the last update were refused, Kafka would upload the segment again and again.
+     * Checks from the start that the segment will still fit once it is finished, when it appears in more indexes. If
+     * only the final update were rejected, Kafka would upload the segment again and again.
      */
     private static void requireRoomWhenFinished(Item item, SegmentRecord segment) {
         int indexes = ItemKeys.Index.values().length - (segment.txnIndexEmpty() ? 1 : 0);

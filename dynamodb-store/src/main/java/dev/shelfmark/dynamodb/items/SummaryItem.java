@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * The item of a partition's summary, with the <em>extent</em> of the commit that wrote it: which items, and how many, that
- * commit changed. DynamoDB shows the items of a transaction one by one while it is being applied. The extent lets a
+ * The item of a partition's summary, with the <em>extent</em> of the commit that wrote it: which items, and how many,
+ * that commit changed. While a transaction is being applied, its items become visible one by one. The extent lets a
  * reader that sees this summary check whether it also sees the rest of the commit.
  *
  * <pre>
@@ -35,7 +35,7 @@ import java.util.UUID;
  *
  * @param summary the summary without its highest offsets, which are stored in items of their own
  * @param lastCommit the id of the commit that wrote this summary
- * @param from the version that the commit was decided on
+ * @param from the version on which the commit was based
  * @param live how many live segments the commit wrote
  * @param highest how many items of highest offsets the commit wrote, including the mark of removed records
  * @param deleted the segments that the commit deleted or removed
@@ -113,7 +113,7 @@ public record SummaryItem(
                 item.bytes(DELETED).map(bytes -> split(item, bytes)).orElse(Set.of()));
     }
 
-    /** Returns this summary as if its commit had written nothing else. */
+    /** Returns this summary without its extent, so that a reader has nothing to check. */
     public SummaryItem withoutExtent() {
         return new SummaryItem(summary, lastCommit, version(), 0, 0, Set.of());
     }

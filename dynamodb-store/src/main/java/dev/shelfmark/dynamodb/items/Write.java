@@ -43,7 +43,6 @@ public final class Write {
         return update;
     }
 
-    /** Returns an action that deletes the item with this key. */
     public static Write delete(Item key) {
         return new Write(Kind.DELETE, key);
     }
@@ -53,7 +52,7 @@ public final class Write {
         return new Write(Kind.CHECK, key);
     }
 
-    /** Sets the condition, in which {@code #name} is an attribute and {@code ?} a value. */
+    /** Sets the condition, in which {@code #name} stands for an attribute and {@code ?} for a value. */
     public Write onlyIf(String text, Object... values) {
         condition = placeholders.expression(text, values);
         return this;

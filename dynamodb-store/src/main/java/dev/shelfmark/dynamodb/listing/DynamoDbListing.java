@@ -35,9 +35,9 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /**
- * Listings on DynamoDB, without a scan of the table. Partitions come from the registry, and their summaries are read in
- * batches. Live segments come from the index that sorts them, deleted ones from the partition's own items, with the
- * live ones filtered out.
+ * Lists the catalogue without scanning the table. Partitions come from the registry, and their summaries are read in
+ * batches. Live segments come from the sorted index. To find deleted segments, we read all of the partition's items and
+ * filter out the live ones.
  *
  * <p>Reads are strongly consistent, because a listing may lead someone to delete data. They cost twice as much as
  * eventually consistent reads: about a cent for a million segments.
@@ -48,8 +48,8 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 public final class DynamoDbListing implements CatalogueListing {
 
     /**
-     * A new partition's registry item and its summary are written in one transaction, and appear within
-     * milliseconds of each other. So a missing summary is read again.
+     * How often to look for a missing summary. A new partition's registry item and its summary are written in one
+     * transaction, but they can become visible a few milliseconds apart.
      */
     private static final int READS_OF_SUMMARIES = 4;
 
@@ -97,7 +97,7 @@ public final class DynamoDbListing implements CatalogueListing {
         Map<String, Item> summaries = summaryItems(call, keys);
         for (PartitionKey key : keys) {
             Item summary = summaries.get(ItemKeys.partition(key));
-            // A summary that was removed since the registry was read is not a lost one.
+            // If the registry item has gone too, the partition was just removed, and its summary is not lost.
             if (summary != null || call.get(registry, ItemKeys.registered(key)).isPresent()) {
                 listed.add(listedPartition(key, summary));
             }
@@ -105,7 +105,7 @@ public final class DynamoDbListing implements CatalogueListing {
         return new Page<>(listed, query.next(ItemKeys.SK));
     }
 
-    /** Returns the listed that exist, by their partition key. */
+    /** Returns the summaries that exist, by their partition key. */
     private Map<String, Item> summaryItems(Call call, List<PartitionKey> partitions) {
         Map<String, Item> summaries = new HashMap<>();
         int reads = 0;
@@ -143,8 +143,8 @@ public final class DynamoDbListing implements CatalogueListing {
             // A key cannot be empty, and every position begins with a digit, which sorts after a space.
             query.index(Index.LIVE).where("#position > ?", after == null ? " " : after);
         } else {
-            // Selects whatever the index of live segments lacks, so that a segment in any state is in one of the two
-            // listings.
+            // Select everything that is not in the index of live segments, so that each segment appears in one of the
+            // two listings, whatever its state.
             query.where("begins_with(sk, ?)", ItemKeys.SEGMENT_PREFIX).filter("attribute_not_exists(#position)");
         }
         List<Listed<SegmentRecord>> segments = new ArrayList<>();
@@ -179,8 +179,8 @@ public final class DynamoDbListing implements CatalogueListing {
     }
 
     /**
-     * Pages begin after a version, not after an item, because an item has all changes of one commit, and a page may end
-     * among them.
+     * The position of a page is a version rather than an item, because one item holds all changes of a commit, and a
+     * page may end in the middle of them.
      */
     @Override
     public Page<RecordedChange> history(PartitionKey key, @Nullable String after, int limit) {

@@ -13,7 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/** Reads several partitions at once, because a query of DynamoDB cannot span them. Idle threads end by themselves. */
+/**
+ * Reads several partitions in parallel, because a DynamoDB query covers only one partition key. Idle threads exit, so
+ * there is nothing to close.
+ */
 public final class ParallelReads {
 
     /** Half of the default number of connections. */
@@ -21,7 +24,7 @@ public final class ParallelReads {
 
     private final ThreadPoolExecutor pool;
 
-    /** Leaves at least half of the connections to lookups and commits. Starts no thread yet. */
+    /** Uses at most half of the connections, so that lookups and commits still get one. Threads start on demand. */
     public ParallelReads(DynamoDbStoreConfig config) {
         int threads = Math.max(1, Math.min(MAX_THREADS, config.maxConnections() / 2));
         pool = new ThreadPoolExecutor(
@@ -47,8 +50,8 @@ public final class ParallelReads {
     }
 
     /**
-     * Passes on each result as soon as it is there, in the order of the keys and on the calling thread. Throws the first
-     * failure.
+     * Passes the results to the consumer as they arrive, in the order of the keys and on the calling thread. Throws the
+     * first failure.
      *
      * @param read must have a time limit of its own
      */

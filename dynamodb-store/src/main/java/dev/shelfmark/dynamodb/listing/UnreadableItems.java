@@ -20,12 +20,11 @@ import java.util.TreeMap;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /**
- * Discards what cannot be read of a partition. A registered partition that is left without a summary gets an empty one,
- * which the repair then recounts.
+ * Deletes a partition's unreadable items. If that leaves a registered partition without a summary, the partition gets
+ * an empty one, which the repair then corrects by counting the segments.
  */
 public record UnreadableItems(DynamoDbTable table, PartitionKey key) {
 
-    /** Discards what cannot be read of the partition. */
     public void discard() {
         String partition = ItemKeys.partition(key);
         long newest = 1;
@@ -53,7 +52,7 @@ public record UnreadableItems(DynamoDbTable table, PartitionKey key) {
         }
     }
 
-    /** Parses an item as a broker would, and returns its version; 0 if brokers never read it. */
+    /** Parses an item as a broker would, and returns its version, or 0 for a kind of item that brokers do not read. */
     private static long version(Item item) {
         if (SegmentItem.is(item)) {
             return SegmentItem.parse(item).version();

@@ -30,8 +30,9 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * Bulk loading on DynamoDB. Every transaction begins with two actions: one renews the claim if its token is still
- * valid, the other checks that the cluster is in the state that the claim is for. Small loads share a transaction.
+ * Bulk loading on DynamoDB. Every transaction begins with two actions. The first renews the claim if our token is still
+ * the current one, and the second checks that the cluster is still in the expected state. Small loads share a
+ * transaction.
  *
  * <pre>
  * pk           "import#lkc-1"
@@ -53,7 +54,7 @@ public final class DynamoDbBulkLoader implements BulkLoader {
      */
     private static final int MAX_SEGMENTS = 90;
 
-    /** Of the 4 MB that a transaction may have, this leaves a quarter for the attributes of a fixed size. */
+    /** A transaction may have 4 MB. This limit leaves a quarter of that for the attributes with a fixed size. */
     private static final long MAX_BYTES = 3_000_000;
 
     private static final int OWN_ACTIONS = 2;
@@ -148,7 +149,7 @@ public final class DynamoDbBulkLoader implements BulkLoader {
 
         private final String commitId = UUID.randomUUID().toString();
         private final List<Write> actions = claimAndStateChecks();
-        /** By the number of the action that puts their summary. */
+        /** Keyed by the index of the action that writes the load's summary. */
         private final NavigableMap<Integer, PartitionLoad> loads = new TreeMap<>();
 
         private long bytes;
@@ -196,7 +197,7 @@ public final class DynamoDbBulkLoader implements BulkLoader {
         }
     }
 
-    /** Estimates the size of the attributes that have no fixed one, as for {@link #maxBytesPerLoad}. */
+    /** Estimates the size of the variable-length attributes, which is what {@link #maxBytesPerLoad} limits. */
     private static long variableBytes(PartitionCommit commit) {
         long bytes = (long) EPOCH_BYTES * commit.summary().storedOffsets().size();
         for (SegmentRecord segment : commit.segments()) {
@@ -231,7 +232,10 @@ public final class DynamoDbBulkLoader implements BulkLoader {
         return new ArrayList<>(List.of(renewal, ClusterTable.inState(clusterId, during)));
     }
 
-    /** Besides the {@link #claimAndStateChecks}, only summaries have conditions. */
+    /**
+     * If neither of the {@link #claimAndStateChecks} has failed, a summary's version did not match, since no other
+     * action has a condition.
+     */
     private static LoadResult reason(ConditionFailedException refusal) {
         if (refusal.failed(0)) {
             return LoadResult.CLAIM_LOST;

@@ -17,12 +17,14 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * How far sources and partitions were imported. A checkpoint discards the progress that it covers in one write, because
- * progress counts only beyond the checkpoint of its source. The items that no longer count are deleted before the next
- * checkpoint.
+ * Records how far an import has come, with a checkpoint for each partition of the metadata topic (a <em>source</em>),
+ * and a progress item for each tiered partition that is ahead of the checkpoint. Progress counts only if it is beyond
+ * the checkpoint, so one write of a checkpoint makes all earlier progress obsolete. The obsolete items are deleted
+ * before the next checkpoint.
  *
- * <p>The key of a partition's progress contains the checkpoint at which it was loaded. Nobody writes to the keys of
- * earlier checkpoints, so a loader that has lost its claim cannot delete what its successor has written.
+ * <p>The key of a progress item includes the checkpoint that was current when the item was written. Only the keys of
+ * earlier checkpoints are deleted, and these are never written again, so a loader that has lost its claim cannot delete
+ * its successor's progress.
  *
  * <pre>
  * pk  "import#lkc-1"   sk  "CHECKPOINT#3"
@@ -41,7 +43,7 @@ public final class ImportProgress {
 
     private final DynamoDbTable table;
     private final String clusterId;
-    /** By source, the next offset of its checkpoint, as far as it is known. */
+    /** Caches the next offset of each source's checkpoint. */
     private final Map<Integer, Long> checkpointOffsets = new HashMap<>();
 
     public ImportProgress(DynamoDbTable table, String clusterId) {
@@ -63,7 +65,7 @@ public final class ImportProgress {
     Map<PartitionKey, Long> progress(int source) {
         Map<PartitionKey, Long> progress = new HashMap<>();
         long checkpoint = checkpointOffset(source);
-        // In the order of their checkpoints, so the last load of a partition is what stays.
+        // The items sort by checkpoint, so a partition's latest load overwrites its earlier ones.
         query(ItemKeys.progress(source), ItemKeys.progress(source) + LAST, item -> {
             if (item.number(NEXT_OFFSET) > checkpoint) {
                 PartitionKey key = item.parse(() -> ItemKeys.registered(clusterId, lastKeyPart(item)));
@@ -79,7 +81,10 @@ public final class ImportProgress {
                 .with(NEXT_OFFSET, load.nextOffset()));
     }
 
-    /** Returns the write of a checkpoint. Whatever its outcome, the checkpoint is read again when it is next needed. */
+    /**
+     * Returns the action that writes a checkpoint. The action may fail, so we drop the cached offset and read it again
+     * later.
+     */
     Write put(int source, Checkpoint checkpoint) {
         checkpointOffsets.remove(source);
         Item item = item(ItemKeys.checkpoint(source)).with(SOURCE_ID, checkpoint.sourceId());
@@ -111,7 +116,6 @@ public final class ImportProgress {
                         .orElse(0L));
     }
 
-    /** Passes on the items whose sort keys are in a range, in their order. */
     private void query(String from, String to, Consumer<Item> items) {
         reading().query(new Query(ItemKeys.imports(clusterId)).where("sk BETWEEN ? AND ?", from, to), items);
     }

@@ -14,9 +14,11 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * Compares the index of changes with a summary that was read before it. They agree if the index shows everything that the
- * summary's commit wrote, and nothing of a later commit. The index must be read from the version on which that commit was
- * decided, or from an earlier version.
+ * Checks whether a commit is fully visible, by comparing the index of changes with a summary that was read just before.
+ *
+ * <p>For example, if the summary says that its commit wrote two live segments and one item of highest offsets, the
+ * index must show exactly those three items, and nothing from a later commit. The caller must read the index from the
+ * version on which the commit was based, or from an earlier one.
  */
 final class CommitVisibility {
 
@@ -24,7 +26,7 @@ final class CommitVisibility {
     private final Consumer<SegmentRecord> segments;
     private final NavigableMap<Integer, Long> raised = new TreeMap<>();
     private final Set<UUID> deleted = new HashSet<>();
-    /** By id, because an item that moves up in the index during the query may be found twice. */
+    /** A set rather than a count, because an item that moves up in the index during the query may be found twice. */
     private final Set<UUID> live = new HashSet<>();
 
     private final Set<String> highest = new HashSet<>();
@@ -62,7 +64,6 @@ final class CommitVisibility {
         }
     }
 
-    /** The version of the summary. */
     long version() {
         return summary.version();
     }

@@ -6,9 +6,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The versions that are known to be fully visible, because a read has shown it or because our own commit was
- * acknowledged. They stay fully visible, so a read at such a version need not check its last commit again, which saves
- * much after large commits. The number of partitions is limited; a partition that is dropped costs another check.
+ * An LRU cache of the partition versions that are known to be fully visible, either because a read has verified this or
+ * because DynamoDB has acknowledged our own commit. A read at such a version can skip the check of the last commit,
+ * which is expensive if that commit was large. An eviction only costs another check.
  */
 public final class FullyVisibleVersions {
 
@@ -28,7 +28,7 @@ public final class FullyVisibleVersions {
         versions.merge(key, version, Math::max);
     }
 
-    /** Returns the summary, without the extent of its commit if that is known to be fully visible. */
+    /** Returns the summary, and strips its extent if the commit is known to be fully visible. */
     synchronized SummaryItem withoutVisibleExtent(PartitionKey key, SummaryItem summary) {
         Long version = versions.get(key);
         return version != null && version == summary.version() ? summary.withoutExtent() : summary;

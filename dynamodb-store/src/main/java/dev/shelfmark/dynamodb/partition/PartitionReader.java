@@ -29,19 +29,18 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Reads a partition as it was at one version, although its items are read one after another.
+ * Reads a consistent snapshot of a partition, although DynamoDB returns its items one after another.
  *
- * <p>DynamoDB shows a transaction's items one by one while it is being applied: a reader may see the new summary and an
- * old segment, or the reverse. So a read counts only after {@link CommitVisibility} has shown that all of the last
- * commit is visible, and nothing of a later one. Earlier commits are always fully visible. Each commit is decided on a
- * read that was checked in this way, or on the acknowledgement of the previous commit, so only the last one can still
- * be in progress.
+ * <p>While a transaction is being applied, its items become visible one by one, so a reader may see the new summary
+ * with an old segment, or the reverse. We therefore accept a read only when {@link CommitVisibility} shows all of the
+ * last commit, and nothing of a later one. Only the last commit needs this check, because each commit is based on a
+ * read that was checked in the same way, or on the acknowledgement of the previous commit.
  *
  * <ul>
- *   <li>A read of all segments, or of the changes since a version, passes on what it finds, and then follows the
- *       changes until one version is fully visible. A segment only moves up in the index of changes, which is read
- *       upwards, so none is missed. If a record was passed on and then removed, it cannot be taken back, and the read
- *       fails.
+ *   <li>A read of all segments, or of the changes since a version, streams what it finds to the caller, and then
+ *       follows the changes until one version is fully visible. No change is missed, because a segment only moves up in
+ *       the index of changes, and we read that index upwards. However, a record cannot be taken back, so the read fails
+ *       if an import removes a record that the caller already has.
  *   <li>A small selection is read again if anything changed meanwhile.
  * </ul>
  */
@@ -67,7 +66,7 @@ public final class PartitionReader {
         this.deadline = deadline;
     }
 
-    /** Passes on the selected segments, and returns the partition's summary. */
+    /** Passes the selected segments to the consumer, and returns the partition's summary. */
     public PartitionSummary read(Selection selection, Consumer<SegmentRecord> segments) {
         if (selection instanceof Selection.ChangedSince changed) {
             return readChangedSince(changed.version(), segments);
@@ -137,8 +136,8 @@ public final class PartitionReader {
     }
 
     /**
-     * Reads a summary whose commit is fully visible. A later commit proves that too, so the read also succeeds on a
-     * partition that commits without a pause.
+     * Reads a summary whose commit is fully visible. The existence of a later commit also proves this, so the read
+     * succeeds even if the partition is written continuously.
      */
     private PartitionSummary fullyVisibleSummary() {
         SummaryAndHighest seen = readSummaryAndHighest();
@@ -163,7 +162,10 @@ public final class PartitionReader {
         throw stillBeingApplied();
     }
 
-    /** Passes segments on, and notes in {@code staleSegments} those whose deletion by the summary's commit was not visible yet. */
+    /**
+     * Wraps a consumer, and collects in {@code staleSegments} the segments that it receives although the last commit
+     * deleted them.
+     */
     private static Consumer<SegmentRecord> trackingDeleted(
             Set<UUID> deleted, Set<UUID> staleSegments, Consumer<SegmentRecord> segments) {
         return segment -> {
@@ -175,7 +177,7 @@ public final class PartitionReader {
     }
 
     /**
-     * Passes on changes until they show the partition at one version.
+     * Passes changes to the consumer until it has a consistent snapshot of the partition.
      *
      * @param staleSegments the segments that were passed on although the commit of {@code start} deleted them
      */
@@ -206,7 +208,7 @@ public final class PartitionReader {
         throw stillBeingApplied();
     }
 
-    /** Reads the summary and a small selection again until nothing changed in between. */
+    /** Reads the summary and a small selection, and repeats until no commit has come in between. */
     private PartitionSummary readSelection(
             Selection selection, Function<SummaryItem, List<Item>> select, Consumer<SegmentRecord> segments) {
         for (int reads = 0; reads < MAX_READS; reads++) {
@@ -232,8 +234,8 @@ public final class PartitionReader {
     }
 
     /**
-     * Whether a selection shows what the last commit wrote and removed. The selection was read before the commit was
-     * found to be fully visible, so part of the commit may have appeared in between.
+     * Whether a selection includes the effects of the last commit. We read the selection before we checked that the
+     * commit is fully visible, so part of the commit may have appeared only in between.
      */
     private static boolean reflects(
             Selection selection, List<SegmentRecord> selected, List<SegmentRecord> committed, Set<UUID> removed) {
@@ -314,10 +316,10 @@ public final class PartitionReader {
     }
 
     /**
-     * A summary and all highest offsets. They were read by one query, which does not mean at one version.
+     * A summary and all highest offsets. Although they come from one query, they may belong to different versions.
      *
      * @param summary the summary; {@link SummaryItem#NEW} if there is none
-     * @param highest the highest offsets by epoch, in a map that may be changed
+     * @param highest the highest offsets by epoch, in a mutable map
      * @param fullyVisible whether the highest offsets are those at the summary's version
      */
     private record SummaryAndHighest(SummaryItem summary, NavigableMap<Integer, Long> highest, boolean fullyVisible) {}
@@ -351,8 +353,8 @@ public final class PartitionReader {
     }
 
     /**
-     * Whether all of the last commit is visible. If a deletion is missing among the changes, the segment has either
-     * been purged, and does not exist, or its deletion is not visible yet, and it still exists.
+     * Whether all of the last commit is visible. If one of its deletions is missing from the changes, we look the
+     * segment up. If the segment is gone, it has been purged, and if it still exists, the deletion is not visible yet.
      */
     private boolean isFullyVisible(CommitVisibility changes) {
         Set<UUID> unseen = changes.unseenDeletions();

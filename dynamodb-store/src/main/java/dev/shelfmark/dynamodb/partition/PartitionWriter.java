@@ -29,9 +29,9 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Changes partitions, each commit in one transaction. Its first action puts the summary, on the condition that the
- * partition is at the expected version, which fences all other writers. New segments are put on the condition that they
- * have no record; the other actions need no condition.
+ * Writes each commit as one transaction. The first action puts the summary, on the condition that the partition still
+ * has the expected version, which fences all other writers. A new segment is put on the condition that it does not
+ * exist yet, and the other actions need no condition.
  */
 public final class PartitionWriter {
 
@@ -64,18 +64,19 @@ public final class PartitionWriter {
     }
 
     /**
-     * Whether an earlier attempt at a refused commit was applied. That happens if it got no answer, and the client token
-     * was not honoured. The summary for which the condition failed decides:
+     * Decides whether a rejected commit was in fact applied by an earlier attempt. This can happen if that attempt got
+     * no answer and DynamoDB did not honour the client token. We can tell from the stored summary, which comes with the
+     * rejection:
      *
      * <ul>
-     *   <li>It names this commit: the commit was applied.
-     *   <li>It is below this commit's version: no attempt was applied, and none will be, because the condition fails
-     *       from now on.
-     *   <li>It is at this commit's version or above it, and names another commit: that commit may have won against ours
-     *       or followed it, so this method throws {@link StoreException.OutcomeUnknown}.
+     *   <li>If the summary has this commit's id, the commit was applied.
+     *   <li>If the summary's version is lower than ours, no attempt was applied, and none can be, because the condition
+     *       will keep failing.
+     *   <li>Otherwise another commit has either beaten ours or followed it. We cannot tell which, so this method throws
+     *       {@link StoreException.OutcomeUnknown}.
      * </ul>
      *
-     * @param action the action that was to put the summary {@code next}
+     * @param action the index of the action that puts the summary {@code next}
      */
     public static boolean appliedBefore(
             ConditionFailedException refusal, int action, PartitionKey key, PartitionSummary next, String commitId) {
@@ -95,9 +96,9 @@ public final class PartitionWriter {
     }
 
     /**
-     * Returns the actions for one change.
+     * Returns the actions of one commit.
      *
-     * @param removed segments whose records are deleted at once; only an import has any
+     * @param removed segments whose records are deleted at once, which only an import does
      * @param commitId the id of the transaction
      * @param maxActions how many actions are possible. There must be room for the segments, the summary, the registry, the
      *     history and one item of highest offsets
@@ -125,7 +126,7 @@ public final class PartitionWriter {
         removed.forEach(id -> writes.add(Write.delete(Item.of(partition, ItemKeys.segment(id)))));
         int marks = removed.isEmpty() ? 0 : 1;
         if (marks > 0) {
-            // A reader cannot see that a record disappeared between two of its requests, so this item says so.
+            // A reader would not notice that a record vanished between two of its requests, so this item tells it.
             writes.add(Write.put(Item.of(partition, ItemKeys.REMOVED).with(ItemKeys.VERSION, version)));
         }
         Map<String, NavigableMap<Integer, Long>> highest =

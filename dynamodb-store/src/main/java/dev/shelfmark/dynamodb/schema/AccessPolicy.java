@@ -30,7 +30,7 @@ public enum AccessPolicy {
     private final List<String> writableKeys;
 
     /**
-     * Takes the actions that a role needs besides reading, separated by spaces.
+     * The first two arguments list the actions that the role needs in addition to reading, separated by spaces.
      *
      * @param writableKeys the patterns of the partition keys that its transactions may change; empty for all
      */
@@ -73,7 +73,8 @@ public enum AccessPolicy {
         if (!writableKeys.isEmpty()) {
             String keys = quoted("", writableKeys.toArray(String[]::new));
             conditions.add("\"ForAllValues:StringLike\": {\"dynamodb:LeadingKeys\": [" + keys + "]}");
-            // The repair lock shares a partition key with the brokers' records, so that a poll is one query.
+            // The repair lock shares a partition key with the brokers' records, so it has to be protected by its
+            // attributes.
             String repairLock = quoted("", new String[] {ItemKeys.LOCK_PARTITIONS, ItemKeys.LOCK_REVISION});
             conditions.add("\"ForAllValues:StringNotEquals\": {\"dynamodb:Attributes\": [" + repairLock + "]}");
         }

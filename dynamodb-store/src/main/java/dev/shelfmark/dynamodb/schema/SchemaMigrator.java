@@ -32,14 +32,17 @@ import software.amazon.awssdk.services.dynamodb.model.UpdateTimeToLiveRequest;
 import software.amazon.awssdk.utils.builder.SdkBuilder;
 
 /**
- * Creates and upgrades the table, as its owner. Each step is checked before it is made, so that the next run can finish
- * an interrupted one, and a restored table gets the settings that a backup does not contain.
+ * Creates and upgrades the table, with the owner's permissions. Each step runs only if it is still needed, so the next
+ * run can finish an interrupted one. This also gives a restored table the settings that a backup does not contain.
  */
 public final class SchemaMigrator {
 
     private static final Duration POLL = Duration.ofMillis(500);
 
-    /** A pause, plus time for the next response. A request cut short would look like a network failure. */
+    /**
+     * A pause, plus time for the next response. With less time left, the deadline would abort the request, which looks
+     * like a network failure.
+     */
     private static final Duration ANOTHER_POLL = POLL.multipliedBy(2);
 
     private final DynamoDbTable items;
@@ -50,7 +53,7 @@ public final class SchemaMigrator {
     /**
      * Creates a migrator.
      *
-     * @param limit names the deadline in an error
+     * @param limit how to describe the deadline in an error message
      */
     public SchemaMigrator(DynamoDbTable items, Deadline deadline, String limit) {
         this.items = items;
@@ -69,7 +72,7 @@ public final class SchemaMigrator {
                 new Setting("deletion protection", this::hasDeletionProtection, this::enableDeletionProtection));
     }
 
-    /** Returns a line for each step that was made. */
+    /** Brings the table up to date, and returns a line for each step that was needed. */
     public List<String> migrate() {
         List<String> done = new ArrayList<>();
         if (describe().isEmpty()) {
@@ -78,7 +81,7 @@ public final class SchemaMigrator {
         }
         requireLayout(awaitActive());
         if (version() < TableSchema.SUPPORTED) {
-            // If the condition fails, someone else was faster, or our own first attempt was.
+            // If the condition fails, another run or our own first attempt has already written the item.
             call("put-schema")
                     .transaction(Write.put(TableSchema.CURRENT.toItem())
                             .onlyIf("attribute_not_exists(pk) or #schemaVersion < ?", TableSchema.SUPPORTED));
@@ -94,8 +97,8 @@ public final class SchemaMigrator {
     }
 
     /**
-     * Applies the settings that the table lacks. Reports settings that the endpoint does not offer only if something
-     * else was done; otherwise every run would repeat them.
+     * Enables the settings that the table lacks. A setting that the endpoint does not support is reported only if this
+     * run has changed something, so that it does not appear in every run.
      */
     private void applySettings(List<String> done) {
         List<String> missing = new ArrayList<>();
@@ -119,7 +122,7 @@ public final class SchemaMigrator {
         try {
             step.apply().run();
         } catch (StoreException.SchemaMismatch refused) {
-            // DynamoDB refuses to enable what someone else has just enabled, or our own first attempt has.
+            // DynamoDB rejects the request if another run, or our own first attempt, has just enabled the setting.
             if (!step.done().getAsBoolean()) {
                 throw refused;
             }
@@ -255,7 +258,7 @@ public final class SchemaMigrator {
         return items.reading(operation, operation, deadline);
     }
 
-    /** All changes made here can be repeated, so a change whose answer was lost is sent again. */
+    /** All changes in this class are idempotent, so they are sent like reads, and repeated if the answer is lost. */
     private <Q, R> R send(String operation, SdkBuilder<?, Q> request, BiFunction<DynamoDbClient, Q, R> api) {
         return items.send(call(operation), request, api, response -> 0);
     }

@@ -19,8 +19,8 @@ import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
 import software.amazon.awssdk.services.dynamodb.model.TableDescription;
 
 /**
- * The table's keys and local indexes, as in {@link ItemKeys}. The indexes contain whole items, so no read needs the
- * table in addition. Local indexes cannot be added to an existing table, nor removed.
+ * The table's keys and local indexes, which {@link ItemKeys} describes. The indexes contain whole items, so a read from
+ * an index never has to fetch from the table. Local indexes cannot be added to an existing table, nor removed.
  */
 public final class TableLayout {
 
@@ -48,9 +48,9 @@ public final class TableLayout {
     }
 
     /**
-     * Whether a table has the right keys, of the right types, and at least the indexes of this build; a later layout
-     * may have more. The indexes must contain whole items: an attribute that an index lacks would be taken for one that
-     * was never written.
+     * Whether a table has the right keys and all the indexes that this build needs. Additional indexes are fine,
+     * because a later release may add some. Each index must contain whole items, since an attribute that it omits would
+     * look as if it had never been written.
      */
     public static boolean matches(TableDescription table) {
         Map<String, Set<KeySchemaElement>> indexes = table.localSecondaryIndexes().stream()

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The version of the table's layout, from its schema item. If older builds can use a layout, the item names the oldest
- * of them. Brokers of both builds can then run during a rolling upgrade.
+ * The version of the table's layout, from its schema item. The item also names the oldest build that can still use the
+ * layout, which allows old and new brokers to run side by side during a rolling upgrade.
  *
  * <pre>
  * pk             "shelfmark"
@@ -38,12 +38,17 @@ public record TableSchema(int version, int oldestBuild) {
                 .map(item -> new TableSchema(item.integer(SCHEMA_VERSION), item.integer(OLDEST_BUILD)));
     }
 
-    /** Returns the table's version. Throws if it is missing or empty, or has a layout that this build cannot use. */
+    /**
+     * Returns the table's version. Throws if the table is missing or empty, or has a layout that this build cannot use.
+     */
     public static TableSchema require(DynamoDbTable table) {
         return require(table.reading("schema", "schema version"));
     }
 
-    /** Also throws unless the caller has a broker's permissions. Changes nothing. */
+    /**
+     * Like {@link #require(DynamoDbTable)}, but also verifies that the caller has a broker's permissions, without
+     * changing anything.
+     */
     public static TableSchema requireWritable(DynamoDbTable table) {
         Call call = table.reading("verify", "check of permissions");
         TableSchema found = require(table.reading("schema", "schema version", call.deadline()));
@@ -53,7 +58,10 @@ public record TableSchema(int version, int oldestBuild) {
         return found;
     }
 
-    /** Sends both kinds of action that commits use, on a condition that is never met: DynamoDB checks permissions first. */
+    /**
+     * Tries both kinds of action that commits use. Their conditions always fail, but DynamoDB checks the permissions
+     * first.
+     */
     private static void probeWrites(Call call) {
         Write put = Write.put(Item.of(ItemKeys.PROBE, "probe-put"));
         Write update = Write.update(Item.of(ItemKeys.PROBE, "probe-update").with("probe", true));
@@ -88,7 +96,6 @@ public record TableSchema(int version, int oldestBuild) {
         }
     }
 
-    /** Encodes the table's schema item. */
     public Item toItem() {
         return Item.of(ItemKeys.SHELFMARK, ItemKeys.SCHEMA)
                 .with(SCHEMA_VERSION, version)

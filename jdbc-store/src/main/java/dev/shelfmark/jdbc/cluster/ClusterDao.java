@@ -22,7 +22,10 @@ import java.util.StringJoiner;
 import java.util.function.LongConsumer;
 import org.jdbi.v3.core.statement.Update;
 
-/** Cluster records and brokers' heartbeats, and the removal of brokers and clusters. */
+/**
+ * Reads and writes the clusters' records and the brokers' heartbeats. It also removes brokers, partition summaries and
+ * whole clusters.
+ */
 public final class ClusterDao {
 
     private static final String SELECT =
@@ -70,7 +73,7 @@ public final class ClusterDao {
     private static final String DELETE_HEARTBEAT =
             "delete from <schema>.broker_heartbeat where cluster_id = :clusterId and broker_id = :brokerId";
 
-    /** Deletes one of a cluster's partitions, so that no transaction is long. */
+    /** Deletes just one of a cluster's partitions, which keeps each transaction short. */
     private static final String DELETE_PARTITION = """
             with one as (select partition_id from <schema>.topic_partition where cluster_id = :clusterId limit 1),
               segments as (delete from <schema>.segment where partition_id = (table one)),
@@ -81,8 +84,8 @@ public final class ClusterDao {
             """;
 
     /**
-     * Deletes a partition without segments. A concurrent commit changes the version, which {@code for update} checks
-     * again after waiting.
+     * Deletes a partition that has no segments. If a commit is in progress, {@code for update} waits for it and then
+     * checks the version again, so the partition is kept.
      */
     private static final String REMOVE_SUMMARY = """
             with one as (
@@ -96,7 +99,7 @@ public final class ClusterDao {
             delete from <schema>.topic_partition where partition_id = (table one)
             """;
 
-    /** Deletes everything of a cluster except its partitions. */
+    /** Deletes all of a cluster's rows apart from its partitions. */
     private static final String DELETE_CLUSTER = """
             with claims as (delete from <schema>.import_claim where cluster_id = :clusterId),
               checkpoints as (delete from <schema>.import_checkpoint where cluster_id = :clusterId),
@@ -135,7 +138,6 @@ public final class ClusterDao {
                         .findFirst());
     }
 
-    /** Reads the records of all clusters. */
     public List<ClusterRecord> all() {
         return database.run(
                 Request.read("clusters", ""),
@@ -188,8 +190,9 @@ public final class ClusterDao {
     }
 
     /**
-     * The column's first line is what the broker waits for, and each further line is a safeguard that is off. With a column
-     * of their own, safeguards would be invisible between the upgrade of the brokers and that of the schema.
+     * Encodes the column {@code waiting_for}. Its first line says what the broker is waiting for, and each further line
+     * describes a safeguard that is off. A new column for the safeguards would have hidden them until the schema was
+     * upgraded.
      */
     private static String waitingForColumn(BrokerHeartbeat beat) {
         StringJoiner lines = new StringJoiner("\n").add(beat.waitingFor().replace('\n', ' '));
@@ -207,7 +210,6 @@ public final class ClusterDao {
                         .list());
     }
 
-    /** Removes a broker's heartbeat. */
     public void deleteHeartbeat(String clusterId, int brokerId) {
         database.update(
                 Request.ownersChange("forget.broker", clusterId),

@@ -29,8 +29,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts statuses, registrations and repair locks to columns, and back. An empty array is stored as
- * null, so that an ordinary poll does not make the driver load its classes for arrays.
+ * Converts statuses, registrations and repair locks to columns, and back. The columns have kept their original names,
+ * so {@code closure_*} holds the reason for a pause, and {@code fence_*} holds the repair lock.
+ *
+ * <p>An empty array is stored as null, so that an ordinary poll does not make the driver load its classes for arrays.
  */
 final class CoordinationColumns {
 
@@ -41,7 +43,6 @@ final class CoordinationColumns {
 
     private CoordinationColumns() {}
 
-    /** Returns the values of a status by column. */
     static Map<String, @Nullable Object> of(BrokerStatus status) {
         Map<String, @Nullable Object> columns = new LinkedHashMap<>();
         columns.put("status_catalogue_id", status.catalogueId());
@@ -53,7 +54,6 @@ final class CoordinationColumns {
         return columns;
     }
 
-    /** Returns the values of a registration by column. */
     static Map<String, @Nullable Object> of(BrokerRegistration registration) {
         Map<String, @Nullable Object> columns = new LinkedHashMap<>();
         columns.put("registration_state", StateCodes.word(registration.state()));
@@ -67,7 +67,6 @@ final class CoordinationColumns {
         return columns;
     }
 
-    /** Returns the values of a repair lock's partitions by column. */
     static Map<String, @Nullable Object> ofRepairLock(List<QuarantinedPartition> partitions) {
         Map<String, @Nullable Object> columns = new LinkedHashMap<>();
         putPartitions(columns, LOCK_PREFIX, partitions);
@@ -98,7 +97,6 @@ final class CoordinationColumns {
         return values.isEmpty() ? null : values.stream().map(element).toArray(type);
     }
 
-    /** Reads a status. */
     static BrokerStatus readStatus(String clusterId, ResultSet row) throws SQLException {
         return new BrokerStatus(
                 row.getString("status_catalogue_id"),
@@ -110,7 +108,6 @@ final class CoordinationColumns {
                         row.getLong("acknowledged_fence")));
     }
 
-    /** Reads a registration. */
     static BrokerRegistration readRegistration(ResultSet row) throws SQLException {
         Refusal refusal = readRefusal(row, REFUSAL);
         return new BrokerRegistration(
@@ -125,7 +122,6 @@ final class CoordinationColumns {
                                 row.getString("refusal_process"), Rows.instant(row, "refusal_at"), refusal));
     }
 
-    /** Reads a repair lock. */
     static RepairLock readRepairLock(String clusterId, ResultSet row) throws SQLException {
         return new RepairLock(row.getLong("fence_revision"), readPartitions(clusterId, row, LOCK_PREFIX));
     }

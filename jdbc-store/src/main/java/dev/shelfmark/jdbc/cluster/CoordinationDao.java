@@ -27,7 +27,10 @@ import java.util.function.Function;
 import org.jdbi.v3.core.statement.Update;
 import org.jspecify.annotations.Nullable;
 
-/** The coordination state: catalogues' ids and repair locks, and brokers' records. {@link CoordinationColumns} names the columns. */
+/**
+ * Reads and writes a cluster's coordination state: the catalogue's id, the repair lock and the brokers' records.
+ * {@link CoordinationColumns} lists the columns.
+ */
 public final class CoordinationDao {
 
     private static final Set<String> STATUS =
@@ -37,7 +40,7 @@ public final class CoordinationDao {
     private static final Set<String> LOCK_COLUMNS =
             CoordinationColumns.ofRepairLock(List.of()).keySet();
 
-    /** A row for each broker. Only the first row has the repair lock, which may be long. */
+    /** Returns a row for each broker. The repair lock may be long, so only the first row includes it. */
     private static final String FIND = """
             with server as materialized (<server>)
             select server_id, c.id, c.replaces, f.fence_revision, <lock>, b.broker_id, b.counter, <broker>
@@ -99,7 +102,10 @@ public final class CoordinationDao {
                 .replace("<assignments>", each(columns, "? = excluded.?"));
     }
 
-    /** Returns a pattern once for each column, with the column's name in the place of {@code ?}. */
+    /**
+     * Repeats a pattern for each column, and replaces {@code ?} with the column's name. For example, {@code b.?} gives
+     * {@code b.x, b.y}.
+     */
     private static String each(Collection<String> columns, String pattern) {
         StringJoiner list = new StringJoiner(", ");
         for (String column : columns) {
@@ -172,7 +178,7 @@ public final class CoordinationDao {
                 "the row of broker " + broker + " of cluster " + clusterId + " in table broker_progress", cause);
     }
 
-    /** Empties the statuses, the registrations and the repair lock that cannot be read. Counters stay. */
+    /** Resets any status, registration or repair lock that cannot be read. The brokers' counters are kept. */
     public void discardUnreadable(String clusterId) {
         List<List<Runnable>> resets = database.run(
                 Request.read("progress", clusterId),
@@ -213,10 +219,10 @@ public final class CoordinationDao {
     }
 
     /**
-     * Gives a catalogue an id, which releases its repair lock.
+     * Sets the catalogue's id, and releases the repair lock.
      *
-     * @param current the id that it must have now; null for none
-     * @return false if it has another id
+     * @param current the id that the catalogue is expected to have, or null if it should have none yet
+     * @return false if the catalogue has a different id
      */
     public boolean putId(Request request, String clusterId, @Nullable String current, String id, Set<String> replaces) {
         int written = database.update(
@@ -240,7 +246,7 @@ public final class CoordinationDao {
         return written == 1;
     }
 
-    /** Replaces a broker's record, unless its counter is higher. */
+    /** Replaces a broker's record, unless the stored record has a higher counter. */
     public void put(String clusterId, BrokerRecord brokerRecord) {
         write(
                 Request.change("progress.put", "broker " + brokerRecord.brokerId() + " of cluster " + clusterId),
@@ -250,7 +256,6 @@ public final class CoordinationDao {
                         .bind("counter", brokerRecord.counter()));
     }
 
-    /** Replaces a broker's registration. */
     public void put(Request request, String clusterId, int brokerId, BrokerRegistration registration) {
         write(
                 request,

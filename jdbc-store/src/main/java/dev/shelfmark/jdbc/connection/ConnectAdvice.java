@@ -13,8 +13,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Explains why a connection attempt failed. Advice is added only where the cause is certain. Any other failure is given
- * in the words of the driver or the server, because a guess would send the operator to the wrong place.
+ * Explains why a connection attempt failed. Advice is added only where the cause is certain. For any other failure we
+ * quote the driver or the server, because a guess would send the operator to the wrong place.
  */
 final class ConnectAdvice {
 
@@ -45,7 +45,7 @@ final class ConnectAdvice {
         BROKER_SETTING,
         /** {@code jdbc.password} of the command. */
         COMMAND_SETTING,
-        /** A password file or a class, asked for each connection. */
+        /** A password file or a {@link CredentialsProvider}, which is consulted for each connection. */
         PER_CONNECTION
     }
 
@@ -71,7 +71,7 @@ final class ConnectAdvice {
         if (tls != null) {
             return tls;
         }
-        // The driver has no SQLSTATE of its own for this, but names the parameter in every language.
+        // This failure has no SQLSTATE of its own, but every translation of the message contains the parameter's name.
         if (message.contains("requireAuth")) {
             return message + "; " + CLEAR_TEXT;
         }
@@ -115,7 +115,10 @@ final class ConnectAdvice {
         };
     }
 
-    /** These causes share their SQLSTATE with others. A translated message is not recognised, and gets no advice. */
+    /**
+     * These causes have no SQLSTATE of their own, so we match the English message. A message in another language gets
+     * no advice.
+     */
     private static @Nullable String nextStepByWords(String message, boolean withPassword) {
         if (!withPassword && message.contains("no password was provided")) {
             return GIVE_A_PASSWORD;
@@ -132,7 +135,7 @@ final class ConnectAdvice {
 
     /** Returns the cause and the cure for a known problem with the server's certificate, and otherwise null. */
     private static @Nullable String explainTlsFailure(Throwable failure, String message) {
-        // The driver names its verifier in every language, and gives no cause.
+        // This exception has no cause, but every translation of the message contains the verifier's name.
         if (message.contains("HostnameVerifier")) {
             return "the server's certificate is for another host: " + message + ". Use a name in " + JdbcStoreConfig.URL
                     + " that the certificate has";

@@ -4,7 +4,10 @@ import dev.shelfmark.store.StoreException;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
-/** A failed connection attempt: nothing was sent. The message names the address, the role, the cause and what to do. */
+/**
+ * A connection attempt has failed, so the request was certainly not sent. The message names the address, the role, the
+ * cause and what to do.
+ */
 final class ConnectionFailedException extends SQLException {
 
     ConnectionFailedException(

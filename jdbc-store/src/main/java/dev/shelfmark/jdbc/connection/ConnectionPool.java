@@ -22,12 +22,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A HikariCP pool set up for use inside a broker. It connects only when a connection is needed, closes idle
- * connections, and names its threads. HikariCP's own warnings about lost and failed connections are avoided:
- * {@link #onConnectionLost} logs losses, and callers get the failures.
+ * connections, and names its threads. We suppress HikariCP's own warnings, because {@link #onConnectionLost} logs lost
+ * connections, and a failure to connect is thrown to the caller.
  */
 final class ConnectionPool implements AutoCloseable {
 
-    /** A broker's polls keep at least one connection open. */
+    /** A broker always keeps one connection open despite this timeout, because it polls more often. */
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionPool.class);
@@ -65,14 +65,15 @@ final class ConnectionPool implements AutoCloseable {
                 config.duration(JdbcStoreConfig.CONNECT_TIMEOUT).plusMillis(250).toMillis()));
         hikari.setIdleTimeout(IDLE_TIMEOUT.toMillis());
         hikari.setMaxLifetime(config.duration(JdbcStoreConfig.POOL_MAX_LIFETIME).toMillis());
-        // Database decides which failures make connections unusable, and calls lost(). HikariCP would log a stack trace
-        // as well.
+        // Database decides which failures make a connection unusable, and calls onConnectionLost(). If HikariCP evicted
+        // the connection itself, it would also log a stack trace.
         hikari.setExceptionOverride(new KeepUntilLost());
     }
 
     /**
-     * A broker's request may fail while the driver is still working through the hosts, because the next request finds
-     * the connection. A command has only one try, so it also waits for each host that may be silent.
+     * Returns how long a request waits for a connection. A broker can give up while the driver is still trying the
+     * hosts, because its next request will find the connection. A command has only one try, so it allows extra time for
+     * each host that may not respond.
      */
     private static Duration waitLimit(JdbcStoreConfig config, StoreContext.Role role) {
         Duration configured = config.duration(JdbcStoreConfig.POOL_WAIT);
@@ -92,7 +93,9 @@ final class ConnectionPool implements AutoCloseable {
         }
     }
 
-    /** Opens connections for the pool, and never throws. */
+    /**
+     * Opens connections for the pool. Instead of throwing, it returns a {@linkplain QuietConnections#failed stand-in}.
+     */
     private final class Connections extends PGSimpleDataSource {
 
         @Override

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  * {@code jdbc.credentials.provider.class} names the implementation. The class must be public, have a public constructor
  * without parameters, and be in the plugin's directory.
  *
- * <p>Called for each new connection, from several threads at once. Reuse a token that is still valid instead of
- * fetching another one, and do not block for longer than {@code jdbc.login.timeout.ms}.
+ * <p>The provider is called for each new connection, possibly from several threads at once. Reuse a token that is still
+ * valid instead of fetching another one, and do not block for longer than {@code jdbc.login.timeout.ms}.
  */
 @FunctionalInterface
 public interface CredentialsProvider {
@@ -17,7 +17,7 @@ public interface CredentialsProvider {
     /**
      * Called once, before the first login. Does nothing by default.
      *
-     * @param text the value of {@code jdbc.credentials.provider.config}, or an empty text
+     * @param text the value of {@code jdbc.credentials.provider.config}, or an empty string
      * @throws IllegalArgumentException if the text is invalid; the message must not contain secrets
      */
     default void configure(String text) {}
@@ -25,13 +25,14 @@ public interface CredentialsProvider {
     /**
      * Returns the login for one new connection to {@code address}.
      *
-     * @throws SQLException or any other exception if there is no login at the moment. The connection then fails as
-     *     unavailable, and the next one asks again. The message is logged, and must not contain secrets
+     * @throws SQLException or any other exception if no login is available at the moment. The connection attempt then
+     *     fails with a retriable error, and the next attempt calls the provider again. The message is logged, and must
+     *     not contain secrets
      */
     Login login(Address address) throws Exception;
 
     /**
-     * The server to connect to, as in {@code jdbc.url}; the first one if there are several.
+     * The server to connect to. If {@code jdbc.url} lists several servers, this is the first one.
      *
      * @param host name or IP address
      * @param port TCP port

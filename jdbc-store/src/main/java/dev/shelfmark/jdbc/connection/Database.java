@@ -38,13 +38,16 @@ public final class Database implements AutoCloseable {
     private final Jdbi jdbi;
     private @Nullable Database longTimeouts;
 
-    /** The number of changes that the standby has not confirmed. Reading them back does not prove replication. */
+    /**
+     * Counts the changes with an unknown outcome. Even if we can read such a change back, it may not have reached the
+     * synchronous standby, so later requests first wait for the standby.
+     */
     private final AtomicLong uncertain = new AtomicLong();
 
     /** How many {@link #uncertain} changes are known to be on the standby, because a later change has reached it. */
     private final AtomicLong replicated = new AtomicLong();
 
-    /** Lets one request at a time wait for the standby, so that its absence costs one session. */
+    /** Lets one request at a time wait for the standby, so that a missing standby blocks only one session. */
     private final Lock standbyCheck = new ReentrantLock();
 
     /** Creates a connection pool. Does not connect yet. */
@@ -67,8 +70,8 @@ public final class Database implements AutoCloseable {
     }
 
     /**
-     * Returns the database for migrations, bulk loading and the deletion of a cluster. It has a pool of its own, because
-     * its longer time limits are set when a connection is made. Closing this database closes that one too.
+     * Returns the database for migrations, bulk loading and the deletion of a cluster. It needs a separate pool,
+     * because timeouts are set when a connection is opened. That pool is closed together with this one.
      */
     public synchronized Database withLongTimeouts() {
         pool.ensureOpen();
@@ -78,17 +81,15 @@ public final class Database implements AutoCloseable {
         return longTimeouts;
     }
 
-    /** Returns the store's settings. */
     public JdbcStoreConfig config() {
         return config;
     }
 
-    /** Returns the tracker of the server that the connections lead to. */
     public ServerWatch servers() {
         return pool.servers();
     }
 
-    /** Opens connections outside the pool. */
+    /** Returns a data source that opens connections outside the pool. */
     public DataSource dataSource() {
         return dataSource;
     }
@@ -118,7 +119,7 @@ public final class Database implements AutoCloseable {
                 return attempt(request, serverChanges, work);
             } catch (SQLException e) {
                 if (SqlErrors.READ_ONLY.equals(e.getSQLState())) {
-                    // New connections are made to a primary only.
+                    // The server has been demoted. New connections will look for the current primary.
                     pool.evictAll();
                 }
                 if (!request.changes()
@@ -144,11 +145,12 @@ public final class Database implements AutoCloseable {
     private void awaitStandby() {
         lockStandbyCheck();
         try {
-            // Changes whose outcome becomes unknown from here on are not covered.
+            // This check covers only the changes that are uncertain so far.
             long before = uncertain.get();
             if (replicated.get() < before) {
                 withConnection(session -> {
-                    // An abandoned commit has waited for the whole socket timeout, a healthy one for milliseconds.
+                    // A healthy commit waits for milliseconds, whereas an abandoned one has waited for the whole socket
+                    // timeout.
                     Replication.requireNoStalledCommits(
                             session,
                             config.duration(JdbcStoreConfig.SOCKET_TIMEOUT).dividedBy(2));
@@ -182,9 +184,12 @@ public final class Database implements AutoCloseable {
     }
 
     /**
-     * Rejects the answer to a read if the server has become read-only: another server may be the primary by now, and
-     * the answer may be old. PostgreSQL 14 and newer report these parameters unasked when they change; with older
-     * versions the check always passes. A pooler's report may be out of date, so the server itself is asked.
+     * Rejects the result of a read if the server has become read-only, because another server may be the primary by
+     * now, and the result may be stale.
+     *
+     * <p>PostgreSQL 14 and newer notify the client when these parameters change, so the check is usually free. With
+     * older versions it always passes. A pooler may pass on outdated values, so we confirm a report by asking the
+     * server.
      */
     private void requireStillPrimary(Request request, Session session) throws SQLException {
         if (request.changes()) {
@@ -207,7 +212,7 @@ public final class Database implements AutoCloseable {
                 servers().requireUnchanged(serverChanges);
                 T result = work.run(session);
                 if (request.owners()) {
-                    // The warning about a transaction's commit is on no statement, so Replication.CHECK cannot see it.
+                    // A warning from an explicit commit belongs to no statement, so Replication.CHECK would miss it.
                     Replication.await(session);
                 }
                 requireStillPrimary(request, session);
@@ -223,7 +228,7 @@ public final class Database implements AutoCloseable {
      * Runs work on a connection, without retrying or translating its failure. Reports a broken connection to the pool
      * before the connection is returned to it.
      *
-     * @throws SQLException the driver's own exception, also where Jdbi has wrapped it
+     * @throws SQLException the driver's own exception, even if Jdbi has wrapped it
      */
     public <T> T withConnection(Session.Work<T> work) throws SQLException {
         try (Handle handle = jdbi.open()) {

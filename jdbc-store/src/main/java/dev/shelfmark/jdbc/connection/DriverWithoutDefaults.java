@@ -9,13 +9,15 @@ import java.util.Objects;
 import org.postgresql.Driver;
 
 /**
- * The driver without the defaults of {@code org/postgresql/driverconfig.properties}. Such a file on the broker's class
- * path is meant for another plugin, and may name its socket factory or turn TLS off. The driver has no switch for this:
- * it asks the loader of its own class for these files. So this subclass gets a loader that has none.
+ * A PostgreSQL driver that ignores {@code org/postgresql/driverconfig.properties}. If such a file is on the broker's
+ * class path, it is meant for another plugin, and might set that plugin's socket factory or turn TLS off.
+ *
+ * <p>pgjdbc has no option to skip these files, but it looks for them with the class loader of the driver's class. We
+ * therefore load this subclass with a class loader that finds no resources.
  */
 public final class DriverWithoutDefaults extends Driver {
 
-    /** Only for {@link #create()}. */
+    /** Public only because {@link #create()} calls it by reflection. */
     public DriverWithoutDefaults() {}
 
     static Driver create() {

@@ -14,9 +14,9 @@ import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of the PostgreSQL store, {@code jdbc.*}. Every wait has a limit.
+ * Defines and validates the {@code jdbc.*} settings, and gives typed access to their values.
  *
- * @param values as {@link #definition} parsed them
+ * @param values the settings, parsed with {@link #definition}
  * @param statementTimeoutSetting the setting that the statement timeout comes from, for messages
  */
 public record JdbcStoreConfig(Map<String, Object> values, String statementTimeoutSetting) {
@@ -127,7 +127,10 @@ public record JdbcStoreConfig(Map<String, Object> values, String statementTimeou
                         only reading.""");
     }
 
-    /** At most a day: longer than any sensible limit, and short enough for APIs that take milliseconds as an int. */
+    /**
+     * Allows up to a day, which is longer than any sensible timeout, and still fits into APIs that take milliseconds as
+     * an int.
+     */
     private static Range millis(long least) {
         return Range.between(least, Duration.ofDays(1).toMillis());
     }
@@ -172,13 +175,12 @@ public record JdbcStoreConfig(Map<String, Object> values, String statementTimeou
         return PostgresUrl.of((String) value(URL));
     }
 
-    /** Returns a text or a secret; null if it is not set. */
+    /** Returns the value of a string or password setting, or null if it is not set. */
     @Nullable
     String text(String name) {
         return values.get(name) instanceof Password secret ? secret.value() : (String) values.get(name);
     }
 
-    /** Returns the schema that holds the catalogue. */
     public SchemaName schema() {
         return new SchemaName((String) value(SCHEMA));
     }

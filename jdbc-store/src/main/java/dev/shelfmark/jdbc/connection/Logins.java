@@ -9,7 +9,10 @@ import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.common.config.ConfigException;
 
-/** Where the login of a new connection comes from: a fixed password, else a file, else a class. */
+/**
+ * Chooses where new connections get their login from. A fixed password takes precedence over a password file or a
+ * provider class.
+ */
 final class Logins {
 
     private Logins() {}
@@ -40,7 +43,7 @@ final class Logins {
         } catch (NoSuchFileException e) {
             throw new IOException(named + " does not exist", e);
         } catch (IOException | IllegalArgumentException e) {
-            // Neither message quotes the file's contents.
+            // Both messages are safe to show, because they do not quote the file's contents.
             throw new IOException("cannot read " + named + ": " + e, e);
         }
         return first.filter(line -> !line.isEmpty())

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
  * file is meant for another plugin. It may turn autocommit off, so that acknowledged commits are lost, or name a driver that
  * only the other plugin has.
  *
- * <p>Each constructor of HikariCP reads the file, and none has a switch. So the system property is unset while the
- * constructors run. No other plugin starts in that moment, because Kafka configures its plugins one after the other.
+ * <p>HikariCP's constructors always read the file, so we unset the system property while they run. This cannot affect
+ * another plugin, because Kafka configures its plugins one after the other.
  */
 final class PoolWithoutDefaults {
 

@@ -13,9 +13,11 @@ import org.postgresql.PGProperty;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /**
- * Opens connections with the driver of this class loader. pgjdbc's own data sources go through {@code DriverManager},
- * which offers the URL to every driver in the process, and HikariCP overwrites their login timeout. So the superclass
- * only supplies the rest of the interface; its properties are not used.
+ * Opens connections with the plugin's own copy of the driver.
+ *
+ * <p>We cannot use pgjdbc's data sources as they are. They go through {@code DriverManager}, which offers the URL to
+ * every driver in the process, and HikariCP overwrites their login timeout. This class extends one of them only to
+ * inherit the rest of the interface, and ignores its properties.
  */
 public final class PostgresDataSource extends PGSimpleDataSource {
 
@@ -50,12 +52,13 @@ public final class PostgresDataSource extends PGSimpleDataSource {
         Properties properties = new Properties();
         PGProperty.SSL_PASSWORD.set(properties, config.text(JdbcStoreConfig.SSL_PASSWORD));
         PGProperty.APPLICATION_NAME.set(properties, applicationName);
-        // The name then travels with the login. A SET statement would make RDS Proxy pin the connection.
+        // This makes the driver send the application name at login. A separate SET would make RDS Proxy pin the
+        // connection.
         PGProperty.ASSUME_MIN_SERVER_VERSION.set(properties, "13");
         PGProperty.CONNECT_TIMEOUT.set(properties, seconds(config.duration(JdbcStoreConfig.CONNECT_TIMEOUT)));
         PGProperty.SOCKET_TIMEOUT.set(properties, seconds(config.duration(JdbcStoreConfig.SOCKET_TIMEOUT)));
         PGProperty.TCP_KEEP_ALIVE.set(properties, true);
-        // Details quote whole rows, and a RemoteStorageManager's metadata may contain keys.
+        // An error's details quote whole rows, and a segment's custom metadata may contain encryption keys.
         PGProperty.LOG_SERVER_ERROR_DETAIL.set(properties, false);
         return properties;
     }
@@ -65,7 +68,7 @@ public final class PostgresDataSource extends PGSimpleDataSource {
     }
 
     /**
-     * Opens a connection, with a login requested for it.
+     * Requests credentials, and opens a connection with them.
      *
      * @throws ConnectionFailedException with a message that names the address, the role, the cause and the next step
      */

@@ -33,10 +33,10 @@ record PostgresUrl(String text, Properties parsed) {
 
     private static final Set<PGProperty> SECRETS = Set.of(PGProperty.PASSWORD, PGProperty.SSL_PASSWORD);
 
-    /** The values of {@code targetServerType} that mean the primary. The second is the driver's older word. */
+    /** The values of {@code targetServerType} that select the primary. The driver still accepts the older name. */
     private static final Set<String> PRIMARY = Set.of("primary", "master");
 
-    /** Third-party classes, which may have URL parameters of their own. */
+    /** Parameters that name a third-party class, which may read URL parameters that pgjdbc does not know. */
     private static final Set<PGProperty> PLUGGED_IN = Set.of(
             PGProperty.AUTHENTICATION_PLUGIN_CLASS_NAME,
             PGProperty.SOCKET_FACTORY,
@@ -55,8 +55,8 @@ record PostgresUrl(String text, Properties parsed) {
         if (!url.startsWith("jdbc:postgresql:")) {
             throw refused(hint);
         }
-        // Must come before the driver parses the URL: it would take the text before the @ for a host or a port, and
-        // quote it in its warnings.
+        // Check this before the driver parses the URL. The driver would mistake the text before the @ for a host or a
+        // port, and quote it in a warning.
         if (url.split("\\?", 2)[0].contains("@")) {
             throw refused("user and password do not belong in the URL, which is logged and listed in plain text: use "
                     + JdbcStoreConfig.USER + " and " + JdbcStoreConfig.PASSWORD);
@@ -103,7 +103,8 @@ record PostgresUrl(String text, Properties parsed) {
         if (mode != null) {
             return mode.toLowerCase(Locale.ROOT).startsWith("verify-");
         }
-        // For pgjdbc, ssl=true alone means verify-full. It often comes with the factory that trusts every certificate.
+        // For pgjdbc, ssl=true alone means verify-full. However, it is often combined with the factory that trusts
+        // every certificate.
         return PGProperty.SSL.getBoolean(parsed)
                 && !NonValidatingFactory.class.getName().equals(PGProperty.SSL_FACTORY.getOrDefault(parsed));
     }
@@ -154,14 +155,15 @@ record PostgresUrl(String text, Properties parsed) {
         }
     }
 
-    /** The driver checks these only when it connects, where the failure looks like a network failure. */
+    /** The driver checks these values only when it connects, and an invalid one then looks like a network failure. */
     private static void refuseUnknownValues(Properties parsed) {
         for (PGProperty property : List.of(
                 PGProperty.SSL_MODE, PGProperty.SSL_NEGOTIATION, PGProperty.GSS_ENC_MODE, PGProperty.CHANNEL_BINDING)) {
             String value = parsed.getProperty(property.getName());
             String[] choices = Objects.requireNonNull(property.getChoices());
             if (value != null && Arrays.stream(choices).noneMatch(value::equalsIgnoreCase)) {
-                // After a wrong separator, the value holds the next parameter, which may be a secret.
+                // If the user has typed a wrong separator, the value includes the next parameter, which may be a
+                // secret.
                 throw refused(property.getName() + "=" + value.replaceFirst("(?s)[^\\w-].*", "...") + " is none of "
                         + String.join(", ", choices));
             }
@@ -172,7 +174,7 @@ record PostgresUrl(String text, Properties parsed) {
         return name.replaceAll("[^A-Za-z0-9]", "").toLowerCase(Locale.ROOT);
     }
 
-    /** Omits the value, which may contain the secret that it is refused for. */
+    /** The message leaves out the URL, because we may be rejecting it for containing a secret. */
     private static ConfigException refused(String why) {
         return new ConfigException("Invalid value for configuration " + JdbcStoreConfig.URL + ": " + why);
     }

@@ -12,13 +12,13 @@ import org.postgresql.Driver;
 import org.postgresql.PGProperty;
 
 /**
- * Connects to the primary among the URL's hosts, and makes the connection ready for use. pgjdbc's own search is not used,
- * because it trusts a pooler's outdated report that a promoted server is a standby: see {@link ServerStatus}.
+ * Connects to the primary among the URL's hosts, and makes the connection ready for use. We do not use pgjdbc's own
+ * search, because it believes a pooler that still reports a promoted server as a standby (see {@link ServerStatus}).
  * Thread-safe.
  */
 final class PrimaryConnector {
 
-    /** An SQLSTATE of Shelfmark's own: the server answers, but is not a primary. */
+    /** Our own SQLSTATE for a server that responds, but is not a primary. */
     static final String NO_PRIMARY = "SM001";
 
     private final Driver driver = DriverWithoutDefaults.create();
@@ -28,7 +28,10 @@ final class PrimaryConnector {
     private final SessionSettings settings;
     private final StatementPooling statements = new StatementPooling();
 
-    /** The index of the host to try first. It moves on at each failure, so that a silent host delays only one search. */
+    /**
+     * The index of the host to try first. It advances with each failure, so that an unresponsive host delays only one
+     * connection attempt.
+     */
     private volatile int first;
 
     /** Why one of the hosts could not be used. */
@@ -52,10 +55,10 @@ final class PrimaryConnector {
     }
 
     /**
-     * Tries each host once, while {@code jdbc.login.timeout.ms} lasts.
+     * Tries each host once, until {@code jdbc.login.timeout.ms} has passed.
      *
      * @param properties the driver's properties; the URL's parameters override them
-     * @throws HostFailure the failure of a host that has answered, if there is one
+     * @throws HostFailure the most informative of the failures, if no host could be used
      */
     Connection connect(Properties properties) throws HostFailure {
         Deadline deadline = Deadline.in(loginTimeout);

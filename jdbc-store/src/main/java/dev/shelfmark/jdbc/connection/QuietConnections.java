@@ -7,15 +7,20 @@ import java.sql.Connection;
 import java.time.Duration;
 
 /**
- * Connections that give HikariCP nothing to log. Otherwise HikariCP would warn of each connection that the server has
- * closed, with advice that does not apply. It would also hide a failure to connect until the caller's wait is over, and
- * log it with a stack trace once a minute. No setting prevents either.
+ * Connection proxies that keep HikariCP from logging misleading warnings.
+ *
+ * <p>Without them, HikariCP would warn about each connection that the server has closed, with advice that does not
+ * apply to us. It would also hide a failure to connect until the caller's wait is over, and log that failure with a
+ * stack trace once a minute. HikariCP has no setting for either.
  */
 final class QuietConnections {
 
     private QuietConnections() {}
 
-    /** Wraps a driver's connection, which calls {@code dead} instead of throwing if the pool's test finds it dead. */
+    /**
+     * Wraps a connection so that a failed liveness test calls {@code dead}, rather than throwing an exception that the
+     * pool would log.
+     */
     static Connection watched(Connection connection, Runnable dead) {
         return proxy((proxy, method, arguments) -> {
             try {
@@ -35,11 +40,11 @@ final class QuietConnections {
     }
 
     /**
-     * Returns a stand-in that carries a failure through the pool, so that the caller can unwrap it at once. It answers
-     * only what the pool asks of a new connection.
+     * Returns a stand-in that carries a failure through the pool, so that the caller can unwrap it at once. It
+     * implements only the methods that the pool calls on a new connection.
      *
-     * @param networkTimeout the timeout of real connections: the pool reads it from its first connection and applies it
-     *     to all
+     * @param networkTimeout the timeout of real connections, because the pool reads the timeout from its first
+     *     connection and applies it to all
      */
     static Connection failed(ConnectionFailedException failure, Duration networkTimeout) {
         return proxy((proxy, method, arguments) -> switch (method.getName()) {

@@ -11,18 +11,22 @@ import org.postgresql.util.PSQLWarning;
 import org.postgresql.util.ServerErrorMessage;
 
 /**
- * Notices a commit that no standby has. If a commit is cancelled while it waits for its synchronous standby, PostgreSQL
- * applies it on the primary and reports success with a warning. A failover would then lose the commit.
+ * Detects commits that may not have reached the synchronous standby. If a commit is cancelled while it waits for its
+ * synchronous standby, PostgreSQL applies it on the primary and reports success with a warning. A failover would then
+ * lose the commit.
  */
 public final class Replication {
 
     /** SQLSTATE: statement completion unknown. */
     private static final String UNKNOWN = "40003";
 
-    /** Writes to the log, and so its commit waits like any other; changes nothing. */
+    /** Writes a WAL record without changing any data, so that its commit waits for the standby like any other. */
     private static final String WAIT = "select pg_logical_emit_message(true, 'shelfmark', '')";
 
-    /** The function in PostgreSQL that waits. Unlike the text of its warning, its name is the same in every language. */
+    /**
+     * The PostgreSQL function that issues the warning. We match its name, because the warning's text depends on the
+     * language.
+     */
     private static final String WAITING_ROUTINE = "SyncRepWaitForLSN";
 
     private static final String SEES_SESSIONS = "select has_table_privilege('pg_catalog.pg_stat_activity', 'select')";
@@ -57,7 +61,10 @@ public final class Replication {
         session.update(WAIT).addCustomizer(CHECK).execute();
     }
 
-    /** Whether a warning may mean that the wait for the standby was cancelled. True for a warning of unknown origin. */
+    /**
+     * Whether a warning may mean that the wait for the standby was cancelled. If the warning's origin is unknown, we
+     * assume so.
+     */
     static boolean isCancelledWait(SQLWarning warning) {
         if (!SqlErrors.state(warning).startsWith("01")) {
             return false;
@@ -67,9 +74,9 @@ public final class Replication {
     }
 
     /**
-     * Throws if a commit of this role has waited for the standby for longer than {@code limit}. Such a session outlives its
-     * connection and the statement timeout, so every further commit would leave another one behind. Cancelling the
-     * session does not help: other brokers would then see a change that a failover can lose.
+     * Throws if a commit of this role has waited for the standby for longer than {@code limit}. Such a session outlives
+     * its connection and the statement timeout, so every further commit would leave another one behind. Cancelling the
+     * session would not help, because other brokers would then see a change that a failover can lose.
      */
     static void requireNoStalledCommits(Session session, Duration limit) throws SQLException {
         if (!session.query(SEES_SESSIONS).mapTo(Boolean.class).one()) {

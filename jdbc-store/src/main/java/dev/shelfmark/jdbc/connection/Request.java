@@ -1,16 +1,16 @@
 package dev.shelfmark.jdbc.connection;
 
 /**
- * A request to PostgreSQL, as listeners and messages name it.
+ * Describes a request to PostgreSQL, for metrics and error messages.
  *
- * @param operation one of a small fixed set, for {@link dev.shelfmark.store.StoreListener}
+ * @param operation the name that the {@link dev.shelfmark.store.StoreListener} sees, from a small fixed set
  * @param subject what the request is about, such as a partition; may be empty
- * @param changes whether it changes anything, so that a lost connection leaves its outcome unknown
- * @param owners whether only the schema's owner may do it, so that no grant can help
+ * @param changes whether the request writes, in which case a lost connection leaves its outcome unknown
+ * @param owners whether only the schema's owner may make the request, so that an error must not suggest a grant
  */
 public record Request(String operation, Object subject, boolean changes, boolean owners) {
 
-    /** Describes a request whose failure leaves nothing in doubt. */
+    /** Describes a read, or another request whose outcome does not matter after a failure. */
     public static Request read(String operation, Object subject) {
         return new Request(operation, subject, false, false);
     }

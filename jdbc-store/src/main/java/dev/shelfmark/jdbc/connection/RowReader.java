@@ -7,6 +7,5 @@ import java.sql.SQLException;
 @FunctionalInterface
 public interface RowReader<T> {
 
-    /** Converts the current row. */
     T read(ResultSet row) throws SQLException;
 }

@@ -4,8 +4,8 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * The name of the schema that holds the catalogue: a plain lower-case identifier. Quoted in SQL, because it may be a
- * reserved word.
+ * The name of the schema that holds the catalogue. It must be a plain lower-case identifier, but we still quote it in
+ * SQL, because it may be a reserved word.
  */
 public record SchemaName(String name) {
 

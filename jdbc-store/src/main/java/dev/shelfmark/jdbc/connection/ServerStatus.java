@@ -7,15 +7,19 @@ import java.sql.Statement;
 import org.postgresql.PGConnection;
 
 /**
- * What the server itself says of a connection. The parameters announced at login prove nothing: PgBouncer repeats the
- * values that it saw first, such as {@code in_hot_standby=on} after a promotion.
+ * The state of the server behind a connection, found with a query. We cannot rely on the parameters that are announced
+ * at login, because PgBouncer repeats the values that it saw first, such as {@code in_hot_standby=on} after a
+ * promotion.
  *
  * @param writable whether the server is a primary that accepts changes
  * @param pooled whether the connection goes through a pooler
  */
 record ServerStatus(boolean writable, boolean pooled) {
 
-    /** Runs before the search path is set, so each name has its schema. A standby's transactions are read-only too. */
+    /**
+     * The names are qualified because this runs before the search path is set. A standby's transactions are read-only
+     * too.
+     */
     private static final String SELECT =
             "select pg_catalog.current_setting('transaction_read_only'), pg_catalog.pg_backend_pid()";
 

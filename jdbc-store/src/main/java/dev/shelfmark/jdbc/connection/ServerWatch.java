@@ -12,15 +12,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks which server a pool leads to, and counts how often that has changed. Each new connection is examined. So is
- * each poll, because a pooler can change the server behind a connection. Thread-safe.
+ * Detects failovers by tracking which server the pool's connections reach, and counts how often that server has
+ * changed. We identify the server for each new connection, and again with each poll, because a pooler can switch
+ * servers behind an open connection. Thread-safe.
  */
 public final class ServerWatch {
 
     /**
-     * Selects {@code server_id}, and needs no privilege. The id consists of the system
-     * identifier, the database's oid, and the timeline, which a promotion changes. The name of a WAL file has the timeline
-     * at once, whereas the control file has it only after a checkpoint.
+     * Selects {@code server_id}, and needs no privilege. The id consists of the system identifier, the database's oid,
+     * and the timeline, which a promotion changes. We take the timeline from the name of a WAL file, because the
+     * control file shows a new timeline only after the next checkpoint.
      */
     public static final String IDENTIFY = """
             select (select system_identifier from pg_catalog.pg_control_system())
@@ -46,17 +47,19 @@ public final class ServerWatch {
         this.dropConnections = dropConnections;
     }
 
-    /** Returns how often the server has changed. */
     public long changes() {
         return changes;
     }
 
-    /** Whether the server of the latest connection runs {@link #IDENTIFY}. */
+    /** Whether the server of the latest connection supports {@link #IDENTIFY}. */
     public boolean isIdentifiable() {
         return !"".equals(serverId);
     }
 
-    /** Reads the columns of {@link #IDENTIFY}. The schema's name is added, because another schema is another catalogue. */
+    /**
+     * Reads the columns of {@link #IDENTIFY}. The schema's name is added, because each schema holds a separate
+     * catalogue.
+     */
     public DatabaseServer read(ResultSet row) throws SQLException {
         String id = row.getString("server_id");
         if (id == null || id.isEmpty()) {
@@ -65,7 +68,7 @@ public final class ServerWatch {
         return new DatabaseServer(id + "/" + schema.name());
     }
 
-    /** Examines a new connection, before the pool has it. */
+    /** Identifies the server of a new connection, before the connection enters the pool. */
     void examine(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(IDENTIFY)) {
@@ -97,7 +100,9 @@ public final class ServerWatch {
         requireUnchanged(changesAtStart);
     }
 
-    /** Throws {@link StoreException.Unavailable} if another server was found since the count had this value. */
+    /**
+     * Throws {@link StoreException.Unavailable} if the server has changed since {@link #changes} returned this value.
+     */
     void requireUnchanged(long changesAtStart) {
         if (changes != changesAtStart) {
             throw new StoreException.Unavailable(
@@ -109,8 +114,8 @@ public final class ServerWatch {
         String former = serverId;
         serverId = server.id();
         if (former != null && !former.equals(server.id())) {
-            // Before the count rises, so that a request that sees the new count gets no connection to the former
-            // server.
+            // Drop the connections first, so that a request that sees the new count cannot get a connection to the
+            // former server.
             dropConnections.run();
             changes = changes + 1;
             LOG.info("The PostgreSQL server has changed: it is now '{}', and was '{}'", server.id(), former);

@@ -10,8 +10,8 @@ import org.jdbi.v3.core.statement.Update;
 import org.postgresql.PGConnection;
 
 /**
- * The Jdbi handle of one request, in autocommit mode, and the number of rows that the request reports to the listener.
- * Statements are constant texts, with {@code :name} for values and {@code <schema>} for the schema.
+ * The connection on which one request runs, in autocommit mode. It also counts the request's rows for the listener.
+ * Statements are constant strings, in which {@code :name} stands for a value and {@code <schema>} for the schema.
  */
 public final class Session {
 
@@ -28,7 +28,6 @@ public final class Session {
         this.handle = handle;
     }
 
-    /** Creates a statement that returns rows. */
     public Query query(String sql) {
         return handle.createQuery(sql);
     }
@@ -38,7 +37,6 @@ public final class Session {
         return bindKey(query(sql), key);
     }
 
-    /** Creates a statement that returns no rows. */
     public Update update(String sql) {
         return handle.createUpdate(sql);
     }
@@ -77,7 +75,7 @@ public final class Session {
         return handle;
     }
 
-    /** Returns the driver's connection, for what JDBC does not have, such as COPY. */
+    /** Returns the driver's connection, for features beyond JDBC, such as COPY. */
     public PGConnection driverConnection() throws SQLException {
         return handle.getConnection().unwrap(PGConnection.class);
     }

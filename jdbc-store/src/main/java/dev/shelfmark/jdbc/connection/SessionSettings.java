@@ -6,9 +6,9 @@ import java.sql.Statement;
 import java.time.Duration;
 
 /**
- * The server's settings that Shelfmark needs. A direct connection sets them for its session. Behind a pooler they would be
- * lost or would affect other clients, and poolers refuse or drop them as start-up options. So roles.sql gives the roles the
- * same settings.
+ * The server settings that Shelfmark needs. On a direct connection, we set them for the session. Behind a pooler,
+ * session settings would be lost or would affect other clients, and poolers do not pass on start-up options either. For
+ * that case, roles.sql gives the roles the same settings.
  */
 final class SessionSettings {
 
@@ -18,17 +18,21 @@ final class SessionSettings {
      *
      * <p>Such a generic plan is based on averages, and may be older than the data. Every statement of a broker can use
      * an index, so sequential scans are disabled: a table that was small or empty when the plan was made would
-     * otherwise be scanned later. JIT compilation takes 100 ms, for statements that run for less than 1 ms.
+     * otherwise be scanned later. JIT compilation is off because it takes 100 ms, while our statements run for less
+     * than 1 ms.
      */
     private static final String PLANS =
             "set plan_cache_mode = force_generic_plan; set enable_seqscan = off; set jit = off;";
 
-    /** Fails a query if a row-level security policy would hide rows: hidden rows would look like missing ones. */
+    /**
+     * Fails a query if a row-level security policy would hide rows, because hidden rows would look like missing ones.
+     */
     private static final String WHOLE_ANSWERS = "set row_security = off;";
 
     /**
-     * Finds functions and operators in pg_catalog only. PostgreSQL prefers the one whose parameters fit best, whatever
-     * its schema: with the default path, one that another role planted in the schema public would run as this role.
+     * Resolves functions and operators only in pg_catalog. PostgreSQL prefers the function whose parameters fit best,
+     * in whichever schema. With the default search path, another role could therefore plant a function in the schema
+     * {@code public}, and have it run with our privileges.
      */
     private static final String OWN_NAMES = "set search_path = pg_catalog, pg_temp;";
 

@@ -19,17 +19,17 @@ import org.postgresql.util.PSQLException;
  * </ul>
  *
  * <p>It may have been applied if the connection broke, or if the server's last message was that the session or the
- * server is ending. That is 57P0x, or an internal, I/O or disk-full error, which stops the server if it occurs while
- * the WAL is written. Such a message can come between a commit and its acknowledgement. An SQLSTATE that is not listed
- * here also counts as an unknown outcome: the catalogue then reads whether the change was applied. That costs a read,
- * whereas a wrong "not applied" would lose the change.
+ * server is ending. This includes 57P0x, and also internal, I/O and disk-full errors, which stop the server if they
+ * occur while it writes the WAL. Such a message can come between a commit and its acknowledgement. An SQLSTATE that is
+ * not listed here also counts as an unknown outcome, after which the catalogue reads the partition to find out. That
+ * costs a read, whereas a wrong "not applied" would lose the change.
  */
 public final class SqlErrors {
 
     /** SQLSTATE: the role lacks a privilege. */
     public static final String INSUFFICIENT_PRIVILEGE = "42501";
 
-    /** The page for a schema that has lost a table. */
+    /** The page that explains what to do if a table has been dropped. */
     public static final String DROPPED_TABLE = "docs/guides/troubleshooting.md#a-table-was-dropped";
 
     /** SQLSTATE: the server accepts no changes. */
@@ -47,7 +47,7 @@ public final class SqlErrors {
 
     private SqlErrors() {}
 
-    /** Returns the SQLSTATE, or an empty text. */
+    /** Returns the SQLSTATE, or an empty string if there is none. */
     static String state(SQLException failure) {
         return failure.getSQLState() == null ? "" : failure.getSQLState();
     }
@@ -111,8 +111,8 @@ public final class SqlErrors {
     }
 
     /**
-     * Translates a failure that lasts until someone fixes it; returns null for other failures. None of them leaves a
-     * change behind.
+     * Translates a failure that lasts until someone fixes it, or returns null for any other failure. A request that
+     * fails in this way has changed nothing.
      */
     private static @Nullable StoreException translatePermanent(
             Request request, String state, String what, String database, Throwable cause) {

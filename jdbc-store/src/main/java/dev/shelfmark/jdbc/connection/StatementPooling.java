@@ -27,7 +27,7 @@ final class StatementPooling {
     private static final String SELECT =
             "select exists (select from pg_prepared_statements where left(name, 2) = 'S_')";
 
-    /** Remembered, because each further probe would leave an error in the server's log. */
+    /** We remember a positive result, because each further probe would leave an error in the server's log. */
     private volatile boolean namesPassThrough;
 
     /** Switches prepared statements off on a new connection to a pooler, unless the pooler renames them. */

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs the server's general warnings, at most one an hour, because the warning of a near transaction id wraparound
- * comes with every commit.
+ * Logs the server's general warnings, but at most one an hour, because the warning about an approaching transaction id
+ * wraparound comes with every commit.
  */
 final class WarningLogger implements StatementCustomizer {
 

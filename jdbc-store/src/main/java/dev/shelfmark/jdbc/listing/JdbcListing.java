@@ -38,8 +38,8 @@ import org.jdbi.v3.core.statement.Query;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Listings on PostgreSQL. Each page is one statement, so no snapshot or lock outlives a page. Each statement reads an
- * index from the previous page's last key, whose row need not exist any more.
+ * Listings on PostgreSQL. Each page is one statement, so no snapshot or lock outlives a page. The pages use keyset
+ * pagination, which works even if the last row of the previous page has since been deleted.
  */
 public final class JdbcListing implements CatalogueListing {
 
@@ -63,17 +63,19 @@ public final class JdbcListing implements CatalogueListing {
             limit :limit
             """;
 
-    /** Merges a page of the index of finished segments with one of the index of unfinished ones. */
+    /** Finished and unfinished segments are in separate indexes, so this merges a page from each. */
     public static final String LIVE = "(" + SEGMENTS.replace("%s", "null and s.state = 1") + ") union all ("
             + SEGMENTS.replace("%s", "null and s.state <> 1") + ") order by start_offset, segment_id limit :limit";
 
     public static final String DELETED = SEGMENTS.replace("%s", "not null");
 
     /**
-     * Commits of a partition do not interleave, so their groups of changes can be read in order. The statement first
-     * finds the groups that fill the page, in the order of the index, and then unnests only these. If it sorted by the
-     * versions of single changes, it would first unnest all groups of the partition: the planner assumes that there are
-     * few, as in most partitions.
+     * Reads a page of the history. A commit with several changes is stored as one row of arrays, called a group, and
+     * the groups of a partition never overlap.
+     *
+     * <p>The statement first finds the groups that fill the page, in index order, and then unnests only these. Simply
+     * sorting by the versions of the single changes would unnest all of the partition's groups, because the planner
+     * assumes that there are few.
      */
     public static final String HISTORY = """
             with of_partition as materialized (

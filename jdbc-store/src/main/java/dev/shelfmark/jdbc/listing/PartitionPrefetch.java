@@ -13,18 +13,18 @@ import java.util.stream.Stream;
 import org.jdbi.v3.core.statement.Query;
 
 /**
- * Reads the summaries and segments of a set of small partitions with one statement. A partition that fills more than a page,
- * or has a row that cannot be understood, is left to the listing's pages. The pages report such rows.
+ * Reads the summaries and segments of a set of small partitions with one statement. If a partition fills more than a
+ * page or has an unreadable row, the caller falls back on the ordinary listing, which reports such rows.
  */
 final class PartitionPrefetch {
 
-    /** More than the statement returns of one partition, so the first partition is always complete. */
+    /** More rows than the statement can return for one partition, so the first partition is always complete. */
     private static final int ROWS_OF_SET = 5 * MAX_PAGE;
 
     /**
-     * Selects a row for the summary of each partition, and a row for each segment unless the summary counts more than a page.
-     * Finished and unfinished segments have an index each. Only the partitions are in order, so the statement reads no
-     * segments beyond its limit.
+     * Selects a row for the summary of each partition, and a row for each segment unless the summary counts more than a
+     * page. Finished and unfinished segments are in separate indexes. We sort only by partition, so that the statement
+     * can stop reading when it reaches its limit.
      */
     private static final String SET = """
             select wanted.ordinal, found.*
@@ -58,7 +58,7 @@ final class PartitionPrefetch {
 
     private PartitionPrefetch() {}
 
-    /** Selects one row more than a page holds, to see whether the partition is large although its summary counts few. */
+    /** Selects one row more than a page holds, to detect a large partition whose summary has too low a count. */
     private static String unionOfSegments(String condition) {
         return """
                 union all (
@@ -71,7 +71,10 @@ final class PartitionPrefetch {
                 """.replace("%s", condition);
     }
 
-    /** Returns the leading partitions that fit into a set, at least one. The keys belong to one cluster. */
+    /**
+     * Reads as many of the partitions as fit into one set, starting with the first. All keys must belong to the same
+     * cluster.
+     */
     static List<Prefetched> read(Session session, List<PartitionKey> keys, Scope scope) {
         Query query = session.query(SET)
                 .bind("clusterId", keys.get(0).clusterId())
@@ -89,7 +92,7 @@ final class PartitionPrefetch {
                     return index;
                 }))
                 .list();
-        // At the limit, the partition of the last row may have more. The next set begins with that partition.
+        // If we hit the limit, the last partition may be incomplete, so the next set begins with it.
         int complete = partitionOfEachRow.size() < ROWS_OF_SET ? keys.size() : partitionOfEachRow.get(ROWS_OF_SET - 1);
         return partitions.stream()
                 .limit(complete)

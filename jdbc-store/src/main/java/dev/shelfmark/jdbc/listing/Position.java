@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Position(long number, UUID id) {
 
-    /** Before all rows, even damaged ones with a negative number. */
+    /** Sorts before all rows, even damaged ones with a negative number. */
     private static final Position START = of(Long.MIN_VALUE);
 
     /** Returns a position in a listing whose rows have no ids. */
@@ -19,7 +19,7 @@ record Position(long number, UUID id) {
         return new Position(number, new UUID(0, 0));
     }
 
-    /** Reverses {@link #text}. Null is the start. */
+    /** Parses the result of {@link #text}. Null stands for the start of the listing. */
     static Position parse(@Nullable String text) {
         if (text == null) {
             return START;

@@ -19,7 +19,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Collects the rows that {@link PartitionPrefetch} selects of one partition. A partition that was never written has none. */
+/**
+ * Collects the rows that {@link PartitionPrefetch} returns for one partition. A partition that was never written has
+ * none.
+ */
 final class PrefetchedRows {
 
     private static final Comparator<SegmentRecord> AS_LISTED = Comparator.comparingLong(SegmentRecord::startOffset)
@@ -30,7 +33,7 @@ final class PrefetchedRows {
     private PartitionSummary summary = PartitionSummary.NEW;
     private boolean hasUnreadableRow;
 
-    /** Takes the row of the summary, or of a segment. */
+    /** Adds a row, which holds either the summary or a segment. */
     void add(ResultSet row) throws SQLException {
         try {
             if (row.getObject("head_version") != null) {

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/** Discards what cannot be read of a partition, in one statement. */
+/** Removes a partition's unreadable rows in one statement, so that {@code repair} can rebuild them. */
 public record UnreadableRows(Database database, CatalogueListing listing) {
 
     private static final String DISCARD = """

@@ -85,7 +85,8 @@ final class BulkStep {
     /**
      * Writes all loads. After {@code VERSION_CONFLICT}, some summaries may be written, and the caller must roll back.
      *
-     * @param checkpointed whether a checkpoint of the same transaction covers a load, which then needs no progress
+     * @param checkpointed tells which loads are covered by a checkpoint in the same transaction, and so need no
+     *     progress row
      */
     LoadResult apply(List<PartitionLoad> loads, Predicate<PartitionLoad> checkpointed) throws SQLException {
         writeSummaries(CREATE_SUMMARIES, loads, load -> load.expectedVersion() == 0);

@@ -27,12 +27,18 @@ import java.util.UUID;
 import java.util.function.Predicate;
 import org.jdbi.v3.core.statement.SqlStatement;
 
-/** Bulk loading on PostgreSQL. A step is one transaction for any number of partitions; COPY writes the segments. */
+/**
+ * Bulk loading on PostgreSQL. Each step is one transaction for any number of partitions, and writes the segments with
+ * COPY.
+ */
 public final class JdbcBulkLoader implements BulkLoader {
 
     private static final int MAX_SEGMENTS_PER_LOAD = 100_000;
 
-    /** Takes the claim unless another is still valid. Returns the claim then in force, unless it has just changed. */
+    /**
+     * Takes the claim unless another is still valid. Returns the claim that is in force afterwards, or no row if
+     * someone else has taken it at the same moment.
+     */
     private static final String CLAIM = """
             with taken as (
               insert into <schema>.import_claim as c (cluster_id, token, holder, until)
@@ -179,7 +185,10 @@ public final class JdbcBulkLoader implements BulkLoader {
         return LoadResult.LOADED;
     }
 
-    /** Uses one transaction where it can, because each waits for the disk and for the standby. */
+    /**
+     * Combines the loads and the checkpoint in one transaction if possible, because each commit waits for the disk and
+     * for the standby.
+     */
     @Override
     public LoadResult loadAndCheckpoint(List<PartitionLoad> loads, int source, Checkpoint checkpoint) {
         if (steps(loads).size() != 1) {
@@ -246,8 +255,8 @@ public final class JdbcBulkLoader implements BulkLoader {
     }
 
     /**
-     * Runs one transaction that holds the claim and keeps the cluster in its state. Rolls back if the result is not
-     * {@code LOADED}.
+     * Runs work in a transaction that locks the claim and the cluster's state, so that neither can change meanwhile.
+     * Rolls back if the result is not {@code LOADED}.
      */
     private LoadResult change(String operation, long rows, Session.Work<LoadResult> work) {
         if (closed) {

@@ -6,8 +6,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes what PostgreSQL's {@code array_send} returns. The driver's own arrays box each element, and would take half of
- * the time of a load or an audit. Null counts as an empty array, because {@code array_agg} returns it for no rows.
+ * Decodes what PostgreSQL's {@code array_send} returns. The driver's own decoding boxes each element, and would account
+ * for half the time of a load or an audit. Null counts as an empty array, because {@code array_agg} returns it for no
+ * rows.
  *
  * <p>The methods throw {@link IllegalArgumentException} if an array has nulls or several dimensions.
  */
@@ -62,7 +63,10 @@ public final class BinaryArrays {
         return HEADER_BYTES + index * (Integer.BYTES + elementBytes) + Integer.BYTES;
     }
 
-    /** Fails unless the array is empty, or has one dimension and only elements of this size. A null has no bytes. */
+    /**
+     * Returns the number of elements. Throws if the array has several dimensions, or contains nulls, which make it
+     * shorter than expected.
+     */
     private static int length(ByteBuffer array, int elementBytes) {
         int dimensions = array.getInt(0);
         if (dimensions == 0) {

@@ -36,27 +36,22 @@ public abstract class Columns<T> {
         };
     }
 
-    /** Binds a column of type {@code bigint}. */
     public Columns<T> longs(String name, Function<T, Long> field) {
         return bind(name, field, Long[]::new);
     }
 
-    /** Binds a column of type {@code int}. */
     public Columns<T> ints(String name, Function<T, @Nullable Integer> field) {
         return bind(name, field, Integer[]::new);
     }
 
-    /** Binds a column of type {@code boolean}. */
     public Columns<T> flags(String name, Function<T, Boolean> field) {
         return bind(name, field, Boolean[]::new);
     }
 
-    /** Binds a column of type {@code text}. */
     public Columns<T> texts(String name, Function<T, @Nullable String> field) {
         return bind(name, field, String[]::new);
     }
 
-    /** Binds a column of type {@code uuid}. */
     public Columns<T> ids(String name, Function<T, @Nullable UUID> field) {
         return bind(name, field, UUID[]::new);
     }

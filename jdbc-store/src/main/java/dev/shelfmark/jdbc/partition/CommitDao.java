@@ -21,16 +21,16 @@ import org.jdbi.v3.core.statement.Query;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commits to a partition. A commit is a single statement in autocommit mode: one round trip, applied completely or not
- * at all.
+ * Writes commits. Each commit is a single statement in autocommit mode, so it is atomic and takes one round trip.
  *
  * <p>The statement's first part updates the summary if the partition is at the expected commit, and waits for the row
- * lock of a concurrent commit. The other parts use the id that the first one returns, so without it they do nothing.
+ * lock of a concurrent commit. The other parts use the partition id that the first part returns, so they do nothing if
+ * the version does not match.
  *
  * <p>At READ COMMITTED, the first part sees what the concurrent commit wrote, while the other parts see the snapshot
- * taken when the statement began. That is safe: a writer has read the version that it expects, so the snapshot contains
- * everything up to that version, and at any later version the commit does not apply. So the snapshot shows correctly
- * whether a segment that the commit declares new has a record, and which rows of known segments exist.
+ * taken when the statement began. This is safe because the writer has already read the version that it expects. The
+ * snapshot therefore contains everything up to that version, and if there is a later version, the commit is rejected
+ * anyway. So whenever the commit applies, the snapshot shows correctly which segments already have a row.
  */
 public final class CommitDao {
 
@@ -128,8 +128,8 @@ public final class CommitDao {
             select exists (select from head)""";
 
     /**
-     * One change of one segment of a known partition, as nearly every commit is. With plain values instead of arrays it
-     * takes two thirds of the time.
+     * The statement for the usual commit, which changes one segment of an existing partition. It binds plain values
+     * instead of arrays, which saves a third of the time.
      */
     static final String COMMIT_ONE = """
             with head as (
@@ -170,11 +170,7 @@ public final class CommitDao {
     private final Database database;
     private final long historyMillis;
 
-    /**
-     * Creates the DAO without connecting.
-     *
-     * @param historyMillis for how long changes are kept in the history; 0 keeps none
-     */
+    /** @param historyMillis how long changes are kept in the history, or 0 to keep no history */
     public CommitDao(Database database, long historyMillis) {
         this.database = database;
         this.historyMillis = historyMillis;

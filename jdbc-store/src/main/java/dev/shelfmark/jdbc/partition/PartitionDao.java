@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import org.jdbi.v3.core.statement.Query;
 
 /**
- * Reads partitions. Each read is a single statement: one round trip and, at PostgreSQL's default isolation level,
- * one snapshot. It returns the summary, if there is one, and the selected segments.
+ * Reads partitions. Each read is a single statement, so it takes one round trip and sees one snapshot, even at
+ * PostgreSQL's default isolation level. The statement returns the summary, if there is one, and the selected segments.
  *
  * <p>The summary is materialised, so that its row is looked up once. It contains only highest offsets that were raised
  * after {@code :since}. If the partition has not changed since that version, the statement reads neither highest
@@ -56,12 +56,15 @@ public final class PartitionDao {
             from head h
             """;
 
-    /** As a join condition, the partition's id would let the planner read all of an index that it believes empty. */
+    /**
+     * The partition's id comes from a subquery. As a join condition, it would allow the planner to scan a whole index
+     * that it believes to be empty.
+     */
     private static final String LIVE = SEGMENTS + """
             join <schema>.segment s on s.partition_id = (select id from head) and s.deleted_at is null
             """;
 
-    /** Finished and unfinished segments have an index each. */
+    /** Finished and unfinished segments are in separate indexes, so each kind has its own branch. */
     public static final String ALL = SUMMARY + LIVE + "and s.state = 1 " + LIVE + "and s.state <> 1";
 
     public static final String CHANGES = SUMMARY + SEGMENTS + """
@@ -89,7 +92,7 @@ public final class PartitionDao {
     public static final String FINISHED_HOLDING = SUMMARY + LIVE_HOLDING + "and s.state = 1 ";
     public static final String HOLDING = FINISHED_HOLDING + LIVE_HOLDING + "and s.state <> 1";
 
-    /** The page starts after a position, which need not exist. */
+    /** The page starts after the given position, even if no segment is there any more. */
     public static final String WITH_TXN_INDEX = SUMMARY + SEGMENTS + """
             cross join lateral (
               select *
@@ -116,9 +119,9 @@ public final class PartitionDao {
             """;
 
     /**
-     * Selects for each partition of a set: its summary, its finished segments in a range of offsets, and on request its
-     * unfinished segments. {@code limit 1} and {@code offset 0} keep the planner from joining in another way than by a
-     * probe for each partition.
+     * For each partition of a set, selects the summary, the finished segments in a range of offsets, and optionally the
+     * unfinished segments. {@code limit 1} and {@code offset 0} force the planner to use an index probe for each
+     * partition.
      */
     public static final String SET = """
             with head as materialized (
@@ -209,7 +212,7 @@ public final class PartitionDao {
         throw new IllegalArgumentException("unknown selection " + selection);
     }
 
-    /** Passes on the selected segments, and returns the summary of the same snapshot. */
+    /** Passes the selected segments to the consumer, and returns the summary from the same snapshot. */
     public PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
         Select select = selectFor(selection);
         Request request = Request.read(select.operation(), key);
@@ -274,7 +277,7 @@ public final class PartitionDao {
         });
     }
 
-    /** Returns the offsets whose finished segments a selection has. */
+    /** Returns the range of offsets in which a selection includes the finished segments. */
     private static Selection.Overlapping rangeOf(Selection.InSet selection) {
         if (selection instanceof Selection.Overlapping range) {
             return range;

@@ -10,9 +10,10 @@ public final class PurgeDao {
      * Deletes the rows of deleted segments after their retention. Rows that another broker is about to delete are
      * skipped.
      *
-     * <p>The keys are passed as arrays. The planner does not know their number, assumes few, and finds each row by its
-     * key. For a plain join it would assume a tenth of all expired rows, and read the whole table. The last condition
-     * keeps a row that is no longer due; because of {@code is true}, the planner cannot use an index for it.
+     * <p>The keys are passed as arrays. The planner cannot see their length, so it assumes that they are short, and
+     * looks up each row by its key. For a plain join it would assume a tenth of all expired rows, and read the whole
+     * table. The last condition spares a row that is no longer due, and its {@code is true} keeps the planner from
+     * choosing an index for that condition.
      */
     public static final String PURGE = """
             with due as materialized (
@@ -30,7 +31,7 @@ public final class PurgeDao {
               and (deleted_from = :clusterId and deleted_at < now() - :retentionMillis * interval '1 millisecond') is true
             """;
 
-    /** Works like {@link #PURGE}, but these rows never change. */
+    /** Works like {@link #PURGE}, but needs no second check, because these rows never change. */
     public static final String PURGE_CHANGES = purgeOf("state_change");
 
     public static final String PURGE_GROUPS = purgeOf("state_change_group");
@@ -54,11 +55,7 @@ public final class PurgeDao {
     private final Database database;
     private final long retentionMillis;
 
-    /**
-     * Creates the DAO without connecting.
-     *
-     * @param retentionMillis for how long the rows of deleted segments are kept
-     */
+    /** @param retentionMillis how long the rows of deleted segments are kept */
     public PurgeDao(Database database, long retentionMillis) {
         this.database = database;
         this.retentionMillis = retentionMillis;

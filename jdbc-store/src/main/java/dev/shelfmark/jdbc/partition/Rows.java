@@ -12,7 +12,7 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.UUID;
 
-/** Converts rows to records. An inconsistent row throws {@link IllegalArgumentException}. */
+/** Converts rows to records. For an inconsistent row, the methods throw {@link IllegalArgumentException}. */
 public final class Rows {
 
     private Rows() {}

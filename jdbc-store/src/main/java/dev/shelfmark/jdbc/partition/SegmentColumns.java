@@ -49,7 +49,6 @@ public final class SegmentColumns {
                 .build();
     }
 
-    /** Converts the column {@code custom_metadata}. */
     public static @Nullable CustomMetadata customMetadata(byte @Nullable [] bytes) {
         return bytes == null ? null : CustomMetadata.of(bytes);
     }

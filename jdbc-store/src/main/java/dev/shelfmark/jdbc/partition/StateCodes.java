@@ -11,8 +11,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * States as stored in the database: Kafka's ids for partition deletions, words for clusters and brokers. A value that
- * this build does not know throws {@link StoreException.Corrupt}.
+ * Converts states to the values that are stored in the database, and back. A partition's deletion is stored as a
+ * number, based on Kafka's ids, and the states of clusters and brokers are stored as words. Decoding throws
+ * {@link StoreException.Corrupt} for a value that this build does not know.
  */
 public final class StateCodes {
 
@@ -41,17 +42,14 @@ public final class StateCodes {
         return constant.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Decodes a cluster's stored state. */
     public static ClusterState clusterState(String word) {
         return constant(ClusterState.values(), StateCodes::word, "cluster state", word);
     }
 
-    /** Decodes the mode in a heartbeat. */
     public static BrokerHeartbeat.Mode mode(String word) {
         return constant(BrokerHeartbeat.Mode.values(), StateCodes::word, "broker's mode", word);
     }
 
-    /** Decodes the status of Kafka's own metadata manager in a heartbeat. */
     public static TopicManagerStatus topicManager(String word) {
         return constant(TopicManagerStatus.values(), StateCodes::word, "status of Kafka's manager", word);
     }
@@ -59,7 +57,7 @@ public final class StateCodes {
     /**
      * Decodes any constant that is stored as its {@link #word}.
      *
-     * @param what what it stands for, for the message
+     * @param what a description of the value, for the error message
      */
     public static <E extends Enum<E>> E constant(Class<E> type, String what, String word) {
         return constant(type.getEnumConstants(), StateCodes::word, what, word);

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
-/** Brings back audit views that were dropped. Flyway runs their script again only when the script has changed. */
+/**
+ * Recreates audit views that someone has dropped. Flyway would not do so, because it reruns a script only if the script
+ * has changed.
+ */
 final class AuditViews {
 
     /** The name of the step, which is the same as Flyway's for the script. */
@@ -47,7 +50,7 @@ final class AuditViews {
     void create(Session session) throws SQLException {
         // The script assumes that the first schema of the search path is the catalogue's.
         session.update("set local search_path = <schema>").execute();
-        // Not through Jdbi, which would look for parameters in the script.
+        // Bypass Jdbi, which would look for parameters in the script.
         try (Statement statement = session.handle().getConnection().createStatement()) {
             statement.execute(script);
         }

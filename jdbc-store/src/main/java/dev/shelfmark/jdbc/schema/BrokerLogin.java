@@ -18,11 +18,17 @@ public record BrokerLogin(String user, boolean isOwners) {
             "anyone who can read a broker's password can then change a cluster's state or drop the tables. A separate",
             "role prevents that: see docs/guides/install.md#a-database-with-a-single-login.");
 
-    /** The usual role may exist for another catalogue of the same server, so its privileges decide. */
+    /**
+     * The default role may exist only for another catalogue on the same server, so we check whether it can write to
+     * this one.
+     */
     private static final String USUAL_ROLE_MAY_WRITE =
             "select coalesce(has_table_privilege(to_regrole(:role)::oid, to_regclass(:segments)::oid, 'insert'), false)";
 
-    /** Returns the role that the settings name, else the usual role if it may write here, else the command's own login. */
+    /**
+     * Returns the role that {@code jdbc.grant.broker} names. Without that setting, returns the default role if it can
+     * write to this catalogue, and otherwise the command's own login.
+     */
     public static BrokerLogin find(Database database) {
         JdbcStoreConfig config = database.config();
         List<String> named = config.list(JdbcStoreConfig.GRANT_BROKER);
@@ -38,7 +44,7 @@ public record BrokerLogin(String user, boolean isOwners) {
             if (hasUsualRole) {
                 return new BrokerLogin(Roles.BROKER, false);
             }
-            // A pooler may know the login under another name than the server does.
+            // A pooler may know the login under a different name than the server.
             String user = config.values().get(JdbcStoreConfig.USER) instanceof String configured
                     ? configured
                     : session.query("select session_user").mapTo(String.class).one();

@@ -20,20 +20,21 @@ import org.jdbi.v3.core.statement.StatementContext;
 import org.jdbi.v3.core.statement.StatementCustomizer;
 
 /**
- * Grants the privileges that brokers and auditors need, and no more. Brokers get no DDL, DELETE only for purges, and cannot
- * change a cluster's state.
+ * Grants the privileges that brokers and auditors need, and no more. Brokers cannot run DDL or change a cluster's
+ * state, and may delete only from the tables that they purge.
  *
- * <p>A role that the settings name gets every privilege that it lacks. If the settings name no role, the usual roles get
- * their privileges when the catalogue is created. Later runs respect what an administrator has decided since: a usual role
- * gets privileges only on objects on which nothing was ever granted or revoked, such as a view that was created again, and
- * only if it already has access to this catalogue.
+ * <p>A role that the settings name gets every privilege that it lacks. If the settings name no role, the <em>usual
+ * roles</em> ({@code shelfmark_broker} and {@code shelfmark_auditor}) get their privileges when the catalogue is
+ * created. Later runs respect an administrator's decisions. They grant a usual role access only to objects whose
+ * privileges have never been changed, such as a recreated view, and only if the role already has access to this
+ * catalogue.
  */
 public final class Grants {
 
     /** A privilege on a table. */
     record Grant(String privilege, String table) {}
 
-    /** What a broker needs. It is granted here, and {@link StartupChecks} names what is missing. */
+    /** The privileges that a broker needs. {@link StartupChecks} uses the same list to report missing ones. */
     static final List<Grant> OF_BROKERS = Stream.of(
                     privileges("select", SchemaMigrator.HISTORY, "cluster"),
                     privileges("select, insert", "catalogue_id"),
@@ -45,10 +46,13 @@ public final class Grants {
             .flatMap(privileges -> privileges)
             .toList();
 
-    /** SQLSTATE of a mere warning: the grantor has the privilege, but may not grant it. */
+    /** The SQLSTATE of the warning that the grantor has the privilege, but may not pass it on. */
     private static final String NOT_GRANTED = "01007";
 
-    /** Each privilege on both schemas and their contents. An object on which nothing was granted or revoked has no row. */
+    /**
+     * Lists the privileges on both schemas and their contents. An object on which nothing was granted or revoked has no
+     * row.
+     */
     private static final String GRANTED = """
             with schemas as (select * from pg_catalog.pg_namespace where nspname in (:schemaName, :auditName)),
             tables as (select c.oid, nspname, relname, relacl from pg_catalog.pg_class c join schemas on schemas.oid = relnamespace),
@@ -174,8 +178,9 @@ public final class Grants {
     }
 
     /**
-     * Whether a usual role is meant to use this catalogue. It is not if the schema has another owner, or if only other roles
-     * have access. No table has any privilege yet if the run that created the catalogue was killed before its grants.
+     * Whether a usual role is meant to use this catalogue. It is not if the schema has another owner, or if only other
+     * roles have access. If no role has access at all, the run that created the catalogue was probably killed before it
+     * could grant anything.
      */
     private boolean isMeantFor(String usualRole, Session session, Set<Held> held) {
         List<String> rolesWithAccess = held.stream()
@@ -236,7 +241,7 @@ public final class Grants {
         return '"' + identifier.replace("\"", "\"\"") + '"';
     }
 
-    /** Fails a grant that had no effect, of which PostgreSQL only warns. */
+    /** Turns an ineffective grant into an error, because PostgreSQL only issues a warning. */
     private static final class RequireGranted implements StatementCustomizer {
         @Override
         public void afterExecution(PreparedStatement grant, StatementContext context) throws SQLException {

@@ -10,9 +10,11 @@ import java.sql.Statement;
 import java.util.List;
 
 /**
- * Keeps all objects of a catalogue with the owner of its schema. PostgreSQL gives an object to the login that creates it.
- * If that login is a member of the owner, such as an administrator or a login from Vault, the owner is locked out, and
- * {@code drop owned by} that login drops the catalogue.
+ * Makes sure that all objects of a catalogue belong to the owner of its schema.
+ *
+ * <p>PostgreSQL gives a new object to the login that creates it. That login may be just a member of the owner role,
+ * such as an administrator or a temporary login from Vault. The owner would then be locked out, and
+ * {@code drop owned by} for that login would drop the catalogue.
  */
 final class Ownership {
 
@@ -25,8 +27,9 @@ final class Ownership {
             where nspname = ? and pg_has_role(nspowner, 'member')""";
 
     /**
-     * A schema comes before its contents, and tables before the views that read them with their owner's privileges. A role
-     * that is no member of the owner and may create objects all the same was set up so on purpose, and keeps what it has.
+     * Finds the objects with the wrong owner, in the order in which to transfer them: schemas first, and tables before
+     * the views that read them. We leave a role alone if it may create objects without being a member of the owner,
+     * because an administrator must have set it up that way on purpose.
      */
     private static final String STRAYS = """
             with schemas as (select * from pg_catalog.pg_namespace where nspname in (:schemaName, :auditName)),
@@ -47,7 +50,7 @@ final class Ownership {
             order by rank, name""";
 
     /**
-     * An object that belongs to another role than the owner. All names are quoted for SQL.
+     * An object that belongs to a role other than the owner. All names are quoted for SQL.
      *
      * @param movable whether this login may give it to the owner
      */
@@ -59,7 +62,10 @@ final class Ownership {
         this.schema = schema;
     }
 
-    /** Creates missing schemas for the usual owner, if this login is a member of it. Otherwise they will be the login's. */
+    /**
+     * Creates missing schemas for the usual owner, if this login is a member of it. Otherwise the schemas will belong
+     * to the login.
+     */
     void createSchemas(Session session) {
         boolean needed = session.query(NEEDS_SCHEMAS)
                 .bind("schemaName", schema.name())
@@ -82,7 +88,7 @@ final class Ownership {
         }
     }
 
-    /** Returns a line for each role that has objects which {@link #handOver} gives to the owner. */
+    /** Returns a line for each role whose objects {@link #handOver} would transfer to the owner. */
     List<String> pending(Session session) {
         return strays(session).stream()
                 .map(stray -> "ownership: from " + stray.holder() + " to " + stray.owner())
@@ -104,9 +110,12 @@ final class Ownership {
         }
     }
 
-    /** Gives all objects to the owner. Each has its own transaction, so that no deadlock with a broker is possible. */
+    /**
+     * Transfers all objects to the owner. Each transfer has its own transaction, so that it cannot deadlock with a
+     * broker.
+     */
     void handOver(Session session) throws SQLException {
-        // Not through Jdbi, which would look for parameters in the names.
+        // Bypass Jdbi, which would look for parameters in the names.
         try (Statement statement = session.handle().getConnection().createStatement()) {
             for (Stray stray : strays(session)) {
                 statement.execute("alter " + stray.name() + " owner to " + stray.owner());

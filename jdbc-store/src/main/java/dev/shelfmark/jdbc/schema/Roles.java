@@ -26,7 +26,6 @@ import org.postgresql.util.ServerErrorMessage;
 /** Creates the usual roles and their schemas with {@code roles.sql}, the script that administrators can also run by hand. */
 public final class Roles {
 
-    /** The brokers' role. */
     public static final String BROKER = "shelfmark_broker";
 
     static final String OWNER = "shelfmark_owner";
@@ -34,7 +33,7 @@ public final class Roles {
 
     private static final List<String> ALL = List.of(OWNER, BROKER, AUDITOR);
 
-    /** What follows the creation of the roles, in the script and then in {@link Grants}. */
+    /** For a dry run, describes what the script and {@link Grants} do after the roles have been created. */
     private static final List<String> STEPS_OF_SCRIPT = List.of(
             "let the three roles connect to this database, and set their search path and missing timeouts",
             "make this login a member of " + OWNER
@@ -54,7 +53,10 @@ public final class Roles {
             from pg_catalog.pg_roles
             where rolname = current_user""";
 
-    /** Says why this login cannot create the catalogue's tables; no row if it can, or if they exist. */
+    /**
+     * Returns the reason why this login cannot create the catalogue's tables. Returns no row if it can, or if the
+     * tables exist.
+     */
     private static final String OWNERS_OBSTACLE = """
             select case
                 when namespace.oid is null
@@ -170,7 +172,10 @@ public final class Roles {
         }
     }
 
-    /** Returns the server's warnings. Does not use Jdbi, whose errors would quote the verifiers. */
+    /**
+     * Runs the statements, and returns the server's warnings. We bypass Jdbi, because its errors would quote the
+     * password verifiers.
+     */
     private static List<String> execute(Session session, String statements) throws SQLException {
         try (Statement statement = session.handle().getConnection().createStatement()) {
             statement.execute(statements);

@@ -21,12 +21,12 @@ import org.flywaydb.core.api.exception.FlywayValidateException;
 import org.jdbi.v3.core.JdbiException;
 
 /**
- * Migrates the schema with Flyway, which uses its own migrations, history table and class loader here. It never repairs
- * a history, and never adopts a schema that it did not create.
+ * Migrates the schema with Flyway. We give Flyway our own migrations, history table and class loader, so that other
+ * software cannot interfere. The migrator never repairs a history, and never adopts a schema that it did not create.
  *
  * <p>An advisory lock on the schema's name, held by a transaction on a separate connection, keeps two migrations from
- * running at once. Flyway's own lock is not enough: it needs the history table, which does not exist before the schema
- * does.
+ * running at once. Flyway's own lock is not enough, because it needs the history table, which does not exist before the
+ * schema does.
  */
 public final class SchemaMigrator {
 
@@ -109,7 +109,7 @@ public final class SchemaMigrator {
                 return true;
             });
             List<String> pending = database.withConnection(this::pending);
-            // Also called if nothing is pending: it then still validates the history.
+            // Even if nothing is pending, this validates the history.
             flyway.migrate();
             restoreDroppedViews();
             return pending;
@@ -170,7 +170,8 @@ public final class SchemaMigrator {
                 .list();
         if (tables.contains(HISTORY)) {
             if (!mayReadHistory(session)) {
-                // PostgreSQL's refusal would not tell the owner why it is locked out.
+                // Check the ownership first, because PostgreSQL's own error would not explain why the owner is locked
+                // out.
                 ownership.requireMovable(session);
             }
             int found = StartupChecks.version(session);

@@ -32,14 +32,14 @@ public final class StartupChecks {
             where success and version is not null
             """;
 
-    /** The tables in which row-level security may hide rows from this role; null for none. */
+    /** Lists the tables in which row-level security may hide rows from this role, or returns null if there are none. */
     private static final String HIDDEN = """
             select string_agg(table_name, ', ' order by table_name)
             from unnest(array['cluster', 'topic_partition', 'segment', 'epoch_highest_offset']) as needed (table_name)
             where row_security_active(cast(format('%I.%I', cast(:schemaName as text), table_name) as regclass))
             """;
 
-    /** The columns from which {@link #risks} are found. */
+    /** The columns that {@link #risks} examines. */
     private static final String RISKS = """
             current_setting('fsync')::boolean as fsync,
             current_setting('synchronous_commit') as synchronous_commit,
@@ -126,8 +126,8 @@ public final class StartupChecks {
     }
 
     /**
-     * Joins the values into one string, because the driver would load twenty classes for an array before the broker's
-     * first answer.
+     * Joins the values into one string. Binding an array would make the driver load twenty more classes, which delays
+     * the broker's start.
      */
     private static String joinBrokerGrants(Function<Grants.Grant, String> part) {
         return String.join(",", Grants.OF_BROKERS.stream().map(part).toList());
@@ -194,7 +194,7 @@ public final class StartupChecks {
         long statementTimeoutMillis =
                 database.config().duration(JdbcStoreConfig.STATEMENT_TIMEOUT).toMillis();
         long actualMillis = server.getLong("statement_timeout_ms");
-        // The roles of commands have a longer limit on purpose.
+        // The command's role deliberately has a longer timeout.
         boolean fits = actualMillis == statementTimeoutMillis || (client == Role.COMMAND && actualMillis > 0);
         if (statementTimeoutMillis > 0 && !fits) {
             risks.put(
