@@ -14,16 +14,20 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 /**
- * Checks the versions of many cached partitions with one read of the store. Retention and consumers ask for one led
- * partition after the other, and each answer needs to know whether the cached version is current. This class only
- * compares versions; the next reader of a changed partition reads the changes.
+ * Checks with a single request whether many cached partitions are still current.
+ *
+ * <p>Retention and consumers go through a broker's partitions one after the other, and each answer would otherwise need
+ * its own request. This class only compares versions. If a partition has changed, its next reader fetches the changes.
  */
 final class BatchedVersionCheck {
 
-    /** With a lower staleness, a shared check would expire before a retention cycle has used it for all partitions. */
+    /**
+     * Batching is off for a lower staleness, because a check would expire before a retention cycle has got through all
+     * partitions.
+     */
     private static final Duration MIN_STALENESS = Duration.ofSeconds(1);
 
-    /** A store that is too slow for many partitions at once may still answer for each by itself. */
+    /** How long batching is suspended after a slow or failed check. The store may still cope with single partitions. */
     private static final Duration PAUSE = Duration.ofSeconds(30);
 
     /** How long to wait for another thread's check. A healthy store needs a few milliseconds. */
@@ -35,12 +39,14 @@ final class BatchedVersionCheck {
     private final ReentrantLock lock = new ReentrantLock();
     private volatile Deadline pause;
 
-    /** The period in which the time of the checks is added up. Guarded by {@link #lock}, as is the sum. */
+    /**
+     * The period over which {@link #spentNanos} adds up the duration of the checks. Both are guarded by {@link #lock}.
+     */
     private Deadline period;
 
     private long spentNanos;
 
-    /** What a broker holds of a partition at one version. */
+    /** Something that a broker has cached about one version of a partition. */
     interface Versioned {
         /** Records that this commit was the store's latest at or after the given time. */
         void confirmVersion(CommitId lastCommit, long checkedAtNanos);
@@ -55,9 +61,10 @@ final class BatchedVersionCheck {
     }
 
     /**
-     * Confirms the cached partitions that have not changed. May do nothing: the caller then checks its own partition.
+     * Confirms the cached partitions that have not changed. This is only an optimisation and may do nothing, in which
+     * case the caller checks its own partition.
      *
-     * @param due returns the partitions to check; called after another thread's check has ended
+     * @param due returns the partitions to check. It is called only after any other thread's check has ended
      * @throws StoreException if the store cannot be read
      */
     void check(String clusterId, Supplier<Map<PartitionKey, ? extends Versioned>> due, Duration idleTimeout) {
@@ -93,8 +100,8 @@ final class BatchedVersionCheck {
     }
 
     /**
-     * Checks that take half of the time cannot keep up: the first partitions are due again before the last have had their
-     * turn. Each of the last would then cause a whole batch.
+     * Suspends batching if the checks take up more than half of the time. The first partitions would then be due again
+     * before the last ones have been used, and each of those would trigger a whole batch.
      */
     private void pauseIfTooSlow(long tookNanos) {
         if (period.passed()) {

@@ -22,8 +22,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the store on other threads, so that callers can give up when it is silent for too long. A driver's call cannot
- * be cancelled: an abandoned read ends by the store's own limits, and its result is dropped.
+ * Runs reads of the store on separate threads, so that a caller can give up when the store does not respond. A driver's
+ * call cannot be cancelled, so an abandoned read continues until the store's own timeout, and its result is discarded.
  */
 public final class BoundedReads {
 
@@ -34,17 +34,17 @@ public final class BoundedReads {
     private final Executor threads;
 
     /**
-     * Creates reads that use the system clock. Does not close the store.
+     * Uses the system clock. The caller remains responsible for closing the store.
      *
      * @param trust whether the store may be used
-     * @param threads run the reads. With {@code Runnable::run} the caller waits as long as the store does
+     * @param threads runs the reads. With {@code Runnable::run}, callers wait for as long as the store takes
      * @param readPolicy returns how long the calling thread may wait
      */
     public BoundedReads(CatalogueStore store, StoreTrust trust, Executor threads, Supplier<ReadPolicy> readPolicy) {
         this(store, trust, threads, readPolicy, Ticker.SYSTEM);
     }
 
-    /** Creates reads with a clock, which the catalogue that is built on them uses too. */
+    /** Uses the given clock, which the catalogue then shares. */
     public BoundedReads(
             CatalogueStore store, StoreTrust trust, Executor threads, Supplier<ReadPolicy> readPolicy, Ticker ticker) {
         this.store = store;
@@ -54,12 +54,10 @@ public final class BoundedReads {
         this.readPolicy = readPolicy;
     }
 
-    /** Returns the store. */
     public CatalogueStore store() {
         return store;
     }
 
-    /** Returns whether the store may be used. */
     public StoreTrust trust() {
         return trust;
     }
@@ -72,8 +70,8 @@ public final class BoundedReads {
     /**
      * Same as {@link CatalogueStore#read}, but gives up if the store is silent.
      *
-     * @param idleTimeoutNanos how long the store may return nothing, including the time until a thread is free for the read
-     * @throws StoreException.Unavailable also if the store is not trusted, or was silent for that time
+     * @param idleTimeoutNanos how long to wait for the next row, including the time until a thread is free for the read
+     * @throws StoreException.Unavailable if the store fails, is not trusted, or was silent for that long
      * @throws CatalogueException.Busy if most of that time passed before a thread was free
      */
     PartitionSummary read(
@@ -86,14 +84,14 @@ public final class BoundedReads {
         return attempt.run("partition " + key, () -> readOnThisThread(key, selection, watched), idleTimeoutNanos);
     }
 
-    /** Reads for a caller that may wait as long as the store takes. */
+    /** Reads on the calling thread, which waits for as long as the store takes. */
     PartitionSummary readOnThisThread(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
         PartitionSummary summary = trust.read(() -> store.read(key, selection, segments));
         summary.requireNotLost(key);
         return summary;
     }
 
-    /** Same as {@link CatalogueStore#readSet}, but gives up and fails as the read of one partition does. */
+    /** Same as {@link CatalogueStore#readSet}, with the same timeout and failures as a read of one partition. */
     Map<PartitionKey, PartitionSummary> readSet(
             Map<PartitionKey, Selection.InSet> selections,
             BiConsumer<PartitionKey, SegmentRecord> segments,

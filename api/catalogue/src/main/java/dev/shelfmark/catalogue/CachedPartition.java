@@ -22,12 +22,14 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cached partition, and how it is kept current. Readers of a current index take no lock. A thread that reads the
- * store or applies a change holds the lock, so a partition is loaded once, however many threads ask for it.
+ * The cache's entry for one partition, which knows how to bring itself up to date.
+ *
+ * <p>As long as the index is current, readers take no lock. A thread that reads the store or applies a change holds the
+ * lock, so a partition is loaded only once, however many threads ask for it.
  */
 final class CachedPartition implements BatchedVersionCheck.Versioned {
 
-    /** What a partition without segments weighs in the cache, in segments. */
+    /** The weight of an empty partition in the cache, measured in segments. */
     static final int EMPTY_WEIGHT = 8;
 
     private final PartitionKey key;
@@ -58,8 +60,7 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
      * An index and its age.
      *
      * @param index the partition's segments
-     * @param checkedAtNanos when the last check of the store that the index agrees with began, by
-     *     {@link Ticker#nanoTime()}
+     * @param checkedAtNanos the start of the last request that confirmed the index, as a {@link Ticker#nanoTime()}
      */
     private record View(PartitionIndex index, long checkedAtNanos) {
         /** Whether that check began at or after the given time. */
@@ -91,7 +92,8 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
     }
 
     /**
-     * Returns an index that agrees with a check of the store that began at or after the given time. If the cached index does not, reads the changes.
+     * Returns an index that the store has confirmed at or after the given time. If the cached index is older, this
+     * reads the changes first.
      *
      * @param waitNanos how long to wait for another thread, and how long the store may be silent
      * @throws CatalogueException.TimedOut if another thread holds the lock for too long
@@ -128,19 +130,20 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
 
     private PartitionIndex load(long idleTimeoutNanos) {
         long began = ticker.nanoTime();
-        // Load into a new editor. After a load that failed halfway, the old editor could hold deleted segments in the
-        // place of missing ones, and still match the summary's count.
+        // Load into a new editor. After a load that failed halfway, the old editor could contain deleted segments
+        // instead of missing ones, and so still match the summary's count.
         IndexEditor all = new IndexEditor();
         PartitionSummary summary = store.read(key, new Selection.All(), all::put, idleTimeoutNanos);
         return publishLoad(all, summary, began);
     }
 
     /**
-     * Takes a load that a set has made, unless another thread has come first. The set held no lock, but each commit since
-     * it began has {@linkplain #expire expired} its result.
+     * Accepts the rows that {@link SetReader} has read, unless another thread has already loaded the partition. They
+     * were read without the lock, which is safe because any commit in the meantime has {@linkplain #expire expired}
+     * them.
      *
      * @param began when the read began, which must be after this object was put into the cache
-     * @return whether the load was taken
+     * @return whether the rows were accepted
      * @throws StoreException.Corrupt if segments are missing
      */
     boolean offerLoad(IndexEditor all, PartitionSummary summary, long began) {
@@ -176,15 +179,17 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
             return publish(current.index(), began);
         }
         if (!isOwnCommit(before, summary)) {
-            // If the store lost commits and then took another writer's commit, the changes do not fit the cache.
+            // After a failover, another writer may have built on an older version than ours, so its changes may not fit
+            // the cache.
             return load(idleTimeoutNanos);
         }
         PartitionIndex index = applyChanges(changes, summary.after(before));
-        // The count differs if a segment was deleted and purged between two checks. Then load the whole partition.
+        // The count differs if a segment was deleted and purged between two checks, in which case we reload the
+        // partition.
         return index.size() == summary.liveSegments() ? publish(index, began) : load(idleTimeoutNanos);
     }
 
-    /** Whether the last commit that this broker has sent leads from one summary to the other. */
+    /** Whether the only change between the two summaries is the last commit that this broker has sent. */
     private boolean isOwnCommit(PartitionSummary before, PartitionSummary after) {
         PartitionCommit sent = lastSent;
         return sent != null
@@ -192,14 +197,16 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
                 && sent.summary().lastCommit().matches(after.lastCommit());
     }
 
-    /** Records a commit that is about to be sent. A reader may find it in the store before it is acknowledged. */
+    /**
+     * Records a commit before it is sent, because a reader may find it in the store before we get the acknowledgement.
+     */
     void onSending(PartitionCommit commit) {
         lastSent = new PartitionCommit(commit.expected(), commit.summary(), List.of(), List.of());
     }
 
     /**
      * Applies changes to the editor. If that fails, for example with an OutOfMemoryError, the editor may have lost
-     * segments that it still counts. So the cached index is dropped and the next reader loads the partition again.
+     * segments that it still counts. We therefore drop the cached index, and the next reader loads the partition again.
      */
     private PartitionIndex applyChanges(List<SegmentRecord> changes, PartitionSummary summary) {
         try {
@@ -218,9 +225,9 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
     }
 
     /**
-     * Decides on events from the cached partition, without reading the store.
+     * Applies events to the cached state and returns the resulting update, without reading the store.
      *
-     * @return the result, or empty if nothing is cached, it has expired, or another thread holds the lock
+     * @return the update, or empty if nothing is cached, the cached state has expired, or another thread holds the lock
      */
     Optional<PartitionUpdate> prepareUpdate(String topicName, List<MetadataEvent> events) {
         if (!lock.tryLock()) {
@@ -245,7 +252,7 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
      * the next reader checks the store.
      *
      * @param summary the summary after the commit, with all highest offsets
-     * @param sentAtNanos when the commit was sent. The store was still at the expected version then
+     * @param sentAtNanos when the commit was sent, at which time the store still had the expected version
      */
     void applyCommit(PartitionCommit commit, PartitionSummary summary, long sentAtNanos) {
         if (!lock.tryLock()) {
@@ -270,7 +277,7 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
     @Override
     public void confirmVersion(CommitId lastCommit, long checkedAtNanos) {
         if (!lock.tryLock()) {
-            // Another thread is reading the store and learns at least as much.
+            // Another thread is reading the store, and will find out for itself.
             return;
         }
         try {
@@ -287,7 +294,7 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
 
     /** Expires the cached partition unless it is at the commit that a read has just found in the store. */
     void expireUnlessAt(CommitId stored) {
-        // This also applies if nothing is cached yet: a first load under way may have begun earlier.
+        // Expire even if nothing is cached yet, because a load that began earlier may still be running.
         View current = view;
         if (!stored.matches(
                 current == null ? CommitId.NONE : current.index().summary().lastCommit())) {
@@ -301,14 +308,14 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
     }
 
     /**
-     * Whether a cached view may serve a read: it agrees with a check that began at or after the given time and
-     * after the last {@link #expire()}.
+     * Whether a view may serve a read, because the store has confirmed it both after the given time and after the last
+     * {@link #expire()}.
      */
     private boolean isFresh(View current, long checkedAtOrAfterNanos) {
         return current.isCheckedSince(checkedAtOrAfterNanos) && current.isCheckedSince(notBeforeNanos);
     }
 
-    /** Updates the partition's weight in the cache, if an update is due. */
+    /** Tells the cache about the partition's new weight, if that has changed by more than a sixteenth. */
     void updateWeight(Cache<PartitionKey, CachedPartition> cache) {
         if (recordWeightIfChanged()) {
             cache.asMap().replace(key, this, this);

@@ -9,7 +9,6 @@ public abstract sealed class CatalogueException extends RuntimeException {
 
     /** There was no answer in time. The same call may succeed later. */
     public static final class TimedOut extends CatalogueException {
-        /** Creates the exception; the message names the partition and the time limit. */
         public TimedOut(String message) {
             super(message);
         }
@@ -17,7 +16,6 @@ public abstract sealed class CatalogueException extends RuntimeException {
 
     /** All reader threads were busy, so the read did not start in time. The same call may succeed later. */
     public static final class Busy extends CatalogueException {
-        /** Creates the exception; the message names the read and the time limit. */
         public Busy(String message) {
             super(message);
         }
@@ -25,7 +23,6 @@ public abstract sealed class CatalogueException extends RuntimeException {
 
     /** The partition's deletion is finished. */
     public static final class PartitionDeleted extends CatalogueException {
-        /** Creates the exception; the message names the partition. */
         public PartitionDeleted(String message) {
             super(message);
         }

@@ -15,7 +15,9 @@ public interface CatalogueListener {
     /** A call was answered from the cache because the store could not be read. */
     default void answeredDuringOutage() {}
 
-    /** A commit was not applied because another writer came first. It will be decided again. */
+    /**
+     * A commit was not applied because another writer came first. Its events will be applied again to the new state.
+     */
     default void conflicted() {}
 
     /** The outcome of a commit is unknown. The next read of the store resolves it. */

@@ -3,13 +3,14 @@ package dev.shelfmark.catalogue;
 import java.time.Duration;
 
 /**
- * How current answers are, and the size of the cache.
+ * The size of the cache, and how stale its answers may be.
  *
  * @param maxCachedSegments the maximum number of cached segments, over all partitions
- * @param leaderMaxStaleness the maximum age of the last check of the store for a partition that this broker leads. The
- *     broker's own commits count as checks, so in practice this limits how long a stale leader answers
- * @param followerMaxStaleness the same for other partitions; zero reads the store for every answer
- * @param outageMaxStaleness the same for led partitions while the store cannot be reached
+ * @param leaderMaxStaleness how long a partition that this broker leads is answered from memory before the store is
+ *     asked again. The broker sees its own commits at once, so in practice this limits how long a former leader can
+ *     give outdated answers
+ * @param followerMaxStaleness the same for other partitions. With zero, every answer comes from the store
+ * @param outageMaxStaleness the same for the partitions that this broker leads, while the store cannot be reached
  * @param readTimeout how long a call may wait for another thread that is reading the same partition. Not used by a
  *     catalogue that has a {@link StoreHealth.ReadPolicy} for each thread
  */

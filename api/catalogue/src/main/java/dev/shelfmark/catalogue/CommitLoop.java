@@ -30,9 +30,12 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Commits events. The loop decides on the partition's current state and commits on its version. If the version has
- * moved, or the outcome of the commit is unknown, it reads and decides again. No event is applied twice: if a lost
- * commit was applied, the next read shows it; if it is still in flight, either that commit or its retry fails with a version conflict.
+ * Commits events with optimistic locking. The loop applies the events to the partition's current state, and commits the
+ * result on the condition that the version is unchanged. After a conflict or an unknown outcome, it reads the partition
+ * and tries again.
+ *
+ * <p>An event is never applied twice. If a commit whose answer was lost has been applied, the next read shows that. If
+ * the commit is still in flight, either it or its retry fails with a version conflict.
  */
 public final class CommitLoop {
 
@@ -61,9 +64,9 @@ public final class CommitLoop {
     /**
      * Applies events to a partition, in order.
      *
-     * @return the outcome of each event, in order. Events are committed together as far as one commit can hold them
-     * @throws StoreException if the store failed, or the deadline passed. Some events may be applied; repeating them is
-     *     safe
+     * @return the outcome of each event, in order. As many events as possible share a commit
+     * @throws StoreException if the store failed, or the deadline passed. Some events may have been applied, but it is
+     *     safe to repeat them
      */
     public List<WriteOutcome> write(PartitionKey key, String topicName, List<MetadataEvent> events, Deadline deadline) {
         List<WriteOutcome> outcomes = new ArrayList<>(events.size());
@@ -97,7 +100,8 @@ public final class CommitLoop {
                 // A commit on top of lost commits would hide the loss.
                 check.requireComplete(update.base());
                 if (unanswered != null && unanswered.isFoundBy(update)) {
-                    // Deciding again on the result would refuse the first of several steps of a segment.
+                    // Our earlier commit was applied. Applying the events again could reject them, for example an add
+                    // that is followed by its finish.
                     return acknowledge(key, unanswered);
                 }
                 update.withdrawOffsetsIfTieringEnded();
@@ -127,10 +131,12 @@ public final class CommitLoop {
     }
 
     /**
-     * Decides from the cached partition, which saves a read. The commit proves the decision: it is applied only at the
-     * cached version, and only if the store has no record of the segments that it declares new. The cache does not know
-     * deleted segments. Returns empty if nothing would change, because no commit would prove that, and if an event
-     * would be refused or ignored.
+     * Builds the update from the cached partition, which saves a read. This is safe because the commit itself verifies
+     * our assumptions. It is applied only at the cached version, and only if the store has no record of the new
+     * segments, not even a deleted one that the cache does not know.
+     *
+     * <p>Returns empty if the update changes nothing, or if an event would be refused or ignored, because no commit
+     * would verify those outcomes.
      */
     private Optional<PartitionUpdate> prepareFromCache(PartitionKey key, String topicName, List<MetadataEvent> events) {
         return ifCached(key)
@@ -143,10 +149,10 @@ public final class CommitLoop {
     }
 
     /**
-     * Decides from the store.
+     * Builds the update from a read of the store.
      *
-     * @param assumeNew whether to assume, instead of reading it, that the store has no record of the segments that the
-     *     events add. The commit proves it, as in {@link #prepareFromCache}
+     * @param assumeNew whether to assume that the added segments are new, instead of looking them up. The commit
+     *     verifies this, as in {@link #prepareFromCache}
      */
     private PartitionUpdate prepareFromStore(
             PartitionKey key, String topicName, List<MetadataEvent> events, boolean assumeNew) {
@@ -165,11 +171,11 @@ public final class CommitLoop {
                 key,
                 marks ? new Selection.All() : new Selection.ById(ids),
                 segment -> stored.put(segment.segmentId(), segment));
-        // This broker's lists must show what it reports as done, even if an earlier attempt did it.
+        // An earlier attempt may have done the work, and the cache must show it before we report success.
         ifCached(key).ifPresent(cached -> cached.expireUnlessAt(summary.lastCommit()));
         PartitionUpdate update = new PartitionUpdate(summary, stored::get);
         events.forEach(event -> update.apply(topicName, event));
-        // An event that is refused or ignored changes nothing, so the commit would not prove the assumption.
+        // An event that is refused or ignored changes nothing, so the commit would not verify the assumption.
         return added.isEmpty() || allDone(update) ? update : prepareFromStore(key, topicName, events, false);
     }
 
@@ -181,8 +187,8 @@ public final class CommitLoop {
             reads.trust.require();
             result = store.commit(key, commit);
         } catch (RuntimeException | Error e) {
-            // The commit may have been applied, so the cache may be outdated. A commit that only begins copies affects
-            // no lookup; after it, readers need not wait for the store.
+            // The commit may have been applied, so the cache may be outdated. However, a commit that only begins copies
+            // cannot affect a lookup, so readers need not wait for the store because of it.
             if (mayBeApplied(e) && !beginsCopies(commit)) {
                 ifCached(key).ifPresent(CachedPartition::expire);
             }
@@ -193,7 +199,7 @@ public final class CommitLoop {
             return false;
         }
 
-        // Get the cached partition only now: one that was loaded meanwhile may have been read before this commit.
+        // Look the cache entry up again, because it may have been loaded just before this commit was applied.
         ifCached(key)
                 .ifPresent(cached -> cached.applyCommit(
                         commit, after.withStamp(commit.summary().stamp()), sentAt));

@@ -15,12 +15,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads in sets what the first poll of each followed partition needs: its summary, and the segments that the guard will ask
- * for. Both are kept only until that poll. Later polls are a matter of {@link FollowedPartitions}. Thread-safe.
+ * Prefetches what a follower needs for its first poll of each partition, so that a starting broker does not send a
+ * request for each one. It reads the summary and the segments that the guard will ask for, and keeps them only until
+ * that poll. {@link FollowedPartitions} handles the later polls. Thread-safe.
  */
 final class FirstPolls implements SetReader.Purpose {
 
-    /** A poll that comes later than this after its set reads the store itself. */
+    /** A prefetched result that is older than this is not used. */
     private static final Duration MAX_AGE = Duration.ofMinutes(1);
 
     private final Map<PartitionKey, Slot> slots = new ConcurrentHashMap<>();
@@ -28,7 +29,10 @@ final class FirstPolls implements SetReader.Purpose {
     private final Ticker ticker;
     private final SetReader sets;
 
-    /** Exists before its read begins, so that {@link #invalidate} also drops the result of a read that is under way. */
+    /**
+     * The place for a partition's result. It is created before the read, so that {@link #invalidate} also discards a
+     * read in progress.
+     */
     private static final class Slot {
         private final AtomicBoolean isPolled = new AtomicBoolean();
         private volatile @Nullable KnownSegments known;
@@ -41,12 +45,10 @@ final class FirstPolls implements SetReader.Purpose {
         this.sets = new SetReader(reads, this);
     }
 
-    /** Records that this broker follows these partitions. */
     void add(Collection<PartitionKey> partitions) {
         sets.add(partitions);
     }
 
-    /** Records that this broker does not follow these partitions. */
     void remove(Collection<PartitionKey> partitions) {
         sets.remove(partitions);
         partitions.forEach(this::invalidate);
@@ -57,14 +59,15 @@ final class FirstPolls implements SetReader.Purpose {
         slots.remove(key);
     }
 
-    /** Drops all that was read, and takes the next poll of each partition for its first. */
+    /** Discards all results, and treats the next poll of each partition as its first. */
     void restart() {
         slots.clear();
         sets.restart();
     }
 
     /**
-     * Returns an index with the summary for a partition's first poll. Empty for later polls, and if no set has the partition.
+     * Returns an index with the summary for a partition's first poll. Returns empty for later polls, and if the
+     * partition was not prefetched.
      *
      * @throws StoreException if the store cannot be read
      */
@@ -102,7 +105,7 @@ final class FirstPolls implements SetReader.Purpose {
                 .orElseGet(() -> new SetReader.Plan(new Selection.SummaryOnly(), 0)));
     }
 
-    /** Has no limit, because a set is read only when a poll needs it, and the next polls drop it. */
+    /** There is no limit, because a set is read only when a poll needs it, and the following polls free it again. */
     @Override
     public long room() {
         return Long.MAX_VALUE;

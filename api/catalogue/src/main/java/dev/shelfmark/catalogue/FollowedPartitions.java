@@ -15,18 +15,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Answers the periodic polls of followers for their highest offsets, without a read for each. A poll either repeats the
- * partition's last answer or reads the store, so it never learns too high an offset. With too low an offset, a follower only
- * keeps its local segments a little longer.
+ * Answers Kafka's periodic polls for the highest offsets of followed partitions, without a read for each poll.
+ *
+ * <p>A poll either repeats the partition's last answer or reads the store, so its answer may be too low, but never too
+ * high. That is harmless, because the follower just keeps its local segments a little longer.
  *
  * <ul>
- *   <li>If the store reads many versions at once, one check confirms the next poll of up to 1,000 partitions. A change
- *       shows at most one poll late.
- *   <li>Otherwise each read costs a request. A partition that does not change is read at every second, fourth, and then
- *       eighth poll. A change shows at most seven polls late.
+ *   <li>If the store can read many versions at once, one check confirms the next poll of up to 1,000 partitions. A
+ *       change is then seen at most one poll late.
+ *   <li>Otherwise we back off. A partition that does not change is read at every second poll, then at every fourth, and
+ *       finally at every eighth. A change is then seen at most seven polls late.
  * </ul>
  *
- * <p>Counting polls instead of time fits whatever interval Kafka's tasks have. Thread-safe.
+ * <p>We count polls rather than time, so that this works with any interval of Kafka's tasks. Thread-safe.
  */
 final class FollowedPartitions {
 
@@ -52,7 +53,7 @@ final class FollowedPartitions {
      * Returns a partition's highest offsets by epoch.
      *
      * @param idleTimeout how long a shared check may take
-     * @param check judges an answer that is repeated
+     * @param check decides whether a repeated answer is still allowed
      * @param read reads the partition's summary from the store
      */
     Map<Integer, Long> poll(
@@ -72,7 +73,7 @@ final class FollowedPartitions {
         return index.highestOffsets();
     }
 
-    /** Returns a partition, and the other partitions that need a check and will be polled next. */
+    /** Returns the polled partition, together with the other partitions that need a check and will be polled next. */
     private Map<PartitionKey, Followed> batchFor(PartitionKey key, Followed polled) {
         // The time is copied, because it may change during the sort.
         record Due(PartitionKey key, Followed partition, long waitedNanos) {}
@@ -102,7 +103,7 @@ final class FollowedPartitions {
         private final PartitionSummary summary;
         private final Map<Integer, Long> highestOffsets;
 
-        /** How many polls after the read it was allowed to answer without a check. */
+        /** How many polls this read was allowed to answer without a check. */
         private final int skippedPolls;
 
         private volatile long polledAtNanos;
@@ -121,7 +122,7 @@ final class FollowedPartitions {
             this.checkedAtNanos = readAtNanos;
         }
 
-        /** Returns how many polls need no read after the next read has found this summary. */
+        /** Returns how many polls to skip if the next read finds this summary. */
         int pollsToSkipAfter(PartitionSummary next) {
             return next.lastCommit().matches(summary.lastCommit())
                     ? Math.min(2 * skippedPolls + 1, MAX_SKIPPED_POLLS)

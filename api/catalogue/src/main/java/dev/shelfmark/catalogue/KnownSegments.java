@@ -8,13 +8,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * A partition's summary and its latest finished segments, all of one version.
+ * A partition's summary and its latest finished segments, as they were at one version.
  *
  * @param firstOffset the index has every finished segment that ends at or after this offset
  */
 public record KnownSegments(PartitionIndex index, long firstOffset) {
 
-    /** Returns the summary of that version. */
     public PartitionSummary summary() {
         return index.summary();
     }
@@ -24,7 +23,7 @@ public record KnownSegments(PartitionIndex index, long firstOffset) {
         return firstOffset <= range.firstOffset();
     }
 
-    /** Passes on the segments of a range that it {@link #covers}, and returns the summary, as a read of the store does. */
+    /** Works like a read of the store, for a range that this object {@link #covers}. */
     public PartitionSummary read(Selection.Overlapping range, Consumer<SegmentRecord> segments) {
         index.list(Function.identity()).forEachRemaining(segment -> {
             if (range.selects(segment)) {

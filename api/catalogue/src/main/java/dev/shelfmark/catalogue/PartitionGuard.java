@@ -11,17 +11,18 @@ import java.util.Optional;
  */
 public interface PartitionGuard {
 
-    /** Trusts the store. For a catalogue that no broker's disk depends on. */
+    /** A guard that trusts the store, for callers other than brokers. */
     PartitionGuard NONE = new PartitionGuard() {};
 
-    /** Judges the state of a partition that one read has found. */
+    /** Decides whether the state that one read has found may be used. */
     interface Check {
 
-        /** Passes every state. */
+        /** A check that accepts every state. */
         Check NONE = new Check() {};
 
         /**
-         * Called before an answer that a missing row cannot make wrong: a segment that was found, or a follower's poll.
+         * Called before an answer that stays correct even if rows are missing, namely a successful lookup or a
+         * follower's poll.
          *
          * @throws StoreException if the partition must not be used at all
          */
@@ -30,7 +31,7 @@ public interface PartitionGuard {
         /**
          * Called before every other answer, and before a commit.
          *
-         * @throws StoreException also if the partition lacks rows that the broker relies on
+         * @throws StoreException if the partition must not be used, or lacks rows that the broker relies on
          */
         default void requireComplete(PartitionSummary summary) {}
     }
@@ -44,8 +45,9 @@ public interface PartitionGuard {
     default void onDeletionMark(PartitionKey key) {}
 
     /**
-     * Returns the offset from which the guard will need a partition's finished segments if a follower's poll is answered
-     * from this summary; empty if it will need none. This only saves a read: see {@link SegmentCatalogue#knownSegments}.
+     * Tells the catalogue what to prefetch for a follower's poll that is answered from this summary. Returns the offset
+     * from which the guard will need the finished segments, or empty if it needs none. This is only an optimisation
+     * (see {@link SegmentCatalogue#knownSegments}).
      */
     default Optional<Long> firstOffsetNeededAfterPoll(PartitionKey key, PartitionSummary summary) {
         return Optional.empty();

@@ -33,11 +33,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The catalogue: answers lookups and lists, and records changes.
+ * Answers lookups and lists from a cache in front of the store, and records changes through its {@link #writer}.
  *
- * <p>Every answer agrees with a check of the store that began no earlier than the allowed staleness before the call. If
- * that is not possible, the call throws a {@link StoreException} or a {@link CatalogueException}; it never returns an
- * empty answer instead. During an outage of the store, led partitions are answered from the cache for a limited time.
+ * <p>No answer is more stale than {@link CatalogueSettings} allows. If the store cannot confirm the cached state in
+ * time, the call throws a {@link StoreException} or a {@link CatalogueException}, because Kafka would act on an empty
+ * answer by deleting data. During an outage, the partitions that this broker leads are still answered from the cache
+ * for a limited time.
  *
  * <p>Lookups take a function that creates the answer in the caller's own type. Thread-safe.
  */
@@ -45,7 +46,7 @@ public final class SegmentCatalogue {
 
     private static final int TXN_INDEX_PAGE = 64;
 
-    /** How long the store may be silent if there is another way to answer. */
+    /** How long we wait for the store if the cache could answer instead. */
     private static final Duration SHORT_WAIT = Duration.ofMillis(500);
 
     private final BoundedReads reads;
@@ -62,10 +63,12 @@ public final class SegmentCatalogue {
     private final SetReader firstLoads;
     private final AtomicBoolean isLoadingSets = new AtomicBoolean();
 
-    /** The partitions that this broker leads, and when Kafka has last said so, by {@link Ticker#nanoTime()}. */
+    /**
+     * The partitions that this broker leads, each with the {@link Ticker#nanoTime()} of Kafka's latest announcement.
+     */
     private final Map<PartitionKey, Long> led = new ConcurrentHashMap<>();
 
-    /** When each of these partitions was first announced since this broker last followed it. */
+    /** For each of these partitions, when this broker's current period as the leader began. */
     private final Map<PartitionKey, Long> firstLed = new ConcurrentHashMap<>();
 
     /** The partitions that could not be loaded last time, because rows are missing or unreadable. */
@@ -94,7 +97,7 @@ public final class SegmentCatalogue {
     /**
      * Creates a broker's catalogue.
      *
-     * @param guard refuses what a store that has lost commits would make wrong
+     * @param guard rejects answers and commits that would be wrong because the store has lost commits
      * @param backgroundLoads preloads partitions into the cache; may reject tasks
      */
     public SegmentCatalogue(
@@ -112,7 +115,7 @@ public final class SegmentCatalogue {
         this.cache = Caffeine.newBuilder()
                 .maximumWeight(settings.maxCachedSegments())
                 .weigher((PartitionKey key, CachedPartition partition) -> partition.weight())
-                // The cache's maintenance is short. Without this it would use the common pool.
+                // The cache's maintenance is quick, and should not run on the JVM's common pool.
                 .executor(Runnable::run)
                 .build();
         this.writer = new CommitLoop(reads, guard, cache, listener);
@@ -142,8 +145,8 @@ public final class SegmentCatalogue {
         if (cached != null || !mayHaveBeenTiered(index.summary(), epoch, offset)) {
             return found;
         }
-        // The segment was deleted, or its record is lost. A full load shows which: it fails if the summary counts other
-        // segments. Without this, consumers would skip the gap.
+        // The segment was either deleted or lost. A full load tells which, because it fails if the number of rows
+        // differs from the summary's count. Without this check, consumers would silently skip a lost segment.
         return fullIndex(key).lookup(epoch, offset, mapper);
     }
 
@@ -170,7 +173,7 @@ public final class SegmentCatalogue {
                 return found;
             }
             after = read.last();
-            // Kafka asks for each epoch in turn, also for those without transactions, so stop at the epoch's end.
+            // Kafka asks for each epoch in turn, even for those without transactions, so stop at the epoch's end.
             if (!mayHaveBeenTiered(page.summary(), epoch, Math.max(offset, after.startOffset()))) {
                 return Optional.empty();
             }
@@ -182,7 +185,10 @@ public final class SegmentCatalogue {
         return mayHaveLostHighestOffsets(summary) || (highest != null && offset <= highest);
     }
 
-    /** A partition looks the same until its first upload has finished. Only its segments tell the difference. */
+    /**
+     * This is also true until a partition's first upload has finished, so the caller has to look at the segments to be
+     * sure.
+     */
     private static boolean mayHaveLostHighestOffsets(PartitionSummary summary) {
         return summary.highestOffsets().isEmpty() && summary.liveSegments() > 0;
     }
@@ -193,8 +199,8 @@ public final class SegmentCatalogue {
     }
 
     /**
-     * Returns the {@link #highestOffsets} for a follower's periodic poll. Unlike all other answers, this one may be some
-     * polls old: see {@link FollowedPartitions}.
+     * Returns the {@link #highestOffsets} for a follower's periodic poll. Unlike all other answers, this one may be a
+     * few polls old (see {@link FollowedPartitions}).
      */
     public Map<Integer, Long> pollHighestOffsets(PartitionKey key) {
         if (led.containsKey(key)) {
@@ -212,8 +218,9 @@ public final class SegmentCatalogue {
 
     private PartitionIndex indexWithHighestOffsets(PartitionKey key, Supplier<PartitionIndex> summary) {
         if (led.containsKey(key)) {
-            // After too low an answer, a leader counts segments twice and deletes too many. So it does not rely on the
-            // summary alone. Its first retention cycle loads the partition anyway.
+            // If the answer is too low, a leader uploads segments again, counts them twice, and deletes too much. So we
+            // do not rely on the summary alone. This costs nothing extra, because the first retention cycle loads the
+            // partition anyway.
             return fullIndex(key);
         }
         PartitionGuard.Check check = guard.beforeRead(key);
@@ -224,14 +231,14 @@ public final class SegmentCatalogue {
                 index = partialIndex(key, new Selection.All(), unused -> {});
             }
         }
-        // With too low an offset, a follower only keeps more on its disk.
+        // Missing rows are harmless here, because too low an offset only makes a follower keep more on its disk.
         check.requireUnlocked(index.summary());
         return index;
     }
 
     /**
-     * Returns what is in memory of a partition's finished segments, for a guard that would otherwise read them after an
-     * answer. This is no answer itself: it passes no guard, and may be older than the answer. Makes no request.
+     * Returns a partition's finished segments if they are already in memory, which saves the guard a read. The result
+     * must not be used as an answer for Kafka, because it has not passed the guard and may be slightly stale.
      */
     public Optional<KnownSegments> knownSegments(PartitionKey key) {
         Long ledSince = led.get(key);
@@ -248,7 +255,7 @@ public final class SegmentCatalogue {
         return Optional.ofNullable(highestOffsets(key).get(epoch));
     }
 
-    /** Lists the live segments, in order. The iterator keeps the current state and needs neither store nor close. */
+    /** Lists the live segments, in order. The iterator works on a snapshot in memory, and need not be closed. */
     public <T> Iterator<T> list(PartitionKey key, Function<SegmentRecord, T> mapper) {
         return fullIndex(key).list(mapper);
     }
@@ -266,9 +273,10 @@ public final class SegmentCatalogue {
     /**
      * Records that this broker leads these partitions. Never blocks.
      *
-     * <p>Kafka repeats this call whenever a follower stops or rejoins. It also does so if another broker has led in between
-     * and this broker never noticed, so the next answer asks the store. During an outage, the cache may still answer: this
-     * broker has not followed meanwhile, so it has on its own disk whatever the other leader has uploaded.
+     * <p>Kafka repeats this call whenever a follower stops or rejoins. However, a repeated call can also mean that
+     * another broker has been the leader without this one noticing, so the next answer asks the store. During an outage
+     * the cache may still answer, because this broker has not been a follower in between, and so still has on its own
+     * disk whatever the other leader has uploaded.
      *
      * @param partitions in the order in which they will be asked for
      */
@@ -305,7 +313,7 @@ public final class SegmentCatalogue {
         for (PartitionKey key : partitions) {
             firstLed.remove(key);
             if (led.remove(key) != null) {
-                // Each commit of the next leader would make this broker load the partition again.
+                // If we kept the entry, each commit of the next leader would make this broker reload the partition.
                 cache.invalidate(key);
             }
         }
@@ -329,7 +337,6 @@ public final class SegmentCatalogue {
         return Collections.unmodifiableSet(damaged);
     }
 
-    /** Empties the cache. */
     public void invalidateCache() {
         cache.asMap().keySet().forEach(cache::invalidate);
         firstLoads.restart();
@@ -342,7 +349,6 @@ public final class SegmentCatalogue {
         health.recordSuccess();
     }
 
-    /** Returns the number of partitions that this broker leads. */
     public int ledPartitions() {
         return led.size();
     }
@@ -352,7 +358,10 @@ public final class SegmentCatalogue {
         return cache.asMap().values().stream().mapToLong(CachedPartition::size).sum();
     }
 
-    /** Returns a current index if the partition is cached. Otherwise null: reading a {@link #partialIndex} is faster. */
+    /**
+     * Returns a current index if the partition is cached. Otherwise returns null, because a {@link #partialIndex} is
+     * faster than a full load.
+     */
     private @Nullable PartitionIndex cachedIndex(PartitionKey key) {
         CachedPartition cached = cache.getIfPresent(key);
         return cached != null && cached.isLoaded() ? requireNotDeleted(key, currentIndex(key, cached)) : null;
@@ -367,8 +376,9 @@ public final class SegmentCatalogue {
     }
 
     /**
-     * Returns an index of some segments, read from the store. A led partition is then loaded in the background if there
-     * is room, with all others that wait for a set: a lookup must not evict other partitions.
+     * Reads the selected segments from the store, and returns them as an index. If this broker leads the partition, it
+     * is then loaded in the background, together with any others that are waiting. That happens only if the cache has
+     * room, because a lookup must not evict other partitions.
      */
     private PartitionIndex partialIndex(PartitionKey key, Selection selection, Consumer<SegmentRecord> observer) {
         IndexEditor editor = new IndexEditor();
@@ -421,7 +431,7 @@ public final class SegmentCatalogue {
             try {
                 return refresh(key, cached, since, SHORT_WAIT);
             } catch (StoreException.Unavailable | CatalogueException.TimedOut | CatalogueException.Busy e) {
-                // The stale index answers. Any other failure needs an operator, and is thrown.
+                // Fall back on the stale index. Other failures need an operator's attention, so they are thrown.
             }
         }
         listener.answeredDuringOutage();
@@ -429,7 +439,8 @@ public final class SegmentCatalogue {
     }
 
     /**
-     * Returns the earliest start of a check of the store that counts. Checks from before this broker became the leader do not, because another leader may have written since.
+     * Returns the time after which the store must have confirmed a cached index. A confirmation from before this broker
+     * became the leader is too old, because another leader may have written since.
      */
     private long earliestCheck(Duration staleness, @Nullable Long ledSince) {
         long byAge = ticker.nanoTime() - staleness.toNanos();
@@ -470,13 +481,16 @@ public final class SegmentCatalogue {
         cached.updateWeight(cache);
     }
 
-    /** Nothing may be answered from what was read before. */
+    /** Drops the cached partition, because nothing may be answered from a damaged one. */
     private void onDamaged(PartitionKey key) {
         damaged.add(key);
         cache.invalidate(key);
     }
 
-    /** Loads led partitions in sets. That only fills the cache: each answer still passes {@link #currentIndex} and the guard. */
+    /**
+     * Loads the partitions that this broker leads in sets. This only fills the cache, so each answer still passes
+     * through {@link #currentIndex} and the guard.
+     */
     private final class FirstLoads implements SetReader.Purpose {
 
         @Override
@@ -519,7 +533,7 @@ public final class SegmentCatalogue {
         }
     }
 
-    /** Returns a partition, and the other led partitions whose check is due soon. */
+    /** Returns the given partition, together with the broker's other partitions that will soon need a check. */
     private Map<PartitionKey, CachedPartition> batchFor(PartitionKey key, CachedPartition cached) {
         Duration half = settings.leaderMaxStaleness().dividedBy(2);
         Map<PartitionKey, CachedPartition> due = new HashMap<>(Map.of(key, cached));

@@ -26,25 +26,29 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the first read of many partitions in sets. Kafka announces them all at once, and then asks for one after the other,
- * in the same order. So the first caller reads its partition together with the next ones.
+ * Batches the first reads of many partitions, so that a starting broker does not send a request for each one. Kafka
+ * announces all partitions at once, and then asks for them one by one in the same order. The first caller therefore
+ * reads its own partition together with the following ones. Such a batch is called a <em>set</em>.
  *
- * <p>That takes two steps. The summaries of a set show how large its partitions are. Then the segments are read, of as many
- * partitions as make {@link #MAX_SEGMENTS}. Only one step runs at a time, which leaves the store's other connections to
- * lookups and commits.
+ * <p>A set is read in two steps. First we read the summaries, which show how large the partitions are. Then we read the
+ * segments of as many partitions as fit into {@link #MAX_SEGMENTS}. Only one step runs at a time, which leaves the
+ * store's other connections free for lookups and commits.
  *
- * <p>A set only saves requests, and no answer depends on it. Each partition gets one chance; if it is left out, the caller
- * reads it alone. Thread-safe.
+ * <p>Sets are only an optimisation. Each partition is considered once, and if it is left out, the caller reads it
+ * separately. Thread-safe.
  */
 final class SetReader {
 
-    /** How many segments one step reads at most, by the counts of their summaries. */
+    /** How many segments one step reads at most, according to the counts in the summaries. */
     static final int MAX_SEGMENTS = 10_000;
 
-    /** A store that is too slow for a set may still answer for each partition alone. */
+    /** How long sets are suspended after a failure. The store may still cope with single partitions. */
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(30);
 
-    /** Only background tasks may wait so long. Others, such as lookups, must not wait for a set. */
+    /**
+     * A caller waits for a set only if its timeout is at least this long, which is true of background tasks but not of
+     * lookups.
+     */
     private static final Duration SHORTEST_WAIT = Duration.ofSeconds(10);
 
     private final BoundedReads reads;
@@ -65,7 +69,7 @@ final class SetReader {
 
     private volatile Deadline pause;
 
-    /** What the partitions are read for. */
+    /** Decides what to read of each partition, and receives the result. */
     interface Purpose {
 
         /** Returns what to read of a partition with this summary, or empty to leave the partition out. */
@@ -81,14 +85,14 @@ final class SetReader {
     /**
      * What to read of a partition.
      *
-     * @param segments how much room that takes at most
+     * @param segments the maximum number of segments that this will return
      */
     record Plan(Selection.InSet selection, long segments) {}
 
-    /** Takes what a set has read of one partition. */
+    /** Receives one partition's share of a set. */
     interface Receiver {
 
-        /** Takes the segments and the summary of a read that began at the given time. */
+        /** @param beganNanos when the read began */
         void accept(IndexEditor segments, PartitionSummary summary, long beganNanos);
     }
 
@@ -98,7 +102,7 @@ final class SetReader {
         this.pause = Deadline.in(Duration.ZERO, reads.ticker);
     }
 
-    /** Queues those of the partitions that are new. Never waits for the store. */
+    /** Queues the partitions that are not known yet. Never waits for the store. */
     synchronized void add(Collection<PartitionKey> partitions) {
         for (PartitionKey key : partitions) {
             if (announced.add(key)) {
@@ -115,7 +119,7 @@ final class SetReader {
         }
     }
 
-    /** Queues all partitions again, because what was read of them is dropped. */
+    /** Queues all partitions again, because the caller has discarded what was read. */
     synchronized void restart() {
         planned.clear();
         unplanned.clear();
@@ -140,10 +144,10 @@ final class SetReader {
     }
 
     /**
-     * Reads sets, or waits for another thread's, until a partition has had its chance. A caller that may wait
-     * less than {@link #SHORTEST_WAIT} does neither.
+     * Reads sets, or waits while another thread does, until the partition has been read or left out. Returns at once if
+     * {@code wait} is shorter than {@link #SHORTEST_WAIT}.
      *
-     * @param wait how long the store may be silent, and after which time the partition is left out
+     * @param wait how long the store may be silent. After this time, the partition is also left out
      * @throws StoreException if the store cannot be read
      */
     void await(PartitionKey key, Duration wait) {
@@ -198,7 +202,10 @@ final class SetReader {
         }
     }
 
-    /** Shares a step's failure, so that nobody waits for a silent store twice. */
+    /**
+     * Waits for another thread's step. If the step fails, so does the caller, which saves it a second wait for a silent
+     * store.
+     */
     private static void waitFor(CompletableFuture<Boolean> step, Deadline deadline) {
         try {
             step.get(deadline.nanosLeft(), TimeUnit.NANOSECONDS);
@@ -221,7 +228,7 @@ final class SetReader {
         }
     }
 
-    /** Returns nothing while the partitions that are already planned come first. */
+    /** Returns the partitions whose summaries to read next, or none if the planned partitions should be read first. */
     private synchronized List<PartitionKey> nextSummaries() {
         if (!planned.isEmpty() && awaited.stream().noneMatch(unplanned::contains)) {
             return List.of();
@@ -290,7 +297,7 @@ final class SetReader {
         });
     }
 
-    /** A partition that was queued again meanwhile is not planned, and keeps its place. */
+    /** If the partition was queued again in the meantime, it is waiting for the first step, and stays there. */
     private synchronized void onRead(PartitionKey key) {
         planned.remove(key);
     }

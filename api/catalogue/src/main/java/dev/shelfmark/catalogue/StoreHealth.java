@@ -18,13 +18,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers that the store failed, so that not every thread has to find it out by a timeout. It only decides which
- * callers read the store, never what may be answered from the cache. Thread-safe.
+ * A circuit breaker for reads, which saves each thread from running into its own timeout when the store is down. It
+ * only decides which callers try the store, and never what may be answered from the cache. Thread-safe.
  *
  * <ul>
- *   <li>A caller that needs the store fails at once, except for one try at intervals: a circuit breaker. Its
- *       {@link ReadPolicy} gives the interval.
- *   <li>A caller that the cache can answer does not ask the store for a second after a failure.
+ *   <li>A caller that needs the store fails at once, except for an occasional try at the interval that its
+ *       {@link ReadPolicy} gives.
+ *   <li>A caller that can be answered from the cache leaves the store alone for a second after a failure.
  * </ul>
  */
 public final class StoreHealth {
@@ -43,10 +43,10 @@ public final class StoreHealth {
     /**
      * How long a thread waits for the store.
      *
-     * @param idleTimeout how long the store may return nothing before a read is abandoned. A long read that makes progress
+     * @param idleTimeout how long to wait for the next row before a read is abandoned. A long read that makes progress
      *     continues
-     * @param retryAfter how long reads fail at once after a failure, before one of them tries the store again. Zero:
-     *     every read tries the store
+     * @param retryAfter how long reads fail at once after a failure, before one of them tries the store again. With
+     *     zero, every read tries the store
      * @param cacheInOutage whether the cache may answer while the store is unreachable
      */
     public record ReadPolicy(Duration idleTimeout, Duration retryAfter, boolean cacheInOutage) {}
@@ -78,8 +78,8 @@ public final class StoreHealth {
     }
 
     /**
-     * Records a failed read. Failures that say nothing about the store as a whole are ignored: inconsistent data, a
-     * record beyond the limits, an interrupted caller.
+     * Records a failed read. We ignore failures that say nothing about the store as a whole, such as a damaged row, an
+     * oversized record or an interrupt.
      */
     void recordFailure(StoreException e) {
         if (e instanceof StoreException.Corrupt
@@ -91,7 +91,10 @@ public final class StoreHealth {
         failure = String.valueOf(e.getMessage());
     }
 
-    /** Records that no thread was free for a read. After a failure, that means that all of them wait for the store. */
+    /**
+     * Records that no thread was free for a read. If the store has just failed, all threads are probably stuck waiting
+     * for it.
+     */
     void recordBusy() {
         if (failure != null) {
             pause = Deadline.in(PAUSE, ticker);
@@ -110,7 +113,7 @@ public final class StoreHealth {
         recordSuccess();
     }
 
-    /** Whether a caller that the cache can answer should not ask the store for this partition now. */
+    /** Whether this partition should be answered from the cache for now, without trying the store. */
     boolean isPaused(PartitionKey key) {
         return isActive(pause) || isActive(partitionPauses.get(key));
     }
@@ -120,11 +123,11 @@ public final class StoreHealth {
     }
 
     /**
-     * Records that a cached partition could not be brought up to date in time. That counts as an outage at first, so that
-     * no caller waits for an unreachable store. Then another partition is read in the background. If that succeeds, only
-     * the failed partition stays paused.
+     * Records that a cached partition could not be brought up to date in time. At first we assume an outage, so that no
+     * caller waits for an unreachable store. We then read another partition in the background, and if that succeeds,
+     * only the failed partition stays paused.
      *
-     * @param cached the partitions that could be read before
+     * @param cached the loaded partitions, one of which is used for that test
      */
     void recordRefreshFailure(PartitionKey key, Stream<PartitionKey> cached) {
         if (Thread.currentThread().isInterrupted()) {
@@ -159,7 +162,8 @@ public final class StoreHealth {
                 }
             });
         } catch (RuntimeException | Error e) {
-            // No thread, or the plugin is closing. The caller's answer does not depend on this read.
+            // No thread is free, or the plugin is closing. That is fine, because the caller's answer does not depend on
+            // this read.
             running.set(false);
         }
     }

@@ -7,15 +7,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether partitions may be read and written: only on the server that the last poll has examined. So a failover stops a
- * broker at its first request, and not at its next poll. Thread-safe.
+ * Allows partitions to be read and written only on the database server that the last poll has examined. After a
+ * failover, a broker's very next request therefore fails, even if the next poll is seconds away. Thread-safe.
  */
 public final class StoreTrust {
 
     private final LongSupplier serverChanges;
     private volatile @Nullable Grant grant;
 
-    /** One period of trust. It is compared by identity, so a request that outlasts a period is noticed. */
+    /**
+     * One period of trust. Grants are compared by identity, so that we notice if trust was revoked and granted again
+     * during a request.
+     */
     private static final class Grant {
         private final long serverChanges;
 
@@ -25,7 +28,7 @@ public final class StoreTrust {
     }
 
     /**
-     * Creates a trust that is not granted yet.
+     * At first the store is not trusted.
      *
      * @param serverChanges see {@link CatalogueStore#serverChanges}
      */
@@ -33,7 +36,7 @@ public final class StoreTrust {
         this.serverChanges = serverChanges;
     }
 
-    /** Returns a trust that never ends, for a catalogue that nobody polls. */
+    /** Returns an instance that always trusts the store, for callers that do not poll. */
     public static StoreTrust unconditional() {
         StoreTrust trust = new StoreTrust(() -> 0);
         trust.grant(0);
@@ -48,12 +51,10 @@ public final class StoreTrust {
         }
     }
 
-    /** Ends the trust. */
     public void revoke() {
         grant = null;
     }
 
-    /** Whether the store is trusted now. */
     public boolean isGranted() {
         return isCurrent(grant);
     }

@@ -1,8 +1,8 @@
 /**
- * The catalogue: its cache, how current answers must be, and the loop that commits changes.
+ * The catalogue, with its cache, the limits on stale answers, and the loop that commits changes.
  *
- * <p>The plugin and the {@code shelfmark} command call it; it uses the store SPI ({@code dev.shelfmark.store}). It
- * knows no database and none of Kafka's classes.
+ * <p>The plugin and the {@code shelfmark} command call this package, and it calls the store SPI
+ * ({@code dev.shelfmark.store}). It depends neither on a database nor on Kafka's classes.
  */
 @NullMarked
 package dev.shelfmark.catalogue;

@@ -9,8 +9,9 @@ import java.util.TreeSet;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * Refuses a class path with two builds of the plugin. That happens when a release is unpacked over an older one. The
- * order of the directory would decide which classes run, and an old build may not know what a newer one has written.
+ * Refuses a class path with two builds of the plugin, as happens when a release is unpacked over an older one. The
+ * order of the files in the directory would then decide which classes run, and the old build may not understand what
+ * the new one has written.
  */
 public final class DuplicateJarCheck {
 

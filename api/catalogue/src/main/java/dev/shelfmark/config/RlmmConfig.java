@@ -53,17 +53,18 @@ public final class RlmmConfig {
     public static final String PURGE_INTERVAL_MS = "purge.interval.ms";
     public static final String CLOSE_TIMEOUT_MS = "close.timeout.ms";
 
-    /** Settings that the broker adds by itself. */
+    /** Settings that the broker passes to every metadata manager. */
     private static final Set<String> FROM_BROKER = Set.of("broker.id", "node.id", "log.dir", "cluster.id");
 
     /**
-     * Prefix of the settings of Kafka's own manager. They are not checked here: only a migration or a rollback needs them.
+     * Prefix of the settings of Kafka's own manager. We do not validate them, because only a migration or a rollback
+     * needs them.
      */
     private static final String TOPIC_BASED_PREFIX = "remote.log.metadata.";
 
     /**
-     * Tiered storage must not pause merely because a poll of the cluster's record and the heartbeat after it take as long as the
-     * store's time limits allow.
+     * The shortest lease of a ready cluster. It outlasts a slow poll followed by a slow heartbeat, which alone should
+     * not pause tiered storage.
      */
     private static final Duration MIN_LEASE = Duration.ofSeconds(30);
 
@@ -266,17 +267,18 @@ public final class RlmmConfig {
         return value.toString();
     }
 
-    /** Returns the provider of the configured store. */
     public StoreProvider provider() {
         return provider;
     }
 
-    /** Returns the store's own settings. */
     public Map<String, Object> storeValues() {
         return storeValues;
     }
 
-    /** Returns the settings for Kafka's own manager. The plugin's settings are left out, because it might log them. */
+    /**
+     * Returns the settings for Kafka's own manager. The plugin's settings are left out, because that manager might log
+     * them.
+     */
     public Map<String, Object> topicBasedValues() {
         Map<String, Object> given = new HashMap<>(values.originals());
         given.keySet().removeIf(key -> !key.startsWith(TOPIC_BASED_PREFIX) && !FROM_BROKER.contains(key));
@@ -288,7 +290,10 @@ public final class RlmmConfig {
         return duration(CLUSTER_STATE_POLL_MS);
     }
 
-    /** Returns how long this broker relies on a poll that has found the cluster ready: long enough for an outage. */
+    /**
+     * Returns how long this broker relies on a poll that has found the cluster ready. The lease is long enough to last
+     * through an outage.
+     */
     public Duration longLease() {
         Duration outage = Collections.max(List.of(duration(CACHE_OUTAGE_MAX_STALENESS_MS), MIN_LEASE));
         return outage.plus(clusterStatePoll());
@@ -304,7 +309,6 @@ public final class RlmmConfig {
         return clusterId;
     }
 
-    /** Returns the broker's node id. */
     public int brokerId() {
         return brokerId;
     }

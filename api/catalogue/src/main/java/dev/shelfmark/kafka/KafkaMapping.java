@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 public final class KafkaMapping {
 
     /**
-     * Brokers before 4.0 lack {@code isTxnIdxEmpty}. The JVM resolves a method or constructor at its first call, so this
-     * class also works there, as long as it does not call them.
+     * Kafka added {@code isTxnIdxEmpty} and a matching constructor in 4.0. The JVM links a method only when it is first
+     * called, so this class still works on older brokers as long as it avoids these two.
      */
     private static final boolean HAS_TXN_INDEX_FLAG = Stream.of(RemoteLogSegmentMetadata.class.getMethods())
             .anyMatch(method -> method.getName().equals("isTxnIdxEmpty"));
@@ -40,22 +40,18 @@ public final class KafkaMapping {
         return new PartitionKey(clusterId, uuid(partition.topicId()), partition.partition());
     }
 
-    /** Converts Kafka's id to the JDK's type. */
     public static UUID uuid(Uuid id) {
         return new UUID(id.getMostSignificantBits(), id.getLeastSignificantBits());
     }
 
-    /** Converts an id to Kafka's type. */
     public static Uuid uuid(UUID id) {
         return new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits());
     }
 
-    /** Converts the start of an upload to the catalogue's event. */
     public static AddSegment event(RemoteLogSegmentMetadata added) {
         return new AddSegment(record(added));
     }
 
-    /** Converts a segment's change of state to the catalogue's event. */
     public static UpdateSegment event(RemoteLogSegmentMetadataUpdate update) {
         return new UpdateSegment(
                 uuid(update.remoteLogSegmentId().id()),
@@ -65,7 +61,6 @@ public final class KafkaMapping {
                 update.eventTimestampMs());
     }
 
-    /** Converts a step of a partition's deletion to the catalogue's event. */
     public static DeletePartition event(RemotePartitionDeleteMetadata deletion) {
         return new DeletePartition(state(deletion.state()), deletion.brokerId(), deletion.eventTimestampMs());
     }
@@ -88,8 +83,8 @@ public final class KafkaMapping {
     }
 
     /**
-     * Converts a segment's record to Kafka's. It gets the partition's name from the caller, because the topic may have
-     * had another name when the record was written.
+     * Converts a segment's record to Kafka's type. The caller supplies the topic's name, because records identify a
+     * topic only by its id.
      */
     public static RemoteLogSegmentMetadata segment(TopicIdPartition partition, SegmentRecord segment) {
         if (!HAS_TXN_INDEX_FLAG) {
@@ -136,12 +131,10 @@ public final class KafkaMapping {
                 : Optional.of(new RemoteLogSegmentMetadata.CustomMetadata(custom.bytes()));
     }
 
-    /** Converts Kafka's state of a segment to the catalogue's. */
     public static SegmentState state(RemoteLogSegmentState state) {
         return SegmentState.valueOf(state.name());
     }
 
-    /** Converts the catalogue's state of a segment to Kafka's. */
     public static RemoteLogSegmentState state(SegmentState state) {
         return switch (state) {
             case COPY_SEGMENT_STARTED -> RemoteLogSegmentState.COPY_SEGMENT_STARTED;
@@ -151,7 +144,6 @@ public final class KafkaMapping {
         };
     }
 
-    /** Converts Kafka's state of a partition's deletion to the catalogue's. */
     public static PartitionDeletion state(RemotePartitionDeleteState state) {
         return PartitionDeletion.valueOf(state.name());
     }

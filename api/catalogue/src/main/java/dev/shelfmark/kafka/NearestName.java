@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Suggests a name for a misspelt one. */
+/** Suggests the known name that is closest to a misspelt one, by Levenshtein distance. */
 public final class NearestName {
 
     private NearestName() {}

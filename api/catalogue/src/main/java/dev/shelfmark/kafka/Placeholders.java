@@ -14,8 +14,8 @@ public final class Placeholders {
     private Placeholders() {}
 
     /**
-     * Rejects settings that still contain a placeholder. It would otherwise be used as the user, the password or the
-     * URL.
+     * Rejects settings that still contain a placeholder, which would otherwise be used literally as the user, the
+     * password or the URL.
      *
      * @param prefix prepended to the keys in the message
      * @throws ConfigException if there is one; the message names the setting and the missing provider

@@ -5,6 +5,5 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 
 /** A call to Kafka's own metadata manager, which a broker uses while the metadata topic is the source of truth. */
 public interface TopicCall<T> {
-    /** Makes the call on Kafka's own manager. */
     T on(RemoteLogMetadataManager topic) throws RemoteStorageException;
 }

@@ -6,11 +6,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * Computes pauses between attempts. Each pause is a random part of a limit that doubles with each attempt ("full
- * jitter"), so that callers that failed together do not retry together.
+ * Computes pauses between attempts. This is exponential backoff with "full jitter". Each pause is a random fraction of
+ * a limit that doubles with each attempt, so that callers that failed together do not retry together.
  *
  * @param first the limit of the pause after the first attempt; at least one millisecond
- * @param longest the maximum limit
+ * @param longest the value at which the limit stops growing
  */
 public record Backoff(Duration first, Duration longest) {
 

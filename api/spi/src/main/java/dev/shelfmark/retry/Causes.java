@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /** Searches the chain of an exception's causes. */
 public final class Causes {
 
-    /** More than any real chain has; a chain may contain itself. */
+    /** Deeper than any real chain. We need a limit because a chain may contain a cycle. */
     private static final int DEPTH = 20;
 
     private Causes() {}
@@ -22,8 +22,8 @@ public final class Causes {
     }
 
     /**
-     * Describes the innermost cause for an error message, for example as {@code UnknownHostException: db-1}. An error
-     * whose cause Shelfmark does not recognise shows this and the address that was called, and gives no advice.
+     * Describes the innermost cause for an error message, for example as {@code UnknownHostException: db-1}. When we do
+     * not recognise a failure, the error shows this description and the address instead of guessing at a cure.
      */
     public static String describeRoot(Throwable thrown) {
         Throwable root = root(thrown);

@@ -3,17 +3,15 @@ package dev.shelfmark.retry;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/** A point in time after which a caller gives up, by a {@link Ticker}. */
+/** The time at which a caller gives up, measured by a {@link Ticker}. */
 public record Deadline(long atNanos, Ticker ticker) {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
-    /** Creates a deadline that passes after a duration from now. */
     public static Deadline in(Duration duration) {
         return in(duration, Ticker.SYSTEM);
     }
 
-    /** Same as {@link #in(Duration)}, by the given clock. */
     public static Deadline in(Duration duration, Ticker ticker) {
         return new Deadline(ticker.nanoTime() + duration.toNanos(), ticker);
     }
@@ -32,7 +30,6 @@ public record Deadline(long atNanos, Ticker ticker) {
         return Duration.ofMillis(Math.max(1, millis));
     }
 
-    /** Whether no time is left. */
     public boolean passed() {
         return nanosLeft() <= 0;
     }

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongConsumer;
 
-/** Limits the log messages about a failure that repeats to one of each kind per interval. Thread-safe. */
+/** Keeps a recurring failure from flooding the log, by allowing one message of each kind per interval. Thread-safe. */
 public final class LogThrottle {
 
     private static final int MAX_KINDS = 1_000;
@@ -15,7 +15,6 @@ public final class LogThrottle {
 
     private record Kind(Deadline quiet, long omitted) {}
 
-    /** Creates a throttle that lets one message of each kind through per interval. */
     public LogThrottle(Duration interval) {
         this.interval = interval;
     }
@@ -38,7 +37,7 @@ public final class LogThrottle {
         message.accept(last == null ? 0 : last.omitted());
     }
 
-    /** Makes every kind due again, for example because the outage is over. */
+    /** Allows the next message of every kind through, for example because an outage is over. */
     public synchronized void reset() {
         kinds.clear();
     }

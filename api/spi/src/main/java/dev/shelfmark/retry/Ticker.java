@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.random.RandomGenerator;
 
-/** A monotonic clock, and pauses by that clock. Tests and simulations supply their own. */
+/** A monotonic clock that can also sleep. Tests and simulations replace it, so that they control the time. */
 @FunctionalInterface
 public interface Ticker {
 

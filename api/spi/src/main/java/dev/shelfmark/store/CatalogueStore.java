@@ -17,7 +17,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Stores the records of catalogues. A store applies none of Kafka's rules: it keeps records and does not judge them.
+ * Stores the records of catalogues. A store implements none of Kafka's rules, and simply keeps the records that it is
+ * given.
  *
  * <ul>
  *   <li><b>Threads</b>: all methods are thread-safe.
@@ -64,9 +65,9 @@ public interface CatalogueStore extends AutoCloseable {
      * <p>The read is strongly consistent: it sees every commit that any process had acknowledged before the call. A
      * partition that was never written has the summary {@link PartitionSummary#NEW} and no segments.
      *
-     * <p>Segments are passed on one at a time while they are read, so that a large partition is not in memory twice. A
-     * segment may be passed on more than once. The last time counts, and a DELETE_SEGMENT_FINISHED record withdraws an
-     * earlier one. If the call throws, everything that it passed on is invalid.
+     * <p>Segments are passed to the consumer as they are read, so that a large partition is not in memory twice. If the
+     * consumer receives a segment more than once, the last record counts, and a DELETE_SEGMENT_FINISHED record
+     * withdraws the earlier ones. If the call throws, the consumer must discard everything that it has received.
      *
      * @param key the partition
      * @param selection which segments to read
@@ -85,8 +86,8 @@ public interface CatalogueStore extends AutoCloseable {
      * {@link StoreException.Corrupt} or {@link StoreException.PartialCommit} is left out of the result, and the segments
      * that were passed on for it are invalid.
      *
-     * @param selections what to read of each partition: at most {@link #MAX_SET_SIZE} partitions, all of one cluster. The
-     *     caller selects few enough segments that a store may hold them in memory
+     * @param selections what to read from each partition, for at most {@link #MAX_SET_SIZE} partitions, all of one
+     *     cluster. The caller selects few enough segments that a store may hold them in memory
      * @param segments receives the segments on the calling thread, in any order of partitions; must not call the store
      * @return the summary of each partition, which is {@link PartitionSummary#NEW} if it was never written
      */
@@ -97,7 +98,7 @@ public interface CatalogueStore extends AutoCloseable {
             try {
                 summaries.put(key, read(key, selection, segment -> segments.accept(key, segment)));
             } catch (StoreException.Corrupt | StoreException.PartialCommit damaged) {
-                // Whoever needs the partition reads it alone, and gets this failure.
+                // The caller will read this partition separately, and get the failure then.
             }
         });
         return summaries;
@@ -165,9 +166,9 @@ public interface CatalogueStore extends AutoCloseable {
     void initCatalogueId(String clusterId, String catalogueId);
 
     /**
-     * Replaces a broker's counter and status, unless the stored counter is higher; then this changes nothing. A write
-     * whose answer was lost may arrive after later ones, and must not undo them.
-     * Leaves the {@link BrokerRecord#registration} as it is. Idempotent.
+     * Replaces a broker's counter and status, unless the stored counter is higher. This condition matters because a
+     * delayed write may arrive after later ones, and must not undo them. Leaves the {@link BrokerRecord#registration}
+     * as it is. Idempotent.
      *
      * @throws StoreException.OutcomeUnknown if the record may have been written, or may be written shortly
      */
@@ -191,9 +192,10 @@ public interface CatalogueStore extends AutoCloseable {
     }
 
     /**
-     * Returns how far the store's clock was ahead of this machine's when a cluster's record was last read; negative if it
-     * was behind. Heartbeats and refusals are dated and aged by the store's clock, so that no machine's own clock matters. Makes
-     * no request, and may err by seconds. Zero before the first read, and for a store without a clock of its own.
+     * Returns how far the store's clock was ahead of this machine's when a cluster's record was last read; negative if
+     * it was behind. The times and ages of heartbeats and refusals are based on the store's clock, so that a wrong
+     * clock on a broker does no harm. This method makes no request, and may be off by a few seconds. Zero before the
+     * first read, and for a store without a clock of its own.
      */
     default Duration clockOffset() {
         return Duration.ZERO;
@@ -201,7 +203,7 @@ public interface CatalogueStore extends AutoCloseable {
 
     /**
      * Returns where the records are kept, such as {@code db-1:5432/shelfmark}. A broker uses the address to detect that
-     * it was pointed at another database. Holds no secret.
+     * it was pointed at another database. The address must not contain secrets.
      */
     String address();
 

@@ -3,8 +3,8 @@ package dev.shelfmark.store;
 import java.util.random.RandomGenerator;
 
 /**
- * Names the last commit of a partition. The version alone does not: after the database has lost commits, other commits can
- * reach the same version. So each commit also has a random stamp.
+ * Identifies a partition's last commit. The version alone is not enough, because after the database has lost commits,
+ * different commits can reach the same version. Each commit therefore also has a random stamp.
  *
  * @param version the version that the commit made; 0 if the partition was never written
  * @param stamp the commit's stamp, or {@link #NO_STAMP}
@@ -22,7 +22,7 @@ public record CommitId(long version, long stamp) {
         return random.nextLong(NO_STAMP + 1, Long.MAX_VALUE);
     }
 
-    /** Whether both name the same commit. If either has no stamp, only the versions are compared. */
+    /** Whether the two ids refer to the same commit. If either has no stamp, only the versions are compared. */
     public boolean matches(CommitId other) {
         return version == other.version && (stamp == other.stamp || stamp == NO_STAMP || other.stamp == NO_STAMP);
     }

@@ -5,11 +5,11 @@ import java.time.Instant;
 /**
  * The generations of a partition, which are the leading digits of its version.
  *
- * <p>An ordinary commit raises the version by one for each change. Two operations begin a new generation instead: a
- * repair, and the deletion of a partition's last segment when its topic is deleted or its tiering is turned off. Then
- * the version jumps to a multiple of a billion. Only these two operations may lower the highest offsets, so the jump
- * tells brokers to discard the offsets that they have seen before. As every commit and every cache compares versions, a
- * store needs no rule for it.
+ * <p>An ordinary commit raises the version by one for each change. However, a repair begins a new generation, and so
+ * does the end of a partition's tiering, either with the deletion mark or with the deletion of the last segment. The
+ * version then jumps to a multiple of a billion. Only these operations may lower the highest offsets, so the jump tells
+ * brokers to discard the offsets that they have seen before. Stores need no special support for this, because commits
+ * and caches already compare versions.
  *
  * <p>A generation is numbered by the clock, so that a generation lost in a failover is not reused. In the version
  * 1,798,300,000,000,000,017 the first ten digits are seconds since 1970, and the 17 counts the changes since.
@@ -18,7 +18,10 @@ public final class Generations {
 
     private static final long VERSIONS_PER_GENERATION = 1_000_000_000L;
 
-    /** A clock beyond this, in the year 2255, is wrong. Its generation would leave no room for the next. */
+    /**
+     * A time in the year 2255. A clock that is even later must be wrong, and would leave no room for further
+     * generations.
+     */
     private static final long MAX_SECONDS = 9_000_000_000L;
 
     private Generations() {}

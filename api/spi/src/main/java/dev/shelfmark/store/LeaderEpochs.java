@@ -8,8 +8,8 @@ import java.util.TreeMap;
 
 /**
  * The leader epochs of one segment in ascending order, each with its start offset within the segment. Immutable. If two
- * neighbours have the same start offset, the first epoch is empty; Kafka keeps such epochs, and so does this class. It
- * consists of two arrays because a broker may hold millions of instances.
+ * neighbours have the same start offset, the first epoch is empty; Kafka keeps such epochs, and so does this class. The
+ * data is kept in two arrays rather than a map, because a broker may hold millions of instances.
  */
 public final class LeaderEpochs {
 
@@ -49,7 +49,7 @@ public final class LeaderEpochs {
 
     /** Copies parallel arrays, which must ascend by epoch. */
     public static LeaderEpochs of(int[] epochs, long[] startOffsets) {
-        // Not clone(): until the C2 compiler has optimised it, it is a call into the JVM, which slows down large loads.
+        // clone() is a call into the JVM until the C2 compiler has optimised it, which slows down large loads.
         return new LeaderEpochs(Arrays.copyOf(epochs, epochs.length), Arrays.copyOf(startOffsets, startOffsets.length));
     }
 

@@ -7,9 +7,10 @@ import java.util.Enumeration;
 import java.util.function.Supplier;
 
 /**
- * Calls a library that finds some of its parts through the thread's context class loader, as the AWS SDK does. On a broker
- * that loader may be Kafka's, which lacks the library. It may also list the XML parser of another plugin. During a call,
- * the library finds the plugin's classes, and the JDK's XML parser. Thread-safe.
+ * Calls a library that finds some of its parts through the thread's context class loader, as the AWS SDK does. On a
+ * broker that loader may be Kafka's, which lacks the library. It may also list the XML parser of another plugin. For
+ * the duration of a call, we therefore install a loader that provides the plugin's classes and the JDK's XML parser.
+ * Thread-safe.
  */
 public final class LibraryCalls {
 

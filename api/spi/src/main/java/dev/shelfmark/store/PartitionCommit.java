@@ -10,8 +10,8 @@ import java.util.random.RandomGenerator;
 /**
  * An atomic change of a partition.
  *
- * @param expected the last commit of the state that the change was decided on. The change is applied only if it
- *     {@linkplain CommitId#matches matches} that of the partition
+ * @param expected the commit on which the change is based. The change is applied only if this
+ *     {@linkplain CommitId#matches matches} the partition's last commit
  * @param summary the summary after the change, but {@code storedOffsets} has only the epochs that changed. Its version is
  *     above the expected one
  * @param segments the records to write, at most one per segment id. Each replaces the record with the same id.
@@ -42,18 +42,18 @@ public record PartitionCommit(
         }
     }
 
-    /** Creates a change that is applied at a version, whatever its stamp. */
+    /** Creates a change that expects only a version, and ignores the stamp. */
     public PartitionCommit(
             long expectedVersion, PartitionSummary summary, List<SegmentRecord> segments, List<StateChange> changes) {
         this(new CommitId(expectedVersion, CommitId.NO_STAMP), summary, segments, changes);
     }
 
-    /** Returns the version that the change was decided on. */
+    /** Returns the version on which the change is based. */
     public long expectedVersion() {
         return expected.version();
     }
 
-    /** Returns this change with a new stamp, as it must have before it is sent. */
+    /** Returns this change with a new stamp, which it needs before it is sent. */
     public PartitionCommit stamped(RandomGenerator random) {
         return new PartitionCommit(expected, summary.withStamp(CommitId.newStamp(random)), segments, changes);
     }

@@ -17,7 +17,8 @@ import java.util.TreeMap;
  *     segment that holds an offset starts at most this far below it, so a lookup reads a short range of an ordered
  *     index
  * @param deletion the state of the partition's deletion
- * @param storedOffsets the {@link #highestOffsets} as a store keeps them: an epoch may have {@link #WITHDRAWN}. Unmodifiable
+ * @param storedOffsets the {@link #highestOffsets} in their stored form, in which an offset may be {@link #WITHDRAWN}.
+ *     Unmodifiable
  * @param stamp the stamp of the last commit: see {@link CommitId}
  */
 public record PartitionSummary(
@@ -31,7 +32,8 @@ public record PartitionSummary(
 
     /**
      * Stands for the highest offset of an epoch whose segments were all deleted because their topic was deleted or its
-     * tiering was turned off. Not -1, which an empty epoch at the start of a log has.
+     * tiering was turned off. We cannot use -1, because that is the highest offset of an empty epoch at the start of a
+     * log.
      */
     public static final long WITHDRAWN = -2;
 
@@ -65,7 +67,9 @@ public record PartitionSummary(
         return new CommitId(version, stamp);
     }
 
-    /** Whether the partition's record is missing although its highest offsets are there, as after an incomplete restore. */
+    /**
+     * Whether the summary's own row is missing although highest offsets exist, for example after an incomplete restore.
+     */
     public boolean isLost() {
         return version == 0 && !storedOffsets.isEmpty();
     }
@@ -73,7 +77,7 @@ public record PartitionSummary(
     /**
      * Fails if the summary {@linkplain #isLost is lost}.
      *
-     * @throws StoreException.Corrupt which names the partition
+     * @throws StoreException.Corrupt if the summary is lost
      */
     public void requireNotLost(PartitionKey key) {
         if (isLost()) {
@@ -104,7 +108,7 @@ public record PartitionSummary(
         return with(version, highest);
     }
 
-    /** Returns this summary with another version and other highest offsets. */
+    /** Returns this summary with the given version and highest offsets. */
     public PartitionSummary with(long newVersion, NavigableMap<Integer, Long> highest) {
         return new PartitionSummary(newVersion, topicName, liveSegments, maxOffsetSpan, deletion, highest, stamp);
     }

@@ -6,7 +6,7 @@ import java.time.Duration;
  * How long a store keeps records that only serve audits.
  *
  * @param deletedSegments how long the records of deleted segments are kept after their deletion
- * @param history how long the history of a commit is kept after it; zero records no history
+ * @param history how long a commit stays in the history. With zero, no history is recorded
  */
 public record Retention(Duration deletedSegments, Duration history) {
 

@@ -7,7 +7,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The record of a segment. Equal by value.
+ * The metadata of one remote log segment, which corresponds to Kafka's {@code RemoteLogSegmentMetadata}.
  *
  * @param segmentId unique within the partition; the broker creates one for each upload
  * @param startOffset the first offset, from 0
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param brokerId the broker that made the last change
  * @param eventTimestampMs that broker's clock at the last change, in milliseconds since 1970; for display, never for
  *     ordering
- * @param version the partition's version that the last change of this record made
+ * @param version the partition's version after the last change of this record
  * @param finishedVersion the partition's version at which the segment first became COPY_SEGMENT_FINISHED, or 0. Of two
  *     finished segments, the one with the higher value finished later
  */

@@ -39,7 +39,7 @@ public enum SegmentState {
         return BY_CODE[code];
     }
 
-    /** Whether the segment is live: it is listed, and objects of it may exist. */
+    /** Whether the segment is live: it is listed, and its objects may exist. */
     public boolean live() {
         return this != DELETE_SEGMENT_FINISHED;
     }

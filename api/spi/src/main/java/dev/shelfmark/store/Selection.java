@@ -7,12 +7,12 @@ import org.jspecify.annotations.Nullable;
 /** Which segments of a partition to read. For "live", see {@link SegmentState#live()}. */
 public sealed interface Selection {
 
-    /** A selection that {@link CatalogueStore#readSet} takes too. */
+    /** A selection that can also be used with {@link CatalogueStore#readSet}. */
     sealed interface InSet extends Selection {}
 
     /**
-     * No segments, only the summary. A store may return it while some segments of its last commit cannot be read yet. To
-     * decide a commit, use {@link ById}, if need be without ids.
+     * No segments, only the summary. A store may return it while some segments of its last commit cannot be read yet.
+     * To prepare a commit, use {@link ById} instead, with an empty set of ids if necessary.
      */
     record SummaryOnly() implements InSet {}
 
@@ -44,7 +44,8 @@ public sealed interface Selection {
      *
      * @param offset the offset
      * @param finishedOnly whether to read only those that are COPY_SEGMENT_FINISHED. The cost must then not depend on
-     *     the others: a broker whose upload keeps failing leaves a record of the same offsets every 30 seconds
+     *     the unfinished segments, because a broker whose upload keeps failing leaves a record of the same offsets
+     *     every 30 seconds
      */
     record Holding(long offset, boolean finishedOnly) implements Selection {
         /** Selects segments in any live state. */

@@ -4,12 +4,12 @@ import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** An entry of a partition's history. Equal by value. */
+/** An entry in a partition's history. */
 public sealed interface StateChange {
 
     /**
-     * Returns the partition's version that the change made. Versions order the changes. A gap means that a change was
-     * not recorded.
+     * Returns the partition's version after the change. Versions order the changes. A gap means that a change was not
+     * recorded.
      */
     long version();
 

@@ -1,7 +1,8 @@
 package dev.shelfmark.store;
 
 /**
- * Why a broker changes a segment, as far as a plugin can tell. An ordinary upload has no reason. Stores keep the names.
+ * Why a broker changes a segment, as far as a plugin can tell. An ordinary upload has no reason. The names are stored,
+ * so they must not change.
  */
 public enum StateChangeReason {
     /** Kafka's expiration task. It applies retention and {@code delete-records}, and does not say which. */

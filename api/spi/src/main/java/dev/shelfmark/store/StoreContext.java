@@ -3,7 +3,7 @@ package dev.shelfmark.store;
 import java.util.Map;
 
 /**
- * What a store is opened with.
+ * The settings and callbacks that a store receives when it is opened.
  *
  * @param config the validated values of {@link StoreProvider#configDef()}
  * @param retention how long the records of deleted segments and the history are kept

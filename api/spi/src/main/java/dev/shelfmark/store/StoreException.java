@@ -20,7 +20,7 @@ public abstract sealed class StoreException extends RuntimeException {
     }
 
     /**
-     * The store answers, but shows only a part of a partition's last commit. If that lasts, the database was restored
+     * The store responds, but shows only part of a partition's last commit. If this persists, the database was restored
      * to a moment in the middle of the commit.
      */
     public static final class PartialCommit extends Unavailable {

@@ -1,7 +1,7 @@
 package dev.shelfmark.store;
 
 /**
- * Receives what a store does, for metrics and tests. Implementations must be fast and thread-safe, and must not throw.
+ * Observes a store's requests, for metrics and tests. Implementations must be fast and thread-safe, and must not throw.
  */
 public interface StoreListener {
 

@@ -38,7 +38,7 @@ public final class TextualId {
         return new UUID(bytes.getLong(), bytes.getLong());
     }
 
-    /** Returns textual ids as one text, in their order and with spaces between them. */
+    /** Joins ids into one string, sorted and separated by spaces. */
     public static String join(Set<String> ids) {
         return String.join(" ", new TreeSet<>(ids));
     }

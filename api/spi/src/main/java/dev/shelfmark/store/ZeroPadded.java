@@ -1,8 +1,8 @@
 package dev.shelfmark.store;
 
 /**
- * Numbers as text with leading zeros, which sorts like the numbers. The digits are ASCII in every locale, unlike those
- * of {@link String#format}.
+ * Formats numbers with leading zeros, so that the strings sort in numeric order. Unlike {@link String#format}, it
+ * produces ASCII digits in every locale.
  */
 public final class ZeroPadded {
 

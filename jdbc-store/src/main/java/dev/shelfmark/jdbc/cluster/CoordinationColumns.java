@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CoordinationColumns {
 
-    private static final String CLOSURE = "closure_";
+    private static final String PAUSE = "closure_";
     private static final String REFUSAL = "refusal_";
     private static final String QUARANTINE = "quarantine_";
     private static final String LOCK_PREFIX = "fence_";
@@ -47,7 +47,7 @@ final class CoordinationColumns {
         Map<String, @Nullable Object> columns = new LinkedHashMap<>();
         columns.put("status_catalogue_id", status.catalogueId());
         columns.put("mark_number", status.beat());
-        putRefusal(columns, CLOSURE, status.closure());
+        putRefusal(columns, PAUSE, status.pause());
         putPartitions(columns, QUARANTINE, status.quarantine().partitions());
         columns.put("quarantine_omitted", status.quarantine().omitted());
         columns.put("acknowledged_fence", status.quarantine().acknowledgedLock());
@@ -101,7 +101,7 @@ final class CoordinationColumns {
         return new BrokerStatus(
                 row.getString("status_catalogue_id"),
                 row.getLong("mark_number"),
-                readRefusal(row, CLOSURE),
+                readRefusal(row, PAUSE),
                 new QuarantineNotice(
                         readPartitions(clusterId, row, QUARANTINE),
                         row.getInt("quarantine_omitted"),

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A broker's row that cannot be read may have held a closure or a quarantine, so it counts as a closure. */
+/** A broker's row that cannot be read may have held a pause or a quarantine, so it counts as a pause. */
 final class UnreadableCoordinationTest extends TieredCluster {
 
     UnreadableCoordinationTest(@TempDir Path directory) throws IOException {

@@ -18,9 +18,9 @@ import java.util.UUID;
  * Builds successive {@link PartitionIndex} instances of a partition. Not thread-safe. After an exception the editor is
  * in an undefined state and must be discarded.
  *
- * <p>Segments are found by a scan of their ids, which needs no memory. The scan begins where the last one ended, because
- * Kafka deletes segments in the order of the list. So deleting all of them takes linear time. A new segment needs a full
- * scan: about a millisecond in a partition of 100,000.
+ * <p>To save memory, there is no map from id to segment, and segments are found by scanning. Each scan begins where the
+ * last one ended, and Kafka deletes segments in list order, so deleting all of them takes linear time. Only a new
+ * segment needs a full scan, which takes about a millisecond for 100,000 segments.
  */
 public final class IndexEditor {
 
@@ -40,7 +40,7 @@ public final class IndexEditor {
     /** Adds a segment or replaces the one with its id. A deleted segment is removed. */
     public void put(SegmentRecord segment) {
         pending.put(segment.segmentId(), segment);
-        // A merge visits every segment. With batches that grow, a load still takes linear time.
+        // A merge visits every segment, so the batches grow with the partition to keep a load linear.
         if (pending.size() >= Math.max(MIN_BATCH, size / 4)) {
             merge();
         }
@@ -142,7 +142,7 @@ public final class IndexEditor {
         for (SegmentChunk chunk : chunks) {
             size += chunk.size();
         }
-        // A map that is cleared keeps its table.
+        // A new map, because clear() would keep the large table.
         pending = new LinkedHashMap<>();
     }
 
@@ -156,11 +156,11 @@ public final class IndexEditor {
         }
         SegmentRecord next = added.getFirst();
         SegmentChunk following = chunks.get(chunk + 1);
-        // The first condition only saves creating a record.
+        // The first condition is only a shortcut, which avoids creating a record.
         return next.startOffset() <= following.firstStartOffset() && compare(next, following.segment(0)) < 0;
     }
 
-    /** Makes chunks of equal size, so that insertions into a full chunk do not each leave a tiny one. */
+    /** Makes chunks of equal size, so that insertions into a full chunk do not each split off a tiny chunk. */
     private static List<SegmentChunk> split(List<SegmentRecord> segments) {
         List<SegmentChunk> parts = new ArrayList<>();
         int from = 0;
@@ -173,8 +173,8 @@ public final class IndexEditor {
     }
 
     /**
-     * The order of all lists: by start offset; then the segment that finished last comes first, because it answers
-     * lookups; then by id.
+     * Orders segments by start offset. Among equal offsets, the segment that finished last comes first, because it is
+     * the one that answers lookups. The id breaks any remaining tie.
      */
     private static int compare(SegmentRecord segment, SegmentRecord other) {
         if (segment.startOffset() != other.startOffset()) {

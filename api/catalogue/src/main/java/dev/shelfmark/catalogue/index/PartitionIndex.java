@@ -14,8 +14,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A partition's summary and live segments at one version, with the lookups on them. The contents never change, so readers
- * need no lock, and an iterator continues over the state that it started with.
+ * A partition's summary and live segments at one version, indexed for lookups. The index is immutable, so readers need
+ * no lock, and an iterator is unaffected by later commits.
  */
 public final class PartitionIndex {
 
@@ -67,7 +67,7 @@ public final class PartitionIndex {
     /**
      * Fails unless the index has as many segments as its summary counts.
      *
-     * @throws StoreException.Corrupt which names the partition
+     * @throws StoreException.Corrupt if the numbers differ
      */
     public void requireAllSegments(PartitionKey key) {
         if (size != summary.liveSegments()) {
@@ -80,14 +80,14 @@ public final class PartitionIndex {
     }
 
     /**
-     * Finds the finished segment to read an offset from. Of the finished segments whose range within the epoch holds
-     * the offset, it is the one that finished last. Within an epoch an offset always names the same record, so each of
-     * them is correct, and the newest is the least likely to be deleted soon.
+     * Finds the finished segment to read an offset from. If several segments hold the offset in this epoch, we choose
+     * the one that finished last. Any of them would be correct, because an epoch and an offset identify a record, but
+     * the newest is the least likely to be deleted soon.
      */
     public <T> Optional<T> lookup(int epoch, long offset, Function<SegmentRecord, T> mapper) {
         SegmentChunk bestChunk = null;
         int best = -1;
-        // A segment that holds the offset starts at most the largest span below it.
+        // A segment that holds the offset cannot start more than maxOffsetSpan below it.
         long lowestStart = offset - summary.maxOffsetSpan();
         for (int c = SegmentChunk.floor(firstStartOffsets, offset);
                 c >= 0 && chunks[c].lastStartOffset() >= lowestStart;

@@ -13,8 +13,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Up to {@link #MAX_SIZE} neighbouring segments in order, stored as columns. This takes about 80 bytes
- * per segment, several times less than an object each. Never empty. Immutable, so readers need no lock.
+ * Up to {@link #MAX_SIZE} neighbouring segments in order, stored as columns. This takes about 80 bytes per segment, a
+ * fraction of what an object for each segment would take. Never empty. Immutable, so readers need no lock.
  */
 final class SegmentChunk {
 
@@ -38,8 +38,8 @@ final class SegmentChunk {
     private final byte[] flags;
 
     /**
-     * Null if every segment has a single epoch that starts at its start offset. {@code firstEpoch} then says
-     * everything.
+     * Null if every segment has a single epoch that starts at its start offset. In that case {@code firstEpoch} is
+     * enough.
      */
     private final @Nullable LeaderEpochs @Nullable [] leaderEpochs;
 

@@ -1,5 +1,5 @@
 /**
- * The cached form of one partition's live segments: compact, immutable, searched by epoch and offset.
+ * A compact, immutable index of one partition's live segments, which can be searched by epoch and offset.
  *
  * <p>The catalogue uses it through {@link dev.shelfmark.catalogue.index.PartitionIndex}.
  */

@@ -13,32 +13,37 @@ import java.util.UUID;
 import java.util.function.Function;
 
 /**
- * The rules of the deletion mark, with which one commit begins the deletion of all segments of a partition.
+ * The rules of the deletion mark, a flag in the partition summary that makes all live segments count as
+ * DELETE_SEGMENT_STARTED. With it, a single commit can begin the deletion of a partition of any size.
  *
  * <ul>
  *   <li>The mark is set only if Kafka has reported every live segment as DELETE_SEGMENT_STARTED. The same commit withdraws
  *       the highest offsets and begins a {@linkplain Generations generation}.
- *   <li>A marked partition takes no upload, so the mark never covers another segment.
- *   <li>Brokers answer nothing about a marked partition. Other readers pass each record through {@link #applyTo}.
- *   <li>Anyone may {@link #lift} the mark, because that writes only what the mark says already.
+ *   <li>A marked partition accepts no uploads, so the mark never covers a newer segment.
+ *   <li>Brokers refuse to answer for a marked partition. Other readers pass each record through {@link #applyTo}.
+ *   <li>Anyone may {@link #lift} the mark, because that only writes into the rows what the mark already says.
  * </ul>
  */
 public final class DeletionMark {
     private DeletionMark() {}
 
-    /** Whether a partition is marked. */
     public static boolean isOn(PartitionSummary summary) {
         return summary.deletion() == PartitionDeletion.ALL_SEGMENTS_IN_DELETION;
     }
 
-    /** Returns a segment as it counts under its partition's summary: in deletion since the mark, if there is one. */
+    /** Returns a segment's effective record, which is in deletion if the partition is marked. */
     public static SegmentRecord applyTo(SegmentRecord segment, PartitionSummary summary) {
         return isOn(summary) ? covered(segment, summary.version()) : segment;
     }
 
-    /** Returns a segment as it counts in a partition that was marked at this version. */
+    /**
+     * Returns a segment's effective record in a partition that was marked at this version.
+     *
+     * <p>The mark stores no time of its own. However, it begins a generation, and a generation's number is the time in
+     * seconds at which it began, so the version tells us when the deletion started.
+     */
     public static SegmentRecord covered(SegmentRecord segment, long markedVersion) {
-        // A record that was read after the summary may be of an upload that came after the mark was lifted.
+        // A record that is newer than the summary may belong to an upload from after the mark was lifted.
         if (segment.state().inDeletion() || segment.version() > markedVersion) {
             return segment;
         }
@@ -54,8 +59,8 @@ public final class DeletionMark {
      * be interrupted and repeated at any point.
      *
      * @param segments all live segments of the partition, as of the marked summary
-     * @param brokerId who writes, for the records and the history
-     * @param maxCommits after so many commits it returns, also if the partition is still marked
+     * @param brokerId the broker to name in the records and the history
+     * @param maxCommits the number of commits after which to return, even if the partition is still marked
      * @param commit commits an update and returns the summary after it; throws if the partition has changed
      * @return the summary after the last commit
      */

@@ -28,15 +28,15 @@ public sealed interface MetadataEvent {
     }
 
     /**
-     * A segment reaches another state. All four values replace those of the segment, as in Kafka's
-     * {@code createWithUpdates}: an update without custom metadata clears it.
+     * A segment changes its state. All four values replace those of the segment, as in Kafka's
+     * {@code createWithUpdates}. For example, an update without custom metadata clears the segment's custom metadata.
      *
      * @param segmentId the segment
      * @param state the target state, any but COPY_SEGMENT_STARTED
      * @param customMetadata the RemoteStorageManager's bytes, or null
      * @param brokerId the broker that reports the update
      * @param eventTimestampMs that broker's clock, in milliseconds since 1970
-     * @param reason why the segment is deleted, for the history only; or null
+     * @param reason why the segment is being deleted, or null. It is used only for the history
      */
     record UpdateSegment(
             UUID segmentId,
@@ -47,7 +47,6 @@ public sealed interface MetadataEvent {
             @Nullable StateChangeReason reason)
             implements MetadataEvent {
 
-        /** An update without a reason. */
         public UpdateSegment(
                 UUID segmentId,
                 SegmentState state,
@@ -70,10 +69,11 @@ public sealed interface MetadataEvent {
     }
 
     /**
-     * The deletion of all segments begins, with their topic or its tiering. It sets the {@link DeletionMark}, and is refused if
-     * the partition has a live segment that it does not name.
+     * The deletion of all segments begins, because the topic was deleted or its tiering was turned off. This event sets
+     * the {@link DeletionMark}, and is refused unless it names all of the partition's live segments.
      *
-     * @param segmentIds the segments that Kafka has reported as DELETE_SEGMENT_STARTED, each once. Fastest in the order of the list
+     * @param segmentIds the segments that Kafka has reported as DELETE_SEGMENT_STARTED. They are found fastest if they
+     *     are in list order
      * @param eventTimestampMs the broker's clock, in milliseconds since 1970
      */
     record MarkSegments(List<UUID> segmentIds, long eventTimestampMs) implements MetadataEvent {
@@ -83,7 +83,7 @@ public sealed interface MetadataEvent {
     }
 
     /**
-     * The deletion of a partition reaches another state.
+     * The deletion of a partition reaches its next state.
      *
      * @param state the target state, one of Kafka's
      * @param brokerId the broker that reports it

@@ -64,7 +64,7 @@ public final class PartitionUpdate {
         this.deletion = summary.deletion();
     }
 
-    /** Decides on an event, given all events before it. */
+    /** Applies an event on top of the earlier ones, and returns its outcome. */
     public WriteOutcome apply(String topic, MetadataEvent event) {
         long before = version;
         WriteOutcome outcome;
@@ -110,7 +110,7 @@ public final class PartitionUpdate {
         return new WriteOutcome.Done(true);
     }
 
-    /** Only {@link DeletionMark#lift} knows that no record needs the mark any more. */
+    /** Only for {@link DeletionMark#lift}, which knows when all records have been rewritten. */
     void removeDeletionMark() {
         deletion = PartitionDeletion.NONE;
         version++;
@@ -119,7 +119,7 @@ public final class PartitionUpdate {
     private WriteOutcome update(UpdateSegment event) {
         if (deletion == PartitionDeletion.ALL_SEGMENTS_IN_DELETION
                 && event.state() == SegmentState.DELETE_SEGMENT_FINISHED) {
-            // The mark stands for the first update, which the record may not have yet.
+            // The record may not be DELETE_SEGMENT_STARTED yet, because the mark has replaced that update.
             SegmentRecord segment = current(event.segmentId());
             if (segment != null && !segment.state().inDeletion()) {
                 put(
@@ -199,9 +199,9 @@ public final class PartitionUpdate {
     }
 
     /**
-     * Withdraws the highest offsets if the last change has deleted the partition's last segment with its topic's tiering.
-     * If tiering is turned on again, the leader then uploads what it still has on disk. The deletion mark has done this
-     * already, if there was one. Call it after the last event.
+     * Withdraws the highest offsets if the last change has deleted the last segment because the topic's tiering has
+     * ended. If tiering is turned on again later, the leader will then upload everything that it still has on disk. A
+     * deletion mark would already have withdrawn the offsets. Call this after the last event.
      */
     public void withdrawOffsetsIfTieringEnded() {
         if (liveSegments == 0
@@ -219,7 +219,7 @@ public final class PartitionUpdate {
                 Generations.begin(version, Instant.ofEpochMilli(timestampMs).plusSeconds(1)));
     }
 
-    /** Withdraws the highest offsets, and makes the version jump to the first of a later generation. */
+    /** Withdraws the highest offsets, and makes the version jump to the start of a new generation. */
     public void withdrawOffsets(long firstVersion) {
         raised.withdrawAll();
         version = firstVersion;
@@ -251,7 +251,6 @@ public final class PartitionUpdate {
         return overlay != null ? overlay : stored.apply(segmentId);
     }
 
-    /** Returns the summary that the update started from. */
     public PartitionSummary base() {
         return base;
     }
@@ -261,7 +260,10 @@ public final class PartitionUpdate {
         return List.copyOf(finishedUploads);
     }
 
-    /** Returns the segments whose deletion with their whole partition the events have reported, including repeated updates. */
+    /**
+     * Returns the segments that the events have deleted as part of a whole partition's deletion, including repeated
+     * updates.
+     */
     public List<SegmentRecord> partitionDeletions() {
         return List.copyOf(partitionDeletions);
     }
@@ -286,7 +288,8 @@ public final class PartitionUpdate {
     /**
      * Whether {@code later}, which started from a newer read, shows that this update was applied. A commit is atomic,
      * so one record that is exactly as this update would write it proves the whole update. An update without segments
-     * can only have moved the partition's deletion; it is done if the deletion is in the same state, whichever broker moved it.
+     * can only have moved the partition's deletion; it counts as applied if the deletion has reached the same state,
+     * whichever broker moved it.
      */
     public boolean isFoundBy(PartitionUpdate later) {
         if (later.base.version() < version) {
@@ -298,7 +301,6 @@ public final class PartitionUpdate {
                         .anyMatch(segment -> segment.equals(later.stored.apply(segment.segmentId())));
     }
 
-    /** Whether there is anything to commit. */
     public boolean changesSomething() {
         return version > base.version();
     }

@@ -6,7 +6,7 @@ import dev.shelfmark.store.SegmentRecord;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** The highest offsets of leader epochs that one commit raises above those of a partition's summary. Not thread-safe. */
+/** Collects the highest offsets that one commit raises or withdraws. Not thread-safe. */
 final class RaisedOffsets {
 
     private final PartitionSummary base;
@@ -17,7 +17,9 @@ final class RaisedOffsets {
         this.base = base;
     }
 
-    /** Raises each epoch's highest offset to its end in a finished segment. None is ever lowered. */
+    /**
+     * Raises each epoch's highest offset to the end of that epoch in a finished segment, unless it is already higher.
+     */
     void raiseTo(SegmentRecord finished) {
         LeaderEpochs epochs = finished.leaderEpochs();
         for (int i = 0; i < epochs.size(); i++) {

@@ -16,10 +16,10 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which changes of a segment are legal, and what they make of it. Pure functions.
+ * Decides which changes of a segment are legal, and computes the resulting record. All methods are pure functions.
  *
  * <p>The transitions are those of Kafka's {@code RemoteLogSegmentState.isValidTransition}. Kafka's own manager drops an
- * illegal change and reports success. Here the outcome depends on what RemoteLogManager does next:
+ * illegal change and reports success. We choose the outcome by what RemoteLogManager would do after a success:
  * <table>
  * <caption>Illegal updates</caption>
  * <tr><th>update</th><th>state of the segment</th><th>outcome</th><th>reason</th></tr>
@@ -88,7 +88,7 @@ public final class SegmentLifecycle {
     }
 
     /**
-     * Decides on an added segment. A repeated update before the upload has finished replaces every field.
+     * Applies the start of an upload. If it is repeated before the upload has finished, it replaces every field.
      *
      * @param current the segment's record, or null if it is unknown
      * @param version the version that a change gets
@@ -103,7 +103,7 @@ public final class SegmentLifecycle {
     }
 
     /**
-     * Decides on an update. A repeated COPY_SEGMENT_FINISHED keeps the {@code finishedVersion}.
+     * Applies an update. A repeated COPY_SEGMENT_FINISHED keeps the {@code finishedVersion}.
      *
      * @param current the segment's record, or null if it is unknown
      * @param version the version that a change gets

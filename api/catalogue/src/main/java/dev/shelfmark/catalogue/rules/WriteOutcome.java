@@ -4,15 +4,15 @@ package dev.shelfmark.catalogue.rules;
 public sealed interface WriteOutcome {
 
     /**
-     * The catalogue durably has what was reported.
+     * The change is durable in the catalogue.
      *
-     * @param changed false if an earlier identical update had already changed it
+     * @param changed false if an earlier identical update had already made the change
      */
     record Done(boolean changed) implements WriteOutcome {}
 
     /**
-     * Nothing changed, and nothing needs to: the segment of a late update is already deleted or unknown. The broker may
-     * continue.
+     * The update came late, for a segment that is already deleted or unknown, so there was nothing to do. The broker
+     * may continue.
      *
      * @param reason names both states, for the log
      */

@@ -1,6 +1,6 @@
 /**
- * Kafka's rules for one partition, as pure functions: which change of a segment is legal, and what a batch of changes
- * makes of a partition.
+ * Kafka's rules for one partition, as pure functions: which change of a segment is legal, and how a batch of changes
+ * affects a partition.
  *
  * <p>The catalogue and the import call them. They use only the values of the store SPI.
  */

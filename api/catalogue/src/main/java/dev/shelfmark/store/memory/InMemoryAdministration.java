@@ -17,12 +17,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
 
-/** The administration of a database without a schema: nothing ever needs to be migrated. */
+/** The {@link StoreAdministration} of the reference store, which has no schema and so never needs a migration. */
 public class InMemoryAdministration implements StoreAdministration {
 
     private final InMemoryCatalogueStore.Database database;
 
-    /** Opens the administration of a database in memory. */
     public InMemoryAdministration(InMemoryCatalogueStore.Database database) {
         this.database = database;
     }
@@ -126,6 +125,6 @@ public class InMemoryAdministration implements StoreAdministration {
 
     @Override
     public void close() {
-        // Holds nothing.
+        // There are no resources to release.
     }
 }

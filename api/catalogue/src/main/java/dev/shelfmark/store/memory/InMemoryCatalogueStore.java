@@ -41,8 +41,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reference implementation of the SPI, for tests and {@code shelfmark assess}. Several stores on one {@link Database} behave like several
- * brokers on one server. The data is lost with the {@link Database}, so no provider offers this store to brokers.
+ * The reference implementation of the SPI, for tests and {@code shelfmark assess}. Several stores on one
+ * {@link Database} behave like several brokers on one server. The data is lost with the {@link Database}, so brokers
+ * cannot be configured to use this store.
  */
 public final class InMemoryCatalogueStore implements CatalogueStore, CatalogueListing {
 
@@ -65,7 +66,7 @@ public final class InMemoryCatalogueStore implements CatalogueStore, CatalogueLi
         final Map<String, InMemoryCluster> clusters = new ConcurrentSkipListMap<>();
         final Clock clock;
 
-        /** Creates an empty database. The clock dates deletions and the history. */
+        /** Creates an empty database. The clock provides the times of deletions and of the history. */
         public Database(Clock clock) {
             this.clock = clock;
         }
@@ -91,14 +92,14 @@ public final class InMemoryCatalogueStore implements CatalogueStore, CatalogueLi
             return List.copyOf(of(clusterId).heartbeats.values());
         }
 
-        /** Puts an earlier record of a cluster back, as a failover does that loses the later ones. */
+        /** Restores an earlier record of a cluster, to simulate a failover that loses the later ones. */
         public void setBack(ClusterRecord earlier) {
             synchronized (of(earlier.clusterId())) {
                 of(earlier.clusterId()).record = Optional.of(earlier);
             }
         }
 
-        /** Removes a partition's summary and leaves its segments, as a restore that ended half way does. */
+        /** Removes a partition's summary and leaves its segments, to simulate an incomplete restore. */
         public void loseSummary(PartitionKey key) {
             synchronized (of(key.clusterId())) {
                 of(key.clusterId()).partition(key).summary = PartitionSummary.NEW;
@@ -268,7 +269,7 @@ public final class InMemoryCatalogueStore implements CatalogueStore, CatalogueLi
 
     @Override
     public Page<ListedPartition> partitions(String clusterId, @Nullable String after, int limit) {
-        // One more than a page, which tells whether another page follows.
+        // Fetch one extra row, to see whether another page follows.
         NavigableMap<String, ListedPartition> next =
                 database.of(clusterId).partitionsAfter(after, Math.min(limit, MAX_PAGE) + 1);
         return page("list.partitions", next, after, limit);

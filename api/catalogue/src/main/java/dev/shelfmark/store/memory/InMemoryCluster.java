@@ -32,7 +32,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Everything that the reference store keeps of one cluster. The partitions and the claim are guarded by this object's lock. */
+/**
+ * Everything that the reference store keeps about one cluster. The partitions and the claim are guarded by this
+ * object's lock.
+ */
 final class InMemoryCluster {
 
     final Map<PartitionKey, Partition> partitions = new HashMap<>();
@@ -64,12 +67,15 @@ final class InMemoryCluster {
         final Map<RecordedChange, Instant> history = new LinkedHashMap<>();
     }
 
-    /** Returns a partition, or an empty one that is not kept. */
+    /** Returns a partition. For an unknown key it returns an empty partition, without storing it. */
     Partition partition(PartitionKey key) {
         return partitions.getOrDefault(key, new Partition());
     }
 
-    /** Returns up to so many partitions by their position in a listing, after a position or from the start. */
+    /**
+     * Returns up to {@code count} partitions, keyed by their position in a listing. With a null position, it starts
+     * from the beginning.
+     */
     synchronized NavigableMap<String, ListedPartition> partitionsAfter(@Nullable String after, int count) {
         NavigableMap<String, ListedPartition> found = new TreeMap<>();
         Map.Entry<String, PartitionKey> next =

@@ -1,4 +1,7 @@
-/** The reference store, on Java collections: for tests, and as the SPI's specification in code. */
+/**
+ * The reference store, built on Java collections. It serves tests and {@code shelfmark assess}, and shows in code what
+ * the SPI requires.
+ */
 @NullMarked
 package dev.shelfmark.store.memory;
 

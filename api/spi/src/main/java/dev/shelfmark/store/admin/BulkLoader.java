@@ -7,8 +7,8 @@ import java.util.Map;
 
 /**
  * Loads the metadata of one cluster in bulk from numbered sources, for example the partitions of the metadata topic.
- * {@link StoreAdministration#claimLoad} gives it to one holder at a time. Not thread-safe. Like {@link CatalogueStore}, it
- * keeps records and does not judge them.
+ * {@link StoreAdministration#claimLoad} hands out one loader at a time. Like {@link CatalogueStore}, a loader
+ * implements none of Kafka's rules. Not thread-safe.
  *
  * <p>Every change is applied only while this loader holds the claim and the cluster is in the state that the claim is
  * for. The same atomic write checks both, so a loader that was paused, or that continues after the cluster was declared
@@ -19,7 +19,7 @@ import java.util.Map;
  */
 public interface BulkLoader extends AutoCloseable {
 
-    /** Whether no partition of the cluster was ever written. */
+    /** Whether the cluster's catalogue is empty, in that no partition has ever been written. */
     boolean empty();
 
     /** Returns the checkpoint of each source. Sources without one are left out. */
@@ -56,7 +56,7 @@ public interface BulkLoader extends AutoCloseable {
     LoadResult checkpoint(int source, Checkpoint checkpoint);
 
     /**
-     * Does what {@link #load} does, and if all loads are applied, what {@link #checkpoint} does. A store may do both in
+     * Applies the loads like {@link #load}, and if that succeeds, sets the {@link #checkpoint}. A store may do both in
      * one atomic step.
      */
     default LoadResult loadAndCheckpoint(List<PartitionLoad> loads, int source, Checkpoint checkpoint) {

@@ -93,8 +93,8 @@ public interface CatalogueListing extends AutoCloseable {
     }
 
     /**
-     * Reads ahead for as many leading partitions of a list as the store can read together, with a bounded number of rows.
-     * {@link PartitionScan} goes through a whole list.
+     * Prefetches as many of the partitions as the store can read together with a bounded number of rows, starting with
+     * the first. Use {@link PartitionScan} to go through a whole list.
      *
      * @param keys from 1 to {@link #MAX_PAGE} partitions of one cluster
      * @return at least one result, in the order of the keys
@@ -119,8 +119,8 @@ public interface CatalogueListing extends AutoCloseable {
 
     /**
      * Lists the history of a partition, oldest change first. Expired changes are left out even if they are not purged
-     * yet. The history may have gaps, also at its beginning: it lacks changes that were imported or that were committed
-     * while no history was recorded.
+     * yet. The history may have gaps, even at its beginning, because it lacks changes that were imported or that were
+     * committed while no history was recorded.
      *
      * @param key the partition
      * @param after {@link Page#next} of the previous page, or null for the first
@@ -136,7 +136,10 @@ public interface CatalogueListing extends AutoCloseable {
     /** Same as {@link CatalogueStore#read}: one partition at one version. */
     PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments);
 
-    /** Reads a partition's whole summary, with the highest offsets. All segments of its version can be listed by then. */
+    /**
+     * Reads a partition's whole summary, with the highest offsets. A listing that begins afterwards sees all segments
+     * of that version.
+     */
     default PartitionSummary summary(PartitionKey key) {
         return read(key, new Selection.ById(Set.of()), segment -> {});
     }

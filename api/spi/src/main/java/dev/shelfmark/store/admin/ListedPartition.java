@@ -5,8 +5,8 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
 
 /**
- * A partition's row in a listing. Not every store keeps the highest offsets with it; for the whole summary, call
- * {@link CatalogueListing#summary}. For the fields, see {@link PartitionSummary}.
+ * A partition's row in a listing. It has the main fields of the {@link PartitionSummary}, but not the highest offsets,
+ * which some stores keep separately. Call {@link CatalogueListing#summary} if you need those.
  *
  * @param key the partition
  */

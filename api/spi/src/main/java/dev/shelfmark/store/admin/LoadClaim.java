@@ -2,7 +2,9 @@ package dev.shelfmark.store.admin;
 
 import java.time.Instant;
 
-/** The answer to a claim for the right to load a cluster's metadata. */
+/**
+ * The result of {@link StoreAdministration#claimLoad}, which asks for the exclusive right to load a cluster's metadata.
+ */
 public sealed interface LoadClaim {
 
     /**

@@ -34,12 +34,17 @@ public final class Pages<T> implements Iterable<T> {
         });
     }
 
-    /** Returns the readable rows. The others go to the handler, each at its place in the order. */
+    /**
+     * Returns the readable rows. When the iteration reaches an unreadable row, it calls the handler instead of
+     * throwing.
+     */
     public Pages<T> onUnreadable(Consumer<Unreadable<T>> handler) {
         return new Pages<>(read, handler);
     }
 
-    /** Returns the same rows, and runs an action before each request. It may show progress, or throw to stop. */
+    /**
+     * Returns the same rows, and runs an action before each request. The action may show progress, or throw to stop.
+     */
     public Pages<T> beforeEachPage(Runnable action) {
         Function<@Nullable String, Page<T>> announced = after -> {
             action.run();

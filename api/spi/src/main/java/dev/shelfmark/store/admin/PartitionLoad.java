@@ -13,8 +13,8 @@ import java.util.stream.Stream;
  * An atomic change of a partition during a bulk load.
  *
  * @param key the partition
- * @param expectedVersion the version that the change was decided on. The change is applied only if the partition is
- *     still at it
+ * @param expectedVersion the version on which the change is based. The change is applied only if the partition still
+ *     has this version
  * @param summary the summary after the change, but {@code storedOffsets} has only the epochs that changed
  * @param added records of segments that the partition does not have yet
  * @param replaced new records of segments that the partition has

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Reads many partitions in sets, so that the number of requests follows the number of rows, not that of partitions.
- * One set is in memory at a time. Methods fail like those of the listing.
+ * Reads many partitions in sets, so that the number of requests depends on the number of rows rather than the number of
+ * partitions. One set is in memory at a time. Methods fail like those of the listing.
  */
 public final class PartitionScan {
 
@@ -28,20 +28,20 @@ public final class PartitionScan {
         this.beforeEachRequest = beforeEachRequest;
     }
 
-    /** Passes on each partition, in the order of the keys, with its live segments read ahead. */
+    /** Passes each partition to the consumer, in the order of the keys, with its live segments prefetched. */
     public void readLive(List<PartitionKey> keys, Consumer<Partition> each) {
         read(keys, Scope.LIVE_SEGMENTS, each);
     }
 
     /**
-     * Passes on each partition, in the order of the keys, with its live and deleted segments read ahead. A caller that
-     * takes the live segments and then the deleted ones gets them as they were read in that order.
+     * Like {@link #readLive}, but also prefetches the deleted segments. They are read after the live ones, so a segment
+     * that is deleted in between is not missed.
      */
     public void readSegments(List<PartitionKey> keys, Consumer<Partition> each) {
         read(keys, Scope.ALL_SEGMENTS, each);
     }
 
-    /** Same as {@link #readSegments}, and reads each summary ahead too. It is at least as new as the segments. */
+    /** Like {@link #readSegments}, but also prefetches each summary, which is at least as new as the segments. */
     public void readAll(List<PartitionKey> keys, Consumer<Partition> each) {
         read(keys, Scope.SEGMENTS_AND_SUMMARY, each);
     }
@@ -65,7 +65,7 @@ public final class PartitionScan {
                 .toList();
     }
 
-    /** A partition with what was read ahead of it. The rest is read when it is asked for. */
+    /** A partition with its prefetched rows. Anything else is read on demand. */
     public static final class Partition {
 
         private final PartitionScan scan;
@@ -78,7 +78,7 @@ public final class PartitionScan {
             this.prefetched = prefetched;
         }
 
-        /** Returns a partition of which nothing is read ahead. */
+        /** Returns a partition that reads everything on demand. */
         public static Partition of(CatalogueListing listing, PartitionKey key) {
             return new Partition(new PartitionScan(listing, () -> {}), key, Prefetched.NOTHING);
         }

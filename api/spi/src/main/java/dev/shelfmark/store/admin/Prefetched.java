@@ -6,9 +6,9 @@ import dev.shelfmark.store.admin.CatalogueListing.Page;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@link CatalogueListing#prefetch} has read of one partition. Any part may be null; the caller then reads it when it
- * needs it. A part is never older than any page of the parts before it, so a part is present only if all parts before
- * it are complete.
+ * The rows that {@link CatalogueListing#prefetch} has read for one partition. Any part may be null, in which case the
+ * caller reads it on demand. Callers rely on each part being at least as new as the parts before it, so a part may be
+ * present only if all earlier parts are complete.
  *
  * @param live the first page of the live segments
  * @param deleted the first page of the deleted segments

@@ -8,8 +8,8 @@ import java.util.Objects;
  * A change in a partition's history.
  *
  * @param change the change
- * @param recordedAt when it was committed, for display, never for ordering. By the database's clock if a commit can use
- *     it, otherwise by the clock of the process that committed
+ * @param recordedAt when the change was committed, by the database's clock if the store can use it, and otherwise by
+ *     the writer's clock. Use it for display, but never for ordering
  */
 public record RecordedChange(StateChange change, Instant recordedAt) {
     public RecordedChange {

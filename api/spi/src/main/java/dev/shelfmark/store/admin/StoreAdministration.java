@@ -18,7 +18,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * Administers a back end, with the privileges of its owner. Brokers do not use it. Methods fail like those of
- * {@link CatalogueStore}. None changes a catalogue whose schema this build does not support, except {@link #migrate}.
+ * {@link CatalogueStore}. Apart from {@link #migrate}, they refuse to change a catalogue whose schema this build does
+ * not support.
  */
 public interface StoreAdministration extends AutoCloseable {
 
@@ -54,8 +55,8 @@ public interface StoreAdministration extends AutoCloseable {
     List<String> privileges();
 
     /**
-     * Creates the roles of owner, brokers and auditors, and all else that {@link #migrate} needs, with an administrator's
-     * login. Atomic and idempotent. A role that exists keeps its password.
+     * Creates the roles for the owner, the brokers and auditors, and whatever else {@link #migrate} needs, with an
+     * administrator's login. Atomic and idempotent. A role that exists keeps its password.
      *
      * @param passwords returns the password for the name of a missing role. It is called before anything is changed, so
      *     that the caller can save the password first
@@ -74,7 +75,7 @@ public interface StoreAdministration extends AutoCloseable {
     /**
      * Checks that {@link #createRoles} is allowed, and changes nothing.
      *
-     * @throws StoreException.AccessDenied if this login is no administrator
+     * @throws StoreException.AccessDenied if this login is not an administrator
      * @throws StoreException.Unsupported if the back end has no roles of its own
      */
     default void verifyAdministrator() {
@@ -110,7 +111,7 @@ public interface StoreAdministration extends AutoCloseable {
      * Writes a cluster's record if the current one has the preceding revision, {@code next.revision() - 1}. Revision 0
      * stands for no record.
      *
-     * @return false if the current revision is another; nothing is changed then
+     * @return false, without changing anything, if the current revision is different
      */
     boolean putCluster(ClusterRecord next);
 
@@ -126,35 +127,39 @@ public interface StoreAdministration extends AutoCloseable {
     void forgetBroker(String clusterId, int brokerId);
 
     /**
-     * Removes everything of a cluster, its record last. Not atomic: the caller first sets a state in which no broker
-     * answers. A later call completes one that was interrupted.
+     * Removes all of a cluster's data, and finally its record. This is not atomic, so the caller must first pause
+     * tiered storage. A later call completes one that was interrupted.
      *
      * @param deleted periodically receives the number of partitions that this call has removed
      */
     void deleteCluster(String clusterId, LongConsumer deleted);
 
     /**
-     * Removes the summary, the highest offsets and the history of a partition that has no record of a segment, live or deleted. The
-     * partition is then no longer listed, and reads as one that was never written. A broker would take that for a loss, so the
-     * caller must know that the topic is deleted. No listing shows the partition as damaged meanwhile.
+     * Removes the summary, the highest offsets and the history of a partition that has no record of a segment, live or
+     * deleted. The partition is then no longer listed, and reads as one that was never written. A broker would take
+     * that for a loss, so the caller must know that the topic is deleted. A concurrent listing must not see the
+     * half-removed partition as damaged.
      *
      * @param version the version that the partition must have
-     * @return false if the partition has another version or a segment, or does not exist; nothing is changed then
+     * @return false, without changing anything, if the partition has a different version, has a segment, or does not
+     *     exist
      */
     boolean removeSummary(PartitionKey key, long version);
 
     /**
-     * Makes a partition readable: removes the records of segments and the highest offsets that cannot be understood, and
-     * resets what cannot be understood of its summary. Changes nothing else, so the summary may not fit the segments
-     * afterwards. Not atomic, but idempotent. The caller first sets a state in which no broker answers.
+     * Makes a partition readable again, by removing unreadable segments and highest offsets, and resetting unreadable
+     * values in its summary. Nothing else changes, so the summary may no longer match the segments. This is idempotent
+     * but not atomic, so the caller must first pause tiered storage.
      */
     void discardUnreadable(PartitionKey key);
 
     /**
-     * Makes a cluster's {@link #coordination} readable: empties each status, registration and repair lock that cannot be understood,
-     * and keeps all else. Not atomic, but idempotent. The emptied parts may have held closures and quarantines, so the
-     * caller first sets a state in which no broker answers, and ends that state only with a new id for a catalogue that
-     * is proved complete. The default is for a store that can read all that it holds.
+     * Makes a cluster's {@link #coordination} readable again, by resetting each status, registration and repair lock
+     * that cannot be read. This is idempotent, but not atomic.
+     *
+     * <p>The discarded parts may have held pauses and quarantines. The caller must therefore pause tiered storage
+     * first, and may resume it only after verifying that the catalogue is complete and giving it a new id. The default
+     * does nothing, which suits a store whose data is always readable.
      */
     default void discardUnreadableCoordination(String clusterId) {}
 
@@ -173,7 +178,7 @@ public interface StoreAdministration extends AutoCloseable {
      * @param current the id that the catalogue has; empty for none
      * @param next the new id
      * @param replaces the ids of all catalogues that this one replaces
-     * @return false if the catalogue's id is not {@code current}; nothing is changed then
+     * @return false, without changing anything, if the catalogue's id is not {@code current}
      */
     boolean replaceCatalogueId(String clusterId, Optional<String> current, String next, Set<String> replaces);
 
@@ -181,15 +186,15 @@ public interface StoreAdministration extends AutoCloseable {
      * Replaces a catalogue's repair lock if the current lock has the preceding revision. The lock is released, and
      * keeps its revision, when the catalogue gets another id.
      *
-     * @return false if the current revision is another, or the catalogue has no id; nothing is changed then
+     * @return false, without changing anything, if the current revision is different or the catalogue has no id
      */
     boolean putRepairLock(String clusterId, RepairLock next);
 
     /**
-     * Claims the right to load a cluster's metadata, which one holder has at a time.
+     * Claims the exclusive right to load a cluster's metadata.
      *
      * @param clusterId the cluster. Its state is not checked until something is loaded
-     * @param during the state in which the loader may change something
+     * @param during the state in which the loader may write
      * @param holder the name of the holder, for display
      * @param term how long the claim lasts after the last change or renewal, by the store's clock
      */

@@ -1,14 +1,15 @@
 package dev.shelfmark.store.cluster;
 
 /**
- * A broker's record in the catalogue. With it a broker detects that it runs on copied or outdated disks, and the
- * command learns what the broker refuses.
+ * A broker's record in the catalogue. It lets a broker detect that it is running on copied or outdated disks, and tells
+ * the command what the broker refuses to serve.
  *
  * @param brokerId Kafka's broker id
- * @param counter raised by the broker after it has committed something. Disks with a lower counter are an
- *     older copy
+ * @param counter a number that the broker raises after it has committed something, and also saves in its checkpoint. If
+ *     the checkpoint has a lower number, the broker's disks are an older copy
  * @param status what the broker publishes to the other brokers. It is written together with the counter, and only by that broker
- * @param registration the process that works as this broker. It is written separately, also by other processes
+ * @param registration the process that is running as this broker. It is written separately, because other processes
+ *     write it too
  */
 public record BrokerRecord(int brokerId, long counter, BrokerStatus status, BrokerRegistration registration) {
 

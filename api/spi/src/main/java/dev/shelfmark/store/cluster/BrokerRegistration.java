@@ -4,13 +4,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The process that is registered under a broker id. To find out whether it is still running, another process writes a
- * question, which the registered process removes at its next poll. No clock is needed.
+ * The process that is registered under a broker id. If a second process starts with the same id, it needs to know
+ * whether the first is still running. It therefore writes a <em>question</em> into the registration, which a running
+ * process removes at its next poll. This works without comparing clocks.
  *
  * @param state whether there is such a process
  * @param process names the process and its host; empty unless the state is {@link State#RUNNING}
  * @param directoryId a random id of the directory in which the last process kept its checkpoints; empty if unknown
- * @param askedBy the process that asks; empty if there is no question
+ * @param askedBy the process that has written a question; empty if there is none
  * @param refusal why a process with this broker's id keeps tiered storage paused, or null
  */
 public record BrokerRegistration(
@@ -23,7 +24,7 @@ public record BrokerRegistration(
     /** The broker has never used the catalogue, or was removed permanently. */
     public static final BrokerRegistration NONE = new BrokerRegistration(State.NONE, "", "", "", null);
 
-    /** Whether a process is registered under the broker id. Stores keep the names. */
+    /** Whether a process is registered under the broker id. The names are stored, so they must not change. */
     public enum State {
         /** No process has ever registered, or the broker was removed permanently. */
         NONE,

@@ -7,12 +7,13 @@ import org.jspecify.annotations.Nullable;
  * The status that a broker publishes to the other brokers and the command.
  *
  * @param catalogueId the catalogue that the status applies to. The status is ignored once the catalogue has another id
- * @param beat rises at least once a minute while the broker works
- * @param closure why the broker has paused tiered storage in the whole cluster, or null. It lasts until the catalogue has another id
+ * @param beat a counter that rises at least once a minute while the broker is running
+ * @param pause why the broker has paused tiered storage in the whole cluster, or null. The pause lasts until a recovery
+ *     gives the catalogue a new id
  * @param quarantine the partitions that the broker refuses
  */
 public record BrokerStatus(
-        String catalogueId, long beat, @Nullable Refusal closure, QuarantineNotice quarantine) {
+        String catalogueId, long beat, @Nullable Refusal pause, QuarantineNotice quarantine) {
 
     /** The status of a broker that has written none. */
     public static final BrokerStatus NONE = of("");
@@ -29,12 +30,12 @@ public record BrokerStatus(
 
     /** Returns why the broker has paused tiered storage in the whole cluster. */
     public Optional<Refusal> pausedBecause() {
-        return Optional.ofNullable(closure);
+        return Optional.ofNullable(pause);
     }
 
     /** Returns this status with the next beat. */
     public BrokerStatus withNextBeat() {
-        return new BrokerStatus(catalogueId, beat + 1, closure, quarantine);
+        return new BrokerStatus(catalogueId, beat + 1, pause, quarantine);
     }
 
     /** Returns this status with a reason to pause tiered storage in the whole cluster. */
@@ -44,6 +45,6 @@ public record BrokerStatus(
 
     /** Returns this status with other quarantined partitions. */
     public BrokerStatus withQuarantine(QuarantineNotice next) {
-        return new BrokerStatus(catalogueId, beat, closure, next);
+        return new BrokerStatus(catalogueId, beat, pause, next);
     }
 }

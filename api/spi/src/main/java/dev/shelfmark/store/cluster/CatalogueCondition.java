@@ -1,6 +1,9 @@
 package dev.shelfmark.store.cluster;
 
-/** What is known about a cluster's catalogue besides its {@link ClusterState}. Stores keep the names. */
+/**
+ * What is known about a cluster's catalogue besides its {@link ClusterState}. The names are stored, so they must not
+ * change.
+ */
 public enum CatalogueCondition {
     /** The normal condition: none of the others applies. */
     ORDINARY,
@@ -27,8 +30,8 @@ public enum CatalogueCondition {
     PREPARING_ROLLBACK;
 
     /**
-     * Infers the condition of a cluster's record that was stored without one. Records written for schema version 1 are
-     * like that, and a record is only rewritten when the cluster's state changes, which may never happen.
+     * Infers the condition of a cluster's record that was stored without one. Such records date from schema version 1,
+     * and can still exist because a record is rewritten only when the cluster's state changes.
      */
     public static CatalogueCondition infer(ClusterState state, long revision, String note) {
         for (CatalogueCondition condition : values()) {

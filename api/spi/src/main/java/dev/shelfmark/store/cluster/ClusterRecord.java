@@ -4,7 +4,8 @@ import java.time.Instant;
 import java.util.Objects;
 
 /**
- * A cluster's record. A cluster without a record is unknown, not empty.
+ * The record that registers a Kafka cluster and holds its state. Brokers treat a missing record as an error, rather
+ * than as an empty catalogue.
  *
  * @param clusterId Kafka's cluster id
  * @param state what the catalogue may be used for
@@ -47,7 +48,7 @@ public record ClusterRecord(
         return condition == CatalogueCondition.REGISTERED_AS_NEW;
     }
 
-    /** Whether the cluster is ready, and a rollback has begun that does not pause writes yet. */
+    /** Whether the cluster is ready, and a rollback has begun, but has not paused writes yet. */
     public boolean preparingRollback() {
         return condition == CatalogueCondition.PREPARING_ROLLBACK;
     }

@@ -35,12 +35,12 @@ public enum ClusterState {
         this.sourceOfTruth = sourceOfTruth;
     }
 
-    /** Returns where every acknowledged change is. */
+    /** Returns the side that has every acknowledged change. */
     public SourceOfTruth sourceOfTruth() {
         return sourceOfTruth;
     }
 
-    /** Whether the source of truth is about to change. Brokers then begin no write. */
+    /** Whether the source of truth is about to change. In such a state, brokers start no new writes. */
     public boolean draining() {
         return this == DRAINING_TO_READY || this == DRAINING_TO_BRIDGED;
     }
@@ -51,7 +51,7 @@ public enum ClusterState {
         TOPIC,
         /** The catalogue. */
         CATALOGUE,
-        /** Unknown: nothing may be answered. */
+        /** Neither side can be trusted, so brokers must not answer. */
         NOWHERE
     }
 }

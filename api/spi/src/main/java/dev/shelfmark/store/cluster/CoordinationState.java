@@ -34,7 +34,7 @@ public record CoordinationState(
     }
 
     /**
-     * Returns the failure for a part of the coordination state that a store cannot understand.
+     * Creates the exception for a part of the coordination state that a store cannot understand.
      *
      * @param part names the part in the store's terms, such as a table and a row
      */

@@ -16,7 +16,7 @@ public record DatabaseServer(String id) {
         return !id.isEmpty() && id.equals(otherId);
     }
 
-    /** Whether both are known, and differ. */
+    /** Whether both servers are known, and are different. */
     public boolean differsFrom(DatabaseServer other) {
         return !id.isEmpty() && !other.id.isEmpty() && !id.equals(other.id);
     }

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * The notice with which a process says why it keeps tiered storage paused. Unlike a {@link BrokerStatus#closure}, the notice stops no
- * working broker.
+ * A notice in which a process explains why it has paused tiered storage for itself. Unlike a
+ * {@link BrokerStatus#pause}, it does not affect brokers that are working.
  *
  * @param process the process, with its host; empty if the schema does not keep it
  * @param at when the process last renewed the notice, by the store's clock
@@ -16,7 +16,7 @@ public record ProcessRefusal(String process, Instant at, Refusal refusal) {
     /** How often a process renews its notice. */
     public static final Duration RENEWAL = Duration.ofMinutes(1);
 
-    /** After this time without a renewal the process is gone. */
+    /** If a notice has not been renewed for this long, we assume that its process has ended. */
     public static final Duration EXPIRY = Duration.ofMinutes(5);
 
     /** Whether the process may still be running at this time of the store's clock. */
@@ -24,7 +24,10 @@ public record ProcessRefusal(String process, Instant at, Refusal refusal) {
         return at.plus(EXPIRY).isAfter(now);
     }
 
-    /** Returns the notice of a process that has turned out not to be the broker. */
+    /**
+     * Returns this notice with the kind {@code STRANGER}, for a process that has turned out not to be the registered
+     * broker.
+     */
     public ProcessRefusal asOfUnregisteredProcess() {
         return new ProcessRefusal(
                 process,

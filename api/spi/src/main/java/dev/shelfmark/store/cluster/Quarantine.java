@@ -3,7 +3,7 @@ package dev.shelfmark.store.cluster;
 import dev.shelfmark.store.Generations;
 
 /**
- * A reason to answer nothing for a partition. It ends when the partition's version reaches a new
+ * The reason why brokers refuse all calls for a partition. A quarantine ends when the partition's version reaches a new
  * {@linkplain Generations generation}, which a repair begins once it has proved the partition complete.
  *
  * @param cause why the partition is refused
@@ -14,13 +14,17 @@ public record Quarantine(Cause cause, long requiredVersion) {
     /** The partition's rows cannot be read, or their number is not the one in its summary. */
     public static final Quarantine DAMAGED = new Quarantine(Cause.DAMAGED, 0);
 
-    /** Why a partition is refused. Stores keep the names. */
+    /** Why a partition is refused. The names are stored, so they must not change. */
     public enum Cause {
-        /** The database has lost uploads that the leader relies on, and the leader cannot replay them. */
+        /**
+         * The database has lost uploads that the leader relies on, and the leader cannot replay them. Despite its name,
+         * this has nothing to do with {@code shelfmark rollback}.
+         */
         ROLLED_BACK,
 
         /**
-         * A failover may have lost changes. No longer written, but the record of a broker that was removed may have it.
+         * A failover may have lost changes. This cause is no longer written, but can survive in the record of a removed
+         * broker.
          */
         UNPROVED,
 
@@ -44,7 +48,7 @@ public record Quarantine(Cause cause, long requiredVersion) {
         return new Quarantine(Cause.UNDER_REPAIR, requiredVersion);
     }
 
-    /** Whether a partition at this version has been proved complete since. Never true for {@link #DAMAGED}. */
+    /** Whether the quarantine is over for a partition at this version. Never true for {@link #DAMAGED}. */
     public boolean endsAt(long version) {
         return cause != Cause.DAMAGED && version >= requiredVersion;
     }

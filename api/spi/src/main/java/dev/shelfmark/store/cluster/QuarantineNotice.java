@@ -3,11 +3,11 @@ package dev.shelfmark.store.cluster;
 import java.util.List;
 
 /**
- * The partitions that one broker refuses.
+ * The list of quarantined partitions that a broker publishes.
  *
  * @param partitions at most {@link #MAX_NAMED} entries
- * @param omitted how many further entries there are. The broker names them as earlier quarantines end
- * @param acknowledgedLock the {@link RepairLock#revision} whose partitions the broker refuses too
+ * @param omitted how many more partitions did not fit. The broker adds them as earlier quarantines end
+ * @param acknowledgedLock the {@link RepairLock#revision} that the broker has seen and obeys
  */
 public record QuarantineNotice(List<QuarantinedPartition> partitions, int omitted, long acknowledgedLock) {
 
@@ -21,7 +21,7 @@ public record QuarantineNotice(List<QuarantinedPartition> partitions, int omitte
         partitions = List.copyOf(partitions);
     }
 
-    /** Returns the notice that names the first of these partitions, as far as it has room. */
+    /** Returns a notice with as many of these partitions as fit, starting with the first. */
     public static QuarantineNotice of(List<QuarantinedPartition> all, long acknowledgedLock) {
         int named = Math.min(all.size(), MAX_NAMED);
         return new QuarantineNotice(all.subList(0, named), all.size() - named, acknowledgedLock);

@@ -16,7 +16,7 @@ public record Refusal(Kind kind, String catalogueId, Set<String> seenIds, String
         seenIds = Set.copyOf(seenIds);
     }
 
-    /** What is wrong. Stores keep the names. */
+    /** What is wrong. The names are stored, so they must not change. */
     public enum Kind {
         /** The database has an earlier id of the broker's catalogue, or an earlier state of its cluster. */
         OLDER_CATALOGUE,
@@ -25,7 +25,8 @@ public record Refusal(Kind kind, String catalogueId, Set<String> seenIds, String
         OTHER_CATALOGUE,
 
         /**
-         * Changes were lost in a failover. No longer written, but the record of a broker that was removed may have it.
+         * Changes were lost in a failover. This kind is no longer written, but can survive in the record of a removed
+         * broker.
          */
         CANNOT_HEAL,
 
@@ -35,13 +36,13 @@ public record Refusal(Kind kind, String catalogueId, Set<String> seenIds, String
         /** The broker's disks are an older copy. */
         OLDER_DISKS,
 
-        /** The broker was given another database, which not all other brokers use. */
+        /** This broker was pointed at a different database, but some of the other brokers were not. */
         MOVED_ALONE,
 
         /** An unregistered process has refused the catalogue, while the registered broker with its id was using it. */
         STRANGER;
 
-        /** Whether the catalogue is at fault if the process is the broker that it claims to be. */
+        /** Whether the catalogue is at fault, assuming that the process really is the broker that it claims to be. */
         public boolean blamesCatalogue() {
             return this == OLDER_CATALOGUE || this == OTHER_CATALOGUE || this == CANNOT_HEAL;
         }

@@ -7,15 +7,16 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * A protection without which a broker keeps tiering. Because nothing fails while such a protection is off, the broker lists
- * it in its {@link BrokerHeartbeat}, and {@code shelfmark check} and {@code shelfmark state} show it. Stores keep these names.
+ * A protection that can be off without stopping a broker from tiering. Since nothing would fail to alert the operator,
+ * the broker lists such safeguards in its {@link BrokerHeartbeat}, and {@code shelfmark check} and
+ * {@code shelfmark state} show them. The names are stored, so they must not change.
  */
 public enum Safeguard {
     /** The journal, from which the broker replays the commits that the database has lost. */
     JOURNAL,
     /** The comparison of the catalogue with Kafka's own files at a start, which detects a missing or stale journal. */
     LOG_COMPARISON,
-    /** The checkpoint file, by which a restarted broker detects an older or another catalogue. */
+    /** The checkpoint file, by which a restarted broker detects an older or a different catalogue. */
     CHECKPOINT,
     /** The journal and the checkpoint have survived the broker's last restart. */
     PERSISTENT_STATE,

@@ -1,8 +1,9 @@
 package dev.shelfmark.store.cluster;
 
 /**
- * What a broker of a migrating cluster reports about Kafka's own metadata manager. That manager ends the broker's process if it
- * cannot start, so the broker first tries the metadata topic with the manager's settings. Stores keep these names.
+ * What a broker of a migrating cluster reports about Kafka's own metadata manager. That manager shuts the broker down
+ * if it cannot start, so the plugin first tests the access to the metadata topic with the manager's settings. The names
+ * are stored, so they must not change.
  */
 public enum TopicManagerStatus {
     /** The cluster is not migrating, so the broker leaves the manager and its settings alone. */
@@ -23,7 +24,7 @@ public enum TopicManagerStatus {
     NOT_AUTHORIZED,
     /** The topic does not exist. The manager would create it, and find nothing tiered. */
     NO_TOPIC,
-    /** The topic has another number of partitions than the manager's settings say. */
+    /** The topic has a different number of partitions than the manager's settings specify. */
     WRONG_PARTITION_COUNT,
     /** The manager or one of its clients cannot be created, usually because of a setting. */
     START_FAILED,
