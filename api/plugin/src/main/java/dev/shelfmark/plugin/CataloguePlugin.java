@@ -9,6 +9,7 @@ import dev.shelfmark.plugin.bridge.Bridge;
 import dev.shelfmark.plugin.bridge.TopicProbe;
 import dev.shelfmark.plugin.broker.BrokerThread;
 import dev.shelfmark.plugin.broker.KafkaVersion;
+import dev.shelfmark.plugin.broker.LocalLogs;
 import dev.shelfmark.plugin.broker.LogDirectories;
 import dev.shelfmark.plugin.broker.RetentionCycles;
 import dev.shelfmark.plugin.calls.Announcements;
@@ -114,14 +115,9 @@ public final class CataloguePlugin {
         BoundedReads storeReads = new BoundedReads(store, trust, readers, BrokerThread::currentReadPolicy, ticker);
 
         // The catalogue, guarded by the journal.
-        this.failover = new Failover(
-                clusterId,
-                brokerId,
-                stateDirectory,
-                environment.localLogs(logDirectories),
-                storeReads,
-                this::mayCommit,
-                environment);
+        LocalLogs localLogs = environment.localLogs(logDirectories);
+        this.failover =
+                new Failover(clusterId, brokerId, stateDirectory, localLogs, storeReads, this::mayCommit, environment);
         this.catalogue = new SegmentCatalogue(storeReads, failover.guard(), config.catalogueSettings(), metrics, loads);
         failover.attach(catalogue);
 
@@ -146,7 +142,7 @@ public final class CataloguePlugin {
         Bridge.Catalogue catalogueSide =
                 new Bridge.Catalogue(watch, gate, writes, deletions, failover, this::countSegments);
         this.bridge = new Bridge(catalogueSide, config, loader, probe, metrics, environment);
-        RetentionCycles retention = new RetentionCycles(ticker);
+        RetentionCycles retention = new RetentionCycles(clusterId, localLogs);
         Announcements announcements = new Announcements(clusterId, failover, catalogue, reads, deletions, metrics);
         this.calls = new BrokerCalls(bridge, reads, announcements, deletions, retention);
 
@@ -160,6 +156,7 @@ public final class CataloguePlugin {
         safeguards.watch(Safeguard.CHECKPOINT, guard::checkpointFailure);
         safeguards.watch(Safeguard.PERSISTENT_STATE, guard::lostStateNote);
         safeguards.watch(Safeguard.THREAD_NAMES, retention::unknownThreadNote);
+        safeguards.watch(Safeguard.RETENTION, retention::problemNote);
     }
 
     /** The journal's replay needs the gate, which is built later. That is safe because no replay runs before the first poll. */

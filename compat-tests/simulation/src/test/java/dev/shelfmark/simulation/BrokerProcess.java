@@ -2,8 +2,9 @@ package dev.shelfmark.simulation;
 
 import dev.shelfmark.CatalogueRemoteLogMetadataManager;
 import dev.shelfmark.SimulatedPlugins;
-import dev.shelfmark.plugin.broker.EpochOffset;
 import dev.shelfmark.plugin.broker.LocalLogs;
+import dev.shelfmark.plugin.broker.LogDirectories;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -23,7 +24,7 @@ final class BrokerProcess {
 
     /** Starts a process that has no replicas, such as a copy of a broker. */
     BrokerProcess(int id, Disk disk, Database database, EventLoop loop) {
-        this(id, disk, (topic, key) -> EpochOffset.NONE, database, loop);
+        this(id, disk, new LogDirectories(Path.of("no-such-directory"), id), database, loop);
     }
 
     BrokerProcess(int id, Disk disk, LocalLogs logs, Database database, EventLoop loop) {

@@ -1,6 +1,7 @@
 package dev.shelfmark.simulation;
 
 import dev.shelfmark.plugin.broker.EpochOffset;
+import dev.shelfmark.plugin.broker.LocalLogs;
 import dev.shelfmark.store.PartitionKey;
 import java.io.IOException;
 import java.time.Duration;
@@ -70,8 +71,7 @@ final class Cluster {
             replica.logStart = replica.savedLogStart;
             replica.highestTiered = -1;
         });
-        BrokerProcess process =
-                new BrokerProcess(broker, disk, (topic, key) -> lastRemoteOffset(broker, key), database, loop);
+        BrokerProcess process = new BrokerProcess(broker, disk, new Folders(broker), database, loop);
         processes.put(broker, process);
         loop.schedule(START, () -> {
             if (process.isRunning()) {
@@ -86,12 +86,31 @@ final class Cluster {
         });
     }
 
-    private EpochOffset lastRemoteOffset(int broker, PartitionKey key) throws IOException {
-        return partitions.stream()
-                .filter(partition -> partition.key().equals(key) && partition.replicas.containsKey(broker))
-                .map(partition -> partition.replica(broker).lastRemoteOffset())
-                .findFirst()
-                .orElseThrow(() -> new IOException("its folder is gone"));
+    /** What the plugin reads from a broker's log directories. */
+    private final class Folders implements LocalLogs {
+        private final int broker;
+
+        Folders(int broker) {
+            this.broker = broker;
+        }
+
+        @Override
+        public EpochOffset lastRemoteOffset(String topic, PartitionKey key) throws IOException {
+            return replica(key).lastRemoteOffset();
+        }
+
+        @Override
+        public long logStartOffset(String topic, PartitionKey key) throws IOException {
+            return replica(key).epochFileStart();
+        }
+
+        private Replica replica(PartitionKey key) throws IOException {
+            return partitions.stream()
+                    .filter(partition -> partition.key().equals(key) && partition.replicas.containsKey(broker))
+                    .map(partition -> partition.replica(broker))
+                    .findFirst()
+                    .orElseThrow(() -> new IOException("its folder is gone"));
+        }
     }
 
     void kill(BrokerProcess process) {

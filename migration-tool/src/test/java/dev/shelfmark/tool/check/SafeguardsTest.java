@@ -158,7 +158,7 @@ final class SafeguardsTest extends TieredCluster {
     private static Row ofBroker(Safeguard safeguard) {
         FindingCause finding = switch (safeguard) {
             case JOURNAL, CHECKPOINT -> FindingCause.UNPROTECTED_BROKER;
-            case LOG_COMPARISON, THREAD_NAMES, DURABLE_COMMITS, STATEMENT_TIMEOUT, UNKNOWN ->
+            case LOG_COMPARISON, THREAD_NAMES, RETENTION, DURABLE_COMMITS, STATEMENT_TIMEOUT, UNKNOWN ->
                 FindingCause.DEGRADED_BROKER;
             case PERSISTENT_STATE, TESTED_KAFKA, LEAST_PRIVILEGE -> null;
         };

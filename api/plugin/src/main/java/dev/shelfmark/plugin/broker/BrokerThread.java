@@ -8,7 +8,8 @@ import java.time.Duration;
  * The kind of broker thread that calls the plugin. Kafka's interface does not say, and different threads call the same
  * method: a lookup comes from remote-log-reader threads, which may wait, and from replica fetchers, which must not.
  * Only the thread's name tells them apart. A thread with an unknown name gets the most careful treatment: it must
- * not wait long, and it is protected as if it were copying, running retention and deleting a partition.
+ * not wait long, and it is protected as if it were copying and deleting a partition. Only the protection of retention needs a
+ * known name.
  *
  * <p>Other packages do not learn the kind. They ask what follows from it, for example {@link #mayStartAReplica}.
  */

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -89,8 +90,23 @@ public final class LogDirectories implements LocalLogs {
             long offset = firstLocalOffset(log.get()) - 1;
             return offset < 0 ? EpochOffset.NONE : withEpoch(offset, log.get());
         } catch (IllegalArgumentException e) {
-            throw new IOException("its files have an unknown format: " + e.getMessage(), e);
+            throw unknownFormat(e);
         }
+    }
+
+    @Override
+    public long logStartOffset(String topic, PartitionKey key) throws IOException {
+        try {
+            Optional<Path> log = find(topic, key);
+            List<EpochOffset> epochs = log.isEmpty() ? List.of() : epochStarts(log.get());
+            return epochs.isEmpty() ? 0 : epochs.get(0).offset();
+        } catch (IllegalArgumentException e) {
+            throw unknownFormat(e);
+        }
+    }
+
+    private static IOException unknownFormat(IllegalArgumentException cause) {
+        return new IOException("its files have an unknown format: " + cause.getMessage(), cause);
     }
 
     /** Returns a partition's folder, or empty if the plugin runs outside a broker and so has no logs at all. */
@@ -139,14 +155,24 @@ public final class LogDirectories implements LocalLogs {
 
     private static EpochOffset withEpoch(long offset, Path log) throws IOException {
         EpochOffset found = EpochOffset.NONE;
-        for (String line : Files.readAllLines(log.resolve("leader-epoch-checkpoint"))) {
-            // After the version and the count, each line has an epoch and its start offset, in ascending order.
-            String[] words = line.split(" ", -1);
-            if (words.length == 2 && Long.parseLong(words[1]) <= offset) {
-                found = new EpochOffset(Integer.parseInt(words[0]), offset);
+        for (EpochOffset start : epochStarts(log)) {
+            if (start.offset() <= offset) {
+                found = new EpochOffset(start.epoch(), offset);
             }
         }
         return found;
+    }
+
+    private static List<EpochOffset> epochStarts(Path log) throws IOException {
+        List<EpochOffset> starts = new ArrayList<>();
+        for (String line : Files.readAllLines(log.resolve("leader-epoch-checkpoint"))) {
+            // After the version and the count, each line has an epoch and its start offset, in ascending order.
+            String[] words = line.split(" ", -1);
+            if (words.length == 2) {
+                starts.add(new EpochOffset(Integer.parseInt(words[0]), Long.parseLong(words[1])));
+            }
+        }
+        return starts;
     }
 
     /**

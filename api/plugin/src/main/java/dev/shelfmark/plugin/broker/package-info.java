@@ -4,7 +4,7 @@
  * {@code KafkaVersion}. The tests below run on real brokers.
  *
  * <p>Only this package looks at the names of threads, and outside this package and the bridge the plugin uses only classes that
- * Kafka marks as public. {@code ArchitectureTest} checks both. A thread with a new name loses no record, as
+ * Kafka marks as public. {@code ArchitectureTest} checks both. A thread with a new name is no worse off than with Kafka's own manager, as
  * {@code RenamedThreadsBrokerTest} shows for each kind of thread.
  *
  * <table>
@@ -19,13 +19,13 @@
  *       <td>{@code LogDirectories}<td>{@code KafkaVersionsBrokerTest}
  *   <tr><td>deletes all segments of a partition on the thread that announces leaderships
  *       <td>{@code MetadataThread}<td>{@code RenamedThreadsBrokerTest}
- *   <tr><td>lists an epoch twice in a cycle of retention whenever it adds up sizes
- *       <td>{@code RetentionCycles}<td>{@code KafkaVersionsBrokerTest}
+ *   <tr><td>lists an epoch twice in a cycle of retention when it adds up sizes for the first time in a leadership
+ *       <td>{@code RetentionCycle}<td>{@code KafkaVersionsBrokerTest}
  *   <tr><td>counts local and tiered segments twice until a new leader knows the highest tiered offset
- *       <td>{@code RetentionCycles}<td>{@code KafkaVersionsBrokerTest}
- *   <tr><td>runs retention by listing a partition and then its epochs on one thread, counts no unfinished upload towards the
- *       size, and since 4.0 no segment that is being deleted
- *       <td>{@code RetentionCycles}, {@code Uncounted}<td>{@code RetentionBySizeBrokerTest}
+ *       <td>{@code RetentionCycle}<td>{@code KafkaVersionsBrokerTest}
+ *   <tr><td>runs retention by listing a partition and then its epochs on one thread, and does not move the log start offset
+ *       for a segment below that offset, nor since 4.0 for a segment that is being deleted
+ *       <td>{@code RetentionCycles}, {@code RetentionCycle}<td>{@code RetentionBySizeBrokerTest}
  *   <tr><td>takes the first listed segment for the start of the log when it begins to copy, and reports a partition's
  *       deletion in the order of its list
  *       <td>{@code LogStartProtection}<td>{@code RenamedThreadsBrokerTest}

@@ -61,9 +61,9 @@ public final class BrokerCalls {
     /** Records a segment's next state. */
     public CompletableFuture<Void> update(RemoteLogSegmentMetadataUpdate update) {
         MetadataEvent event = KafkaMapping.event(update).because(metadataThread.reasonFor(update.state()));
-        CompletableFuture<Void> written = bridge.write(new WriteRequest(
+        retention.onUpdate(update.topicIdPartition());
+        return bridge.write(new WriteRequest(
                 "update", update.topicIdPartition(), event, topic -> topic.updateRemoteLogSegmentMetadata(update)));
-        return retention.trackUpdate(update, written);
     }
 
     /** Records the next state of a partition's deletion. */
@@ -125,7 +125,7 @@ public final class BrokerCalls {
     /** Lists the segments of a leader epoch. */
     public Iterator<RemoteLogSegmentMetadata> list(TopicIdPartition partition, int epoch)
             throws RemoteStorageException {
-        boolean isRetention = retention.isRunningOn(partition);
+        boolean isRetention = retention.onListing(partition, epoch);
         if (!isRetention && LogStartProtection.appliesToCaller() && mustHideSegments(partition)) {
             return Collections.emptyIterator();
         }
@@ -133,7 +133,7 @@ public final class BrokerCalls {
                 Read.LIST_EPOCH,
                 () -> reads.list(partition, epoch),
                 topic -> topic.listRemoteLogSegments(partition, epoch));
-        return isRetention ? retention.ofEpoch(epoch, segments) : segments;
+        return retention.ofEpoch(partition, segments);
     }
 
     private boolean mustHideSegments(TopicIdPartition partition) throws RemoteStorageException {

@@ -254,11 +254,11 @@ final class BridgeTest {
             intoTheCatalogue(List.of(KafkaMapping.event(segment), KafkaMapping.event(finished(segment))));
             moveAndAwait(ClusterState.READY);
         }
-        assertThat(stateInASecondCycle()).isEqualTo(RemoteLogSegmentState.COPY_SEGMENT_FINISHED);
+        assertThat(aSecondCycleMayExpire()).isTrue();
 
         broker.onStopPartitions(Set.of(partition));
         leadAnew();
-        assertThat(stateInASecondCycle()).isEqualTo(RemoteLogSegmentState.COPY_SEGMENT_STARTED);
+        assertThat(aSecondCycleMayExpire()).isFalse();
     }
 
     private void leadAnew() {
@@ -266,12 +266,13 @@ final class BridgeTest {
         broker.onPartitionLeadershipChanges(Set.of(partition), Set.of());
     }
 
-    /** Retention counts only a segment that it sees as finished, and never in a leader's first cycle. */
-    private RemoteLogSegmentState stateInASecondCycle() throws Exception {
-        FutureTask<RemoteLogSegmentState> cycles = new FutureTask<>(() -> {
+    /** Kafka lists the epoch once to add up sizes, and then again to select the segments that expire. */
+    private boolean aSecondCycleMayExpire() throws Exception {
+        FutureTask<Boolean> cycles = new FutureTask<>(() -> {
             listedSegments();
             listedSegments();
-            return broker.listRemoteLogSegments(partition, 0).next().state();
+            broker.listRemoteLogSegments(partition, 0).forEachRemaining(segment -> {});
+            return broker.listRemoteLogSegments(partition, 0).hasNext();
         });
         new Thread(cycles, "kafka-rlm-expiration-thread-pool-0").start();
         return cycles.get(45, TimeUnit.SECONDS);

@@ -2,6 +2,7 @@ package dev.shelfmark.plugin.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.TextualId;
@@ -72,6 +73,18 @@ class LogDirectoriesTest {
         Files.createFile(folder.resolve("00000000000000000000.log.deleted"));
         Files.createFile(folder.resolve("00000000000000000000.snapshot"));
         return folder;
+    }
+
+    @Test
+    void theLogStartsWithItsFirstEpoch() throws IOException {
+        Path epochs = log(first.resolve("orders-0"), ORDERS.topicId(), 260).resolve("leader-epoch-checkpoint");
+        assertThat(directories.logStartOffset("orders", ORDERS)).isEqualTo(100);
+
+        Files.write(epochs, List.of("0", "0"));
+        assertThat(directories.logStartOffset("orders", ORDERS)).isZero();
+
+        Files.write(epochs, List.of("0", "1", "two hundred"));
+        assertThatThrownBy(() -> directories.logStartOffset("orders", ORDERS)).isInstanceOf(IOException.class);
     }
 
     private EpochOffset lastRemoteOffset() throws IOException {

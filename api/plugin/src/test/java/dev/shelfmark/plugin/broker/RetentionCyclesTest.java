@@ -2,11 +2,11 @@ package dev.shelfmark.plugin.broker;
 
 import static org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState.COPY_SEGMENT_FINISHED;
 import static org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState.COPY_SEGMENT_STARTED;
-import static org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState.DELETE_SEGMENT_FINISHED;
 import static org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState.DELETE_SEGMENT_STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
+import dev.shelfmark.store.PartitionKey;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -16,12 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
@@ -43,21 +40,31 @@ final class RetentionCyclesTest {
         /** Adds up the lists of the epochs, with the segments that are being deleted. */
         V3_9,
 
+        /** Adds up the lists of the epochs, and finishes any deletion that has begun. */
+        V4_0,
+
         /** Adds up the list of the partition, once that has had the same sum as those of the epochs. */
         V4_3
     }
 
     private static final TopicIdPartition ORDERS = new TopicIdPartition(Uuid.randomUuid(), 0, "orders");
     private static final int BYTES = 100;
+    private static final long UNLIMITED = -1;
 
     private final Kafka kafka;
     private final RetentionCycles cycles;
     private final List<RemoteLogSegmentMetadata> rows = new ArrayList<>();
     private final List<RemoteLogSegmentMetadata> deleted = new ArrayList<>();
     private final Set<RemoteLogSegmentId> ofLostLineage = new HashSet<>();
-    private final AtomicLong nowNanos = new AtomicLong();
     private String threadName = "";
     private long logStart;
+
+    /** Where the file of leader epochs begins if that is above the log start offset, as after a kill. */
+    private long fileStart;
+
+    private boolean isFileReadable = true;
+    private boolean isDatabaseRefusing;
+    private int readsUntilFailure = Integer.MAX_VALUE;
     private long tooOldBelow;
     private long localBytes;
     private long limit = 6 * BYTES;
@@ -65,10 +72,26 @@ final class RetentionCyclesTest {
     private boolean allAreValid;
     private int deletionsUntilFailure = Integer.MAX_VALUE;
     private Runnable afterFirstList = () -> {};
+    private Runnable afterLocalSize = () -> {};
 
     RetentionCyclesTest(Kafka kafka) {
         this.kafka = kafka;
-        this.cycles = new RetentionCycles(kafka == Kafka.V3_9, nowNanos::get);
+        this.cycles = new RetentionCycles("cluster", new Files(), kafka == Kafka.V3_9);
+    }
+
+    private final class Files implements LocalLogs {
+        @Override
+        public EpochOffset lastRemoteOffset(String topic, PartitionKey key) {
+            return EpochOffset.NONE;
+        }
+
+        @Override
+        public long logStartOffset(String topic, PartitionKey key) throws IOException {
+            if (!isFileReadable) {
+                throw new IOException("Input/output error");
+            }
+            return Math.max(fileStart, logStart);
+        }
     }
 
     @BeforeEach
@@ -88,15 +111,21 @@ final class RetentionCyclesTest {
     }
 
     @Test
-    void aFirstCycleExpiresOnlyByTimeAndShowsTrueSizes() {
+    void aFirstCycleThatAddsUpSizesExpiresNothingAndShowsTrueSizes() {
         tooOldBelow = 1;
 
-        assertThat(run(1)).isEqualTo(1);
+        assertThat(run(1)).isZero();
         assertThat(sizeMetric).isEqualTo(10 * BYTES);
-        assertThat(deleted)
-                .extracting(RemoteLogSegmentMetadata::segmentSizeInBytes)
-                .containsExactly(BYTES);
         assertThat(run(1)).isEqualTo(4);
+    }
+
+    @Test
+    void aTopicWithoutALimitExpiresFromTheFirstCycleOnWithoutTheHighestOffset() {
+        restart();
+        limit = UNLIMITED;
+        for (tooOldBelow = 1; tooOldBelow < 4; tooOldBelow++) {
+            assertThat(run(1)).isEqualTo(tooOldBelow);
+        }
     }
 
     @Test
@@ -113,8 +142,10 @@ final class RetentionCyclesTest {
         run(2);
         add(10, COPY_SEGMENT_FINISHED);
         afterFirstList = () -> rows.addAll(deleted);
+        assertThat(run(1)).isEqualTo(4);
 
-        assertThat(run(1)).isEqualTo(5);
+        afterFirstList = () -> {};
+        assertThat(run(3)).isEqualTo(5);
     }
 
     @Test
@@ -141,9 +172,9 @@ final class RetentionCyclesTest {
     }
 
     @Test
-    void aSegmentInsideADeletedSegmentDeletesNoExtraRecords() {
+    void aSegmentInsideADeletedSegmentCountsButDeletesNoExtraRecords() {
         replaceTheFirstSegmentByAnOuterOne(COPY_SEGMENT_FINISHED);
-        limit = 8 * BYTES;
+        limit = 9 * BYTES;
 
         assertThat(run(5)).isEqualTo(3);
         assertThat(rows).hasSize(7);
@@ -153,11 +184,12 @@ final class RetentionCyclesTest {
     void anInnerSegmentThatStartsWithTheOuterOneDeletesNoExtraRecords() {
         RemoteLogSegmentMetadata inner = rows.get(0);
         replaceTheFirstSegmentByAnOuterOne(COPY_SEGMENT_FINISHED);
-        rows.add(rows.size() - 1, inner);
+        rows.add(1, inner);
         logStart = 1;
-        limit = 9 * BYTES;
+        limit = 10 * BYTES;
 
         assertThat(run(5)).isEqualTo(1);
+        assertThat(deleted).containsExactly(inner);
     }
 
     @Test
@@ -174,7 +206,7 @@ final class RetentionCyclesTest {
         replaceTheFirstSegmentByAnOuterOne(COPY_SEGMENT_FINISHED);
         RemoteLogSegmentMetadata unfinished = new RemoteLogSegmentMetadata(
                 RemoteLogSegmentId.generateNew(ORDERS), 1, 3, 0, 1, 0, BYTES, Map.of(0, 1L));
-        rows.add(rows.size() - 1, unfinished);
+        rows.add(1, unfinished);
         logStart = 2;
         limit = 9 * BYTES;
 
@@ -195,7 +227,7 @@ final class RetentionCyclesTest {
                 Optional.empty(),
                 COPY_SEGMENT_FINISHED,
                 Map.of(1, 1L));
-        rows.add(rows.size() - 1, lost);
+        rows.add(1, lost);
         ofLostLineage.add(lost.remoteLogSegmentId());
 
         run(2);
@@ -216,8 +248,6 @@ final class RetentionCyclesTest {
         RemoteLogSegmentMetadata outer = new RemoteLogSegmentMetadata(
                 RemoteLogSegmentId.generateNew(ORDERS), 0, 2, 0, 1, 0, BYTES, Optional.empty(), state, Map.of(0, 0L));
         rows.set(0, outer);
-        // The model reverses the rows again, so it lists them in order, as the catalogue does.
-        Collections.reverse(rows);
     }
 
     @Test
@@ -231,12 +261,89 @@ final class RetentionCyclesTest {
     }
 
     @Test
-    void aFirstCycleThatCannotReadIsRepeated() {
-        logStart = 4;
-        cycles.begin(ORDERS, rows.iterator()).forEachRemaining(segment -> {});
-        cycles.onReadFailure();
+    void deletionsThatTheDatabaseRefusesDeleteNoExtraRecords() {
+        isDatabaseRefusing = true;
+        assertThat(run(5)).isEqualTo(4);
+        restart();
+        cycles.onHighestOffsetAnswered(ORDERS, 9);
+        assertThat(run(5)).isEqualTo(4);
 
+        isDatabaseRefusing = false;
         assertThat(run(3)).isEqualTo(4);
+        assertThat(rows).hasSize(6);
+    }
+
+    @Test
+    void recordsThatAUserHasDeletedDoNotCount() {
+        limit = 10 * BYTES;
+        run(2);
+        logStart = 4;
+        limit = 8 * BYTES;
+        deletionsUntilFailure = 0;
+
+        assertThat(run(5)).isEqualTo(4);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0", "1"})
+    void aCycleThatCannotReadIsRepeated(int successfulReads) {
+        limit = 10 * BYTES;
+        run(2);
+        logStart = 4;
+        limit = 6 * BYTES;
+        readsUntilFailure = successfulReads;
+
+        assertThat(run(4)).isEqualTo(4);
+        assertThat(rows).hasSize(6);
+    }
+
+    @Test
+    void retentionGoesOnIfAKillHasSetTheLogStartBack() {
+        fileStart = 2;
+        limit = 10 * BYTES;
+        assertThat(run(3)).isZero();
+
+        limit = 6 * BYTES;
+        deletionsUntilFailure = 0;
+        assertThat(run(5)).isEqualTo(4);
+    }
+
+    @Test
+    void segmentsThatKafkaHasIgnoredAreLeftoversAgainOnceTheyExpire() {
+        fileStart = 6;
+        limit = 10 * BYTES;
+        run(3);
+
+        limit = 6 * BYTES;
+        isDatabaseRefusing = true;
+        assertThat(run(5)).isBetween(4L, fileStart);
+    }
+
+    @Test
+    void aLeftoverThatKafkaNeverDeletesNeitherStopsRetentionNorLiftsItsProtection() {
+        ofLostLineage.add(add(0, COPY_SEGMENT_FINISHED).remoteLogSegmentId());
+        isDatabaseRefusing = true;
+        assertThat(run(6)).isEqualTo(4);
+        isDatabaseRefusing = false;
+        assertThat(run(6)).isEqualTo(4);
+
+        rows.addAll(deleted);
+        assertThat(run(6)).isEqualTo(4);
+
+        limit = 5 * BYTES;
+        deletionsUntilFailure = 0;
+        assertThat(run(6)).isEqualTo(5);
+    }
+
+    @Test
+    void anUnreadableFileIsReportedUntilItCanBeReadAndRetentionGoesOn() {
+        isFileReadable = false;
+        assertThat(run(5)).isEqualTo(4);
+        assertThat(cycles.problemNote()).get().asString().contains("orders-0", "Input/output error");
+
+        isFileReadable = true;
+        run(1);
+        assertThat(cycles.problemNote()).isEmpty();
     }
 
     @Test
@@ -263,47 +370,70 @@ final class RetentionCyclesTest {
     }
 
     @Test
-    void withoutTheHighestOffsetSegmentsExpireByTimeAndByLogStartButNotBySize() {
-        cycles.onStopPartitions(Set.of(ORDERS));
-        cycles.onBecomeLeader(Set.of(ORDERS));
+    void withoutTheHighestOffsetOnlyLeftoversAreDeletedAndOperatorsAreTold() {
+        restart();
+        assertThat(run(5)).isZero();
+        assertThat(cycles.problemNote()).isEmpty();
+
+        logStart = 2;
+        assertThat(run(10)).isEqualTo(2);
+        assertThat(rows).hasSize(8);
+        assertThat(cycles.problemNote()).get().asString().contains("orders-0", "remote.log.copy.disable");
+
+        cycles.onHighestOffsetAnswered(ORDERS, 9);
+        assertThat(run(3)).isEqualTo(4);
+        assertThat(cycles.problemNote()).isEmpty();
+    }
+
+    @Test
+    void withoutTheHighestOffsetALocalLogOverTheLimitExpiresNothing() {
+        restart();
+        localBytes = 10 * BYTES;
         assertThat(run(5)).isZero();
 
-        tooOldBelow = 1;
-        assertThat(run(1)).isEqualTo(1);
-        logStart = 2;
-        nowNanos.addAndGet(Duration.ofMinutes(11).toNanos());
-        assertThat(run(5)).isEqualTo(2);
-        assertThat(rows).hasSize(8);
-
-        cycles.onHighestOffsetAnswered(ORDERS, 9);
-        assertThat(run(2)).isEqualTo(4);
-    }
-
-    @Test
-    void withoutTheHighestOffsetTheExcessOfTheLocalLogExpiresOnlyOnce() {
-        cycles.onStopPartitions(Set.of(ORDERS));
-        cycles.onBecomeLeader(Set.of(ORDERS));
-        localBytes = 10 * BYTES;
-        assertThat(run(5)).isEqualTo(4);
-
-        // Kafka has deleted the expired local segments, and a producer has added one.
-        localBytes = 7 * BYTES;
-        nowNanos.addAndGet(Duration.ofMinutes(11).toNanos());
-        assertThat(run(5)).isEqualTo(5);
-    }
-
-    @Test
-    void aPausedCycleDoesNotVouchForTheSegmentsThatItHasListed() {
-        cycles.onStopPartitions(Set.of(ORDERS));
-        cycles.onBecomeLeader(Set.of(ORDERS));
-        localBytes = 10 * BYTES;
+        learnTheHighestOffset();
         deletionsUntilFailure = 0;
-        assertThat(run(3)).isEqualTo(4);
+        assertThat(run(5)).isEqualTo(4);
+    }
 
+    @Test
+    void theCopyTaskMayAskJustAfterKafkaHasMeasuredTheLocalLog() {
+        restart();
+        localBytes = 10 * BYTES;
+        afterLocalSize = this::learnTheHighestOffset;
+
+        assertThat(run(5)).isEqualTo(4);
+    }
+
+    @Test
+    void anAnswerMayReachTheLogOnlyAfterTheNextCycleHasMeasuredIt() {
+        restart();
+        localBytes = 10 * BYTES;
+        run(1);
+        cycles.onHighestOffsetAnswered(ORDERS, 9);
+        afterLocalSize = () -> localBytes = 0;
+
+        assertThat(run(5)).isEqualTo(4);
+    }
+
+    @Test
+    void aFailedReadDoesNotHideThatKafkaAddsUpSizes() {
+        restart();
+        readsUntilFailure = 1;
+
+        assertThat(run(5)).isZero();
+    }
+
+    private void restart() {
+        cycles.onStopPartitions(Set.of(ORDERS));
+        cycles.onBecomeLeader(Set.of(ORDERS));
+        allAreValid = false;
+    }
+
+    /** The local segments are all tiered, so they count no longer. */
+    private void learnTheHighestOffset() {
         cycles.onHighestOffsetAnswered(ORDERS, 9);
         localBytes = 0;
-
-        assertThat(run(3)).isEqualTo(4);
     }
 
     @ParameterizedTest
@@ -322,7 +452,7 @@ final class RetentionCyclesTest {
         assertThat(run(5)).isZero();
 
         cycles.onUpload(ORDERS);
-        assertThat(run(1)).isEqualTo(5);
+        assertThat(run(2)).isEqualTo(5);
     }
 
     /** The poll ends only after the election. */
@@ -344,25 +474,49 @@ final class RetentionCyclesTest {
     }
 
     @Test
-    void laterVersionsFinishAnInterruptedDeletionWithoutMovingTheLogStart() {
+    void anInterruptedDeletionNeverMovesTheLogStart() {
         rows.clear();
         add(8, DELETE_SEGMENT_STARTED);
         localBytes = limit + BYTES;
 
-        // Kafka 3.9 expires such a row like any other, with its own manager too.
-        assertThat(run(1)).isEqualTo(kafka == Kafka.V3_9 ? 9 : 0);
+        assertThat(run(3)).isZero();
+        // Kafka 3.9 would expire such a row like any other, so there it waits for the log start offset.
+        assertThat(rows).hasSize(kafka == Kafka.V3_9 ? 1 : 0);
+        logStart = 9;
+        run(1);
         assertThat(rows).isEmpty();
     }
 
     @Test
-    void aThreadWithAnUnknownNameIsProtectedAndReported() {
+    void segmentsInDeletionGoAlthoughTheirNewCopiesAreKept() {
+        limit = UNLIMITED;
+        add(7, DELETE_SEGMENT_STARTED);
+        add(8, DELETE_SEGMENT_STARTED);
+
+        assertThat(run(1)).isZero();
+        assertThat(rows).hasSize(kafka == Kafka.V3_9 ? 12 : 10);
+    }
+
+    @Test
+    void aThreadWithAnUnknownNameSeesEverythingAndIsReported() {
         run(1);
         assertThat(cycles.unknownThreadNote()).isEmpty();
         Thread.currentThread().setName("pool-7-thread-1");
-        deletionsUntilFailure = 0;
+        logStart = 4;
 
-        assertThat(run(5)).isEqualTo(4);
+        assertThat(cycles.onListing(ORDERS, 0)).as("known not to be copying").isFalse();
+        cycles.begin(ORDERS, rows.iterator()).forEachRemaining(segment -> {});
+        assertThat(cycles.onListing(ORDERS, 0)).as("known not to be copying").isTrue();
+        assertThat(ofEpoch()).isEqualTo(rows);
         assertThat(cycles.unknownThreadNote()).get().asString().contains("pool-7-thread-1");
+    }
+
+    @Test
+    void aCycleThatBeginsJustAfterAResignationIsProtected() {
+        cycles.onResignation(Set.of(ORDERS));
+        logStart = 4;
+
+        assertThat(run(1)).isEqualTo(4);
     }
 
     private RemoteLogSegmentMetadata add(long offset, RemoteLogSegmentState state) {
@@ -386,8 +540,8 @@ final class RetentionCyclesTest {
         for (int i = 0; i < count; i++) {
             try {
                 delete(select(excessBytes()));
-            } catch (ReplicaNotAvailableException nextCycleTriesAgain) {
-                // The plugin's own refusal has ended this cycle.
+            } catch (ReadFailure nextCycleTriesAgain) {
+                cycles.onReadFailure();
             }
             cycles.end();
         }
@@ -400,18 +554,25 @@ final class RetentionCyclesTest {
         Collections.reverse(shuffled);
         List<RemoteLogSegmentMetadata> all = toList(cycles.begin(ORDERS, shuffled.iterator()));
         afterFirstList.run();
-        if (kafka == Kafka.V3_9) {
-            sizeMetric = bytes(all.stream(), RemoteLogSegmentState.values());
-            return localBytes + validBytes(COPY_SEGMENT_FINISHED, DELETE_SEGMENT_STARTED) - limit;
-        }
         sizeMetric = bytes(all.stream(), COPY_SEGMENT_FINISHED, DELETE_SEGMENT_STARTED);
+        long local = localBytes;
+        afterLocalSize.run();
+        if (limit == UNLIMITED) {
+            return 0;
+        }
+        if (kafka == Kafka.V3_9) {
+            return local + validBytes(COPY_SEGMENT_FINISHED, DELETE_SEGMENT_STARTED) - limit;
+        }
+        if (kafka == Kafka.V4_0) {
+            return local + validBytes(COPY_SEGMENT_FINISHED) - limit;
+        }
         long tiered = bytes(all.stream(), COPY_SEGMENT_FINISHED);
-        if (localBytes + tiered > limit && !allAreValid) {
+        if (local + tiered > limit && !allAreValid) {
             long valid = validBytes(COPY_SEGMENT_FINISHED);
             allAreValid = valid == tiered;
             tiered = valid;
         }
-        return localBytes + tiered - limit;
+        return local + tiered - limit;
     }
 
     private long validBytes(RemoteLogSegmentState... states) {
@@ -425,15 +586,16 @@ final class RetentionCyclesTest {
     private List<RemoteLogSegmentMetadata> select(long excessBytes) {
         List<RemoteLogSegmentMetadata> selected = new ArrayList<>();
         long excess = excessBytes;
+        long oldLogStart = logStart;
         for (RemoteLogSegmentMetadata segment :
                 ofEpoch().stream().filter(this::isValid).toList()) {
-            boolean isOnlyFinished = kafka == Kafka.V4_3 && segment.state() == DELETE_SEGMENT_STARTED;
-            if (!isOnlyFinished && segment.endOffset() >= logStart) {
+            boolean isOnlyFinished = kafka != Kafka.V3_9 && segment.state() == DELETE_SEGMENT_STARTED;
+            if (!isOnlyFinished && segment.endOffset() >= oldLogStart) {
                 excess -= segment.segmentSizeInBytes();
                 if (excess < 0 && segment.endOffset() >= tooOldBelow) {
                     break;
                 }
-                logStart = segment.endOffset() + 1;
+                logStart = Math.max(logStart, segment.endOffset() + 1);
             }
             selected.add(segment);
         }
@@ -442,35 +604,42 @@ final class RetentionCyclesTest {
 
     private void delete(List<RemoteLogSegmentMetadata> segments) {
         for (RemoteLogSegmentMetadata segment : segments) {
-            report(segment, DELETE_SEGMENT_STARTED);
-            if (deletionsUntilFailure-- <= 0) {
+            cycles.onUpdate(ORDERS);
+            if (isDatabaseRefusing) {
                 return;
             }
-            RemoteLogSegmentMetadata row = rows.stream()
-                    .filter(each -> each.remoteLogSegmentId().equals(segment.remoteLogSegmentId()))
-                    .findAny()
-                    .orElseThrow();
-            assertThat(segment.segmentSizeInBytes())
-                    .as("what the storage plugin is told")
-                    .isEqualTo(BYTES);
-            rows.remove(row);
-            deleted.add(row);
-            report(segment, DELETE_SEGMENT_FINISHED);
+            if (deletionsUntilFailure-- <= 0) {
+                rows.set(
+                        rows.indexOf(segment),
+                        segment.createWithUpdates(new RemoteLogSegmentMetadataUpdate(
+                                segment.remoteLogSegmentId(), 0, Optional.empty(), DELETE_SEGMENT_STARTED, 1)));
+                return;
+            }
+            rows.remove(segment);
+            deleted.add(segment);
+        }
+        if (!segments.isEmpty()) {
+            // Kafka does this with the epochs that the log start offset has passed.
+            ofEpoch();
         }
     }
 
-    private void report(RemoteLogSegmentMetadata segment, RemoteLogSegmentState state) {
-        RemoteLogSegmentMetadataUpdate update =
-                new RemoteLogSegmentMetadataUpdate(segment.remoteLogSegmentId(), 0, Optional.empty(), state, 1);
-        cycles.trackUpdate(update, CompletableFuture.completedFuture(null)).join();
+    private static final class ReadFailure extends RuntimeException {
+        private static final long serialVersionUID = 1;
     }
 
     private List<RemoteLogSegmentMetadata> ofEpoch() {
-        return toList(cycles.ofEpoch(
-                0,
+        cycles.onListing(ORDERS, 0);
+        if (readsUntilFailure-- == 0) {
+            throw new ReadFailure();
+        }
+        List<RemoteLogSegmentMetadata> listed = toList(cycles.ofEpoch(
+                ORDERS,
                 rows.stream()
                         .sorted(Comparator.comparingLong(RemoteLogSegmentMetadata::startOffset))
                         .iterator()));
+        assertThat(rows).as("the true rows").containsAll(listed);
+        return listed;
     }
 
     private static long bytes(Stream<RemoteLogSegmentMetadata> segments, RemoteLogSegmentState... states) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import dev.shelfmark.plugin.broker.EpochOffset;
+import dev.shelfmark.plugin.broker.LocalLogs;
 import dev.shelfmark.plugin.config.PluginEnvironment;
 import dev.shelfmark.store.PartitionKey;
 import java.io.IOException;
@@ -33,15 +34,23 @@ class LogComparisonTest {
                 new ManualThread(),
                 Clock.systemUTC());
         journal.open("catalogue-1");
-        comparison = new LogComparison((topic, key) -> read(), journal, assignments);
+        comparison = new LogComparison(new Logs(), journal, assignments);
     }
 
-    private EpochOffset read() throws IOException {
-        reads++;
-        if (!isReadable) {
-            throw new IOException("Input/output error");
+    private final class Logs implements LocalLogs {
+        @Override
+        public EpochOffset lastRemoteOffset(String topic, PartitionKey key) throws IOException {
+            reads++;
+            if (!isReadable) {
+                throw new IOException("Input/output error");
+            }
+            return new EpochOffset(4, 99);
         }
-        return new EpochOffset(4, 99);
+
+        @Override
+        public long logStartOffset(String topic, PartitionKey key) {
+            return 0;
+        }
     }
 
     @Test

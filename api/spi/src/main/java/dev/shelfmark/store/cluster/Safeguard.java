@@ -22,6 +22,8 @@ public enum Safeguard {
     PERSISTENT_STATE,
     /** The broker recognises Kafka's threads by their names, and so knows which task a call belongs to. */
     THREAD_NAMES,
+    /** Tiered segments expire, and no more of them than {@code retention.bytes} requires. */
+    RETENTION,
     /** The broker runs a version of Kafka that this release was tested with. */
     TESTED_KAFKA,
     /** The database has a commit on its disk before it acknowledges the commit. */

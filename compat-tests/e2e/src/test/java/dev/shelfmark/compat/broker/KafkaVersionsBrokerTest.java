@@ -138,6 +138,7 @@ final class KafkaVersionsBrokerTest {
                 "the log start", () -> assertThat(topic.offsets(0).start()).isZero());
         int bytes = topic.remoteSegments(0).size() * TopicSpec.SEGMENT_BYTES;
         topic.configure("retention.bytes", Integer.toString(bytes * 4 / 5));
+        topic.configure("remote.log.copy.disable", "false");
         topic.await(0, "shortened", now -> now.start() > 0);
         SingleBroker.stays(
                 "the log start", () -> assertThat(topic.offsets(0).start()).isLessThan(200));
@@ -184,6 +185,7 @@ final class KafkaVersionsBrokerTest {
         LogDirectories logs = new LogDirectories(broker.data(), broker.id());
         PartitionKey key = new PartitionKey(topic.cluster().clusterId(), KafkaMapping.uuid(topic.id()), 0);
         assertThat(logs.lastRemoteOffset(topic.name(), key).offset()).isEqualTo(firstLocalOffset - 1);
+        assertThat(logs.logStartOffset(topic.name(), key)).isZero();
         assertThat(logs.countTieredLogs()).isOne();
     }
 

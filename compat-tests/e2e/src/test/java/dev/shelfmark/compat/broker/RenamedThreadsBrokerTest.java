@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * No record is lost on a future Kafka that has renamed one kind of its threads. The test changes the name in a copy of Kafka's
+ * A future Kafka that has renamed one kind of its threads loses no record that its own manager would keep. The test changes the name in a copy of Kafka's
  * jars, and then runs the two histories in which the plugin depends most on knowing its caller.
  */
 @Tag("long")
@@ -55,7 +55,11 @@ final class RenamedThreadsBrokerTest {
                         .startAfter(catalogue::register)) {
             turnTieringOnDuringADeletion(
                     catalogue, cluster.create(TopicSpec.named("kept", brokers).with("local.retention.bytes", "-2")));
-            lowerRetentionWhileDeletionsFail(cluster.create(TopicSpec.named("limited", brokers)));
+            if (threadName.equals("rlm-expiration")) {
+                finishesDeletions(cluster.create(TopicSpec.named("expired", brokers)));
+            } else {
+                lowerRetentionWhileDeletionsFail(cluster.create(TopicSpec.named("limited", brokers)));
+            }
 
             assertThat(cluster.broker(replicas).threadNames())
                     .anyMatch(name -> name.contains(newName))
@@ -121,6 +125,29 @@ final class RenamedThreadsBrokerTest {
             assertThat(topic.offsets(0).start()).as("the log start").isZero();
             ledger.verify();
         }
+    }
+
+    /** All rows are in deletion, and so hidden from the copy task. Retention must get them, although its name is unknown. */
+    private static void finishesDeletions(TieredTopic topic) {
+        Broker leader = topic.leader(0);
+        try (Ledger ledger = new Ledger(topic, 0)) {
+            ledger.write(RECORDS);
+        }
+        topic.awaitTiered(0);
+        int failures = leader.logLines(REFUSED).size();
+        leader.storage().failAt(StoragePoint.BEFORE_DELETE);
+        topic.configure("remote.log.delete.on.disable", "true");
+        topic.configure("remote.storage.enable", "false");
+        TwoBrokers.eventually(
+                "the deletion to fail",
+                () -> assertThat(leader.logLines(REFUSED)).hasSizeGreaterThan(failures));
+        leader.storage().release(StoragePoint.BEFORE_DELETE);
+
+        topic.configure("remote.storage.enable", "true");
+
+        TwoBrokers.eventually(
+                "the objects to be deleted",
+                () -> assertThat(topic.remoteSegments(0)).isEmpty());
     }
 
     private static void lowerRetentionWhileDeletionsFail(TieredTopic topic) {

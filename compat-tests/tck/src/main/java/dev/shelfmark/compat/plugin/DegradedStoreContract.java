@@ -13,6 +13,8 @@ import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.ClusterState;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -25,11 +27,12 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The plugin on a database that works only in part. Needs a {@link CorruptibleHarness}. */
 @DisplayName("Degraded store: a database that works only in part loses no record")
@@ -41,42 +44,38 @@ public abstract class DegradedStoreContract extends PluginContract {
     /** More than the pool of a {@link DegradableStore} has connections. */
     private static final int CONCURRENT_UPLOADS = 8;
 
-    @ParameterizedTest
-    @EnumSource
-    @DisplayName("While writes fail, retention by size deletes no more than its limit requires")
-    void retentionWhileWritesFail(WriteFault fault) throws Exception {
-        assertRetentionIsExact(fault, "kafka-rlm-expiration-thread-pool-0");
+    private static final String RETENTION_THREAD = "kafka-rlm-expiration-thread-pool-0";
+
+    private Path logDirectory;
+
+    @BeforeEach
+    final void createLogDirectory(@TempDir Path directory) {
+        logDirectory = directory;
     }
 
     @Test
-    @DisplayName("Retention stays exact if Kafka renames its retention threads")
-    void retentionOnAnUnknownThread() throws Exception {
-        assertRetentionIsExact(WriteFault.PRIVILEGE_REVOKED, "pool-7-thread-1");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"kafka-rlm-expiration-thread-pool-0", "pool-7-thread-1"})
     @DisplayName(
             "While the remote storage refuses deletions, retention by size deletes no more than its limit requires")
-    void retentionWhileTheStorageRefuses(String thread) throws Exception {
-        CatalogueRemoteLogMetadataManager leader = broker(1);
+    void retentionWhileTheStorageRefuses() throws Exception {
+        CatalogueRemoteLogMetadataManager leader = broker(1, Map.of("log.dir", logDirectory.toString()));
         leader.onPartitionLeadershipChanges(Set.of(orders), Set.of());
         for (int offset = 0; offset < SEGMENTS; offset++) {
             copy(leader, started(orders, offset, offset));
         }
-        // This loads the partition, for which a thread with an unknown name may not wait long.
-        assertThat(toList(leader.listRemoteLogSegments(orders))).hasSize(SEGMENTS);
         RetentionTask retention = new RetentionTask(leader);
         retention.isStorageRefusing = true;
 
         for (int cycle = 0; cycle < 6; cycle++) {
-            onThread(thread, () -> retention.run(RETAINED_SEGMENTS));
+            onThread(RETENTION_THREAD, () -> retention.run(RETAINED_SEGMENTS));
         }
 
         assertThat(retention.logStart).isEqualTo(SEGMENTS - RETAINED_SEGMENTS);
     }
 
-    private void assertRetentionIsExact(WriteFault fault, String thread) throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    @DisplayName("While writes fail, retention by size deletes no more than its limit requires")
+    void retentionWhileWritesFail(WriteFault fault) throws Exception {
         try (CatalogueRemoteLogMetadataManager uploader = broker(2)) {
             for (int offset = 0; offset < SEGMENTS; offset++) {
                 copy(uploader, started(orders, offset, offset));
@@ -87,6 +86,8 @@ public abstract class DegradedStoreContract extends PluginContract {
                 (retention, listener) -> degradable.store(),
                 1,
                 Map.of(
+                        "log.dir",
+                        logDirectory.toString(),
                         "write.timeout.ms",
                         "300",
                         "write.threads",
@@ -98,12 +99,12 @@ public abstract class DegradedStoreContract extends PluginContract {
         RetentionTask retention = new RetentionTask(leader);
 
         // A leader's first pass expires nothing by size.
-        onThread(thread, () -> retention.run(SEGMENTS));
+        onThread(RETENTION_THREAD, () -> retention.run(SEGMENTS));
 
         WriteFault.Injection injection = degradable.faults().apply(fault);
         try (injection) {
             for (int pass = 0; pass < 2; pass++) {
-                assertThatThrownBy(() -> onThread(thread, () -> retention.run(RETAINED_SEGMENTS)))
+                assertThatThrownBy(() -> onThread(RETENTION_THREAD, () -> retention.run(RETAINED_SEGMENTS)))
                         .isInstanceOf(ExecutionException.class);
                 assertThat(retention.logStart).isEqualTo(SEGMENTS - RETAINED_SEGMENTS);
             }
@@ -120,7 +121,7 @@ public abstract class DegradedStoreContract extends PluginContract {
                     .atMost(SLACK)
                     .ignoreExceptions()
                     .untilAsserted(() -> {
-                        assertThat(onThread(thread, () -> retention.run(retained)))
+                        assertThat(onThread(RETENTION_THREAD, () -> retention.run(retained)))
                                 .isEqualTo(SEGMENTS - retained);
                         assertThat(toList(leader.listRemoteLogSegments(orders))).hasSize(retained);
                     });
@@ -150,11 +151,10 @@ public abstract class DegradedStoreContract extends PluginContract {
         try (warnings) {
             copy(leader, started(orders, 0, 9));
             RemoteLogSegmentMetadata kept = copy(leader, started(orders, 10, 19));
-            String thread = "kafka-rlm-expiration-thread-pool-0";
-            assertThat(onThread(thread, () -> retention.run(1)))
+            assertThat(onThread(RETENTION_THREAD, () -> retention.run(1)))
                     .as("a leader's first pass")
                     .isZero();
-            assertThat(onThread(thread, () -> retention.run(1))).isEqualTo(10);
+            assertThat(onThread(RETENTION_THREAD, () -> retention.run(1))).isEqualTo(10);
             assertThat(toList(broker(2).listRemoteLogSegments(orders))).containsExactly(kept);
         }
     }
@@ -190,6 +190,9 @@ public abstract class DegradedStoreContract extends PluginContract {
                 }
                 selected.add(segment);
             }
+            Files.write(
+                    Files.createDirectories(logDirectory.resolve("orders-0")).resolve("leader-epoch-checkpoint"),
+                    List.of("0", "1", "0 " + logStart));
             for (RemoteLogSegmentMetadata segment : selected) {
                 done(manager.updateRemoteLogSegmentMetadata(
                         update(segment, RemoteLogSegmentState.DELETE_SEGMENT_STARTED)));

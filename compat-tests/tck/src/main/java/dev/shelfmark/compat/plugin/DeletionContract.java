@@ -29,6 +29,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
@@ -55,6 +56,68 @@ public abstract class DeletionContract extends PluginContract {
     @BeforeEach
     final void reset(@TempDir Path directory) {
         disk = directory;
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                METADATA_THREAD,
+                COPY_THREAD,
+                UNKNOWN_THREAD,
+                "kafka-rlm-expiration-thread-pool-0",
+                "kafka-rlm-follower-thread-pool-0",
+                "remote-log-reader-0",
+                "ReplicaFetcherThread-0-2"
+            })
+    @DisplayName("Every listed segment has its true state and size, and under the mark that state is in deletion")
+    void listsAreTrue(String thread) throws Exception {
+        CatalogueRemoteLogMetadataManager uploader = broker(2);
+        List<RemoteLogSegmentMetadata> rows = new ArrayList<>();
+        rows.add(copy(uploader, started(orders, 0, 29)));
+        rows.add(copy(uploader, started(orders, 10, 19)));
+        for (int offset = 30; offset < 30 + store().maxSegmentsPerCommit(); offset++) {
+            rows.add(copy(uploader, started(orders, offset, offset)));
+        }
+        rows.add(started(orders, 5_000, 5_009));
+        done(uploader.addRemoteLogSegmentMetadata(rows.get(rows.size() - 1)));
+        CatalogueRemoteLogMetadataManager leader = deletingBroker(openStore());
+
+        assertListsHoldOnly(rows, leader, thread);
+        assertThat(eventually(() -> leader.highestOffsetForEpoch(orders, 0))).isPresent();
+        assertListsHoldOnly(rows, leader, thread);
+
+        RemoteLogSegmentMetadataUpdate begun = update(rows.get(2), DELETE_SEGMENT_STARTED);
+        done(leader.updateRemoteLogSegmentMetadata(begun));
+        rows.set(2, rows.get(2).createWithUpdates(begun));
+        assertListsHoldOnly(rows, leader, thread);
+
+        reportAll(leader, METADATA_THREAD, listForDeletion(leader), DELETE_SEGMENT_STARTED);
+        leader.close();
+        uploader.onPartitionLeadershipChanges(Set.of(orders), Set.of());
+        rows.replaceAll(row -> row.createWithUpdates(update(row, DELETE_SEGMENT_STARTED)));
+        assertListsHoldOnly(rows, uploader, thread);
+    }
+
+    /** Lists as three cycles of retention do. The partition's list must be complete, and an epoch's list may be shorter. */
+    private void assertListsHoldOnly(
+            List<RemoteLogSegmentMetadata> rows, CatalogueRemoteLogMetadataManager broker, String thread)
+            throws Exception {
+        for (int cycle = 0; cycle < 3; cycle++) {
+            Callable<List<List<RemoteLogSegmentMetadata>>> listing = () -> List.of(
+                    toList(broker.listRemoteLogSegments(orders)),
+                    toList(broker.listRemoteLogSegments(orders, 0)),
+                    toList(broker.listRemoteLogSegments(orders, 0)));
+            List<List<RemoteLogSegmentMetadata>> lists = onThread(thread, () -> eventually(listing));
+            assertThat(statesAndSizes(lists.get(0))).containsExactlyInAnyOrderElementsOf(statesAndSizes(rows));
+            assertThat(lists)
+                    .allSatisfy(list -> assertThat(statesAndSizes(list)).isSubsetOf(statesAndSizes(rows)));
+        }
+    }
+
+    private static List<String> statesAndSizes(List<RemoteLogSegmentMetadata> segments) {
+        return segments.stream()
+                .map(row -> row.remoteLogSegmentId().id() + " " + row.state() + " " + row.segmentSizeInBytes())
+                .toList();
     }
 
     @ParameterizedTest(name = "more than {0} commits of rows")

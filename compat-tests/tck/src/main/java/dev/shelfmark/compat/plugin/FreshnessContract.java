@@ -21,7 +21,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
-import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -191,17 +190,15 @@ public abstract class FreshnessContract extends PluginContract {
         follower.onPartitionLeadershipChanges(Set.of(orders), Set.of());
         Callable<List<RemoteLogSegmentMetadata>> cycle = () -> onThread("kafka-rlm-expiration-thread-pool-0", () -> {
             toList(follower.listRemoteLogSegments(orders));
+            toList(follower.listRemoteLogSegments(orders, 0));
             return toList(follower.listRemoteLogSegments(orders, 0));
         });
-        // The broker still goes by its last poll, so retention must not count the segments as finished yet.
+        // The broker still goes by its last poll, so retention must not expire the segments by size yet.
         cycle.call();
-        assertThat(cycle.call())
-                .hasSize(2)
-                .noneMatch(segment -> segment.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED);
+        assertThat(cycle.call()).isEmpty();
         assertThat(follower.highestOffsetForEpoch(orders, 0)).contains(19L);
-        assertThat(cycle.call())
-                .hasSize(2)
-                .allMatch(segment -> segment.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED);
+        cycle.call();
+        assertThat(cycle.call()).hasSize(2);
     }
 
     /** Asks as Kafka's follower task does after 20 leader changes. */

@@ -64,7 +64,7 @@ public final class BrokerSafeguards {
     private static Level levelOf(Safeguard safeguard) {
         return switch (safeguard) {
             case JOURNAL, CHECKPOINT -> Level.ERROR;
-            case LOG_COMPARISON, THREAD_NAMES, DURABLE_COMMITS, STATEMENT_TIMEOUT, UNKNOWN -> Level.WARNING;
+            case LOG_COMPARISON, THREAD_NAMES, RETENTION, DURABLE_COMMITS, STATEMENT_TIMEOUT, UNKNOWN -> Level.WARNING;
             case PERSISTENT_STATE, TESTED_KAFKA, LEAST_PRIVILEGE -> Level.NOTE;
         };
     }

@@ -1,0 +1,176 @@
+package dev.shelfmark.plugin.broker;
+
+import static org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState.COPY_SEGMENT_FINISHED;
+import static org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState.DELETE_SEGMENT_STARTED;
+
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.Set;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+
+/**
+ * Decides which segments one run of Kafka's retention task may see, so that it deletes no more than {@code retention.bytes}
+ * requires. Segments are only ever left out of the epochs' lists, and never changed.
+ *
+ * <p>Kafka lists the partition, adds up the sizes, walks the lists of the epochs up to the first segment to keep, moves the log
+ * start offset, and then deletes one segment after the other. Its sum is too high in two situations:
+ *
+ * <ul>
+ *   <li><b>Segments lie below the log start offset</b>, for example because their deletion has failed. They count towards the
+ *       size, but Kafka does not subtract them when it selects them. With 20 segments and a limit of 16, a cycle gives up 4, and
+ *       if their deletion fails, the next cycle gives up 4 more.
+ *   <li><b>The broker does not know the highest tiered offset</b>, so segments that are both local and tiered count twice.
+ *       Before Kafka 4.4 (KAFKA-20732), a restarted leader learns that offset only from its copy task. On every version, a
+ *       former follower goes by its last poll until then.
+ * </ul>
+ *
+ * <p>In both situations the cycle sees only the <i>leftovers</i>: the segments that Kafka deletes without moving the log start
+ * offset. A shortened list must hold nothing else, because Kafka would move that offset past the hidden segments too.
+ *
+ * <p>Not thread-safe. Kafka runs the cycles of a partition one after the other.
+ */
+final class RetentionCycle {
+
+    private final boolean expiresSegmentsInDeletion;
+    private final long logStartOffset;
+
+    /** The highest tiered offset that the broker had been told when this cycle began. */
+    private final long toldOffset;
+
+    /**
+     * The {@link #toldOffset} of the previous cycle. A newer answer may not have reached the log yet when Kafka measures the
+     * local segments, because the answer goes to another thread.
+     */
+    private final long knownOffset;
+
+    /**
+     * The leftovers that the previous cycle did not try to delete. They must not stop retention for good. For example, after a
+     * kill the log start offset can be lower than Kafka's file says, and Kafka never deletes some segments of a lost lineage.
+     */
+    private final Set<RemoteLogSegmentId> ignored;
+
+    private final int earlierWaits;
+    private final Set<RemoteLogSegmentId> leftovers = new HashSet<>();
+    private final Set<Integer> listedEpochs = new HashSet<>();
+
+    /** Inherited from the previous cycle, because newer versions show this only once in a leadership. */
+    private boolean addsUpSizes;
+
+    private long highestEndOffset = -1;
+    private boolean hasFoundLeftovers;
+    private boolean hasTriedToDelete;
+    private boolean hasFailed;
+
+    /**
+     * Creates the cycle that stands for the time before a leader's first.
+     *
+     * @param expiresSegmentsInDeletion whether Kafka counts and expires a segment in DELETE_SEGMENT_STARTED like a finished one,
+     *     as 3.9 does. Later versions finish its deletion without moving the log start offset
+     */
+    RetentionCycle(boolean expiresSegmentsInDeletion) {
+        this.expiresSegmentsInDeletion = expiresSegmentsInDeletion;
+        this.logStartOffset = 0;
+        this.toldOffset = -1;
+        this.knownOffset = -1;
+        this.ignored = Set.of();
+        this.earlierWaits = 0;
+    }
+
+    /**
+     * Begins the cycle after another one.
+     *
+     * @param logStartOffset if this is too low, fewer segments count as leftovers, and Kafka behaves as with its own manager
+     */
+    RetentionCycle(RetentionCycle previous, long logStartOffset, long toldOffset) {
+        this.expiresSegmentsInDeletion = previous.expiresSegmentsInDeletion;
+        this.logStartOffset = logStartOffset;
+        this.toldOffset = toldOffset;
+        this.knownOffset = previous.toldOffset;
+        this.ignored = previous.hasIgnoredItsLeftovers() ? previous.leftovers : Set.of();
+        this.earlierWaits = previous.waitsForHighestOffset() ? previous.earlierWaits + 1 : 0;
+        this.addsUpSizes = previous.addsUpSizes;
+    }
+
+    private boolean hasIgnoredItsLeftovers() {
+        return !listedEpochs.isEmpty() && !hasTriedToDelete && !hasFailed;
+    }
+
+    private boolean waitsForHighestOffset() {
+        return addsUpSizes && knownOffset < highestEndOffset;
+    }
+
+    /** Returns how many cycles in a row, just before this one, have expired nothing for want of the highest tiered offset. */
+    int earlierWaits() {
+        return earlierWaits;
+    }
+
+    /** Returns the list of the whole partition unchanged. Kafka takes its metrics from this list, and deletes nothing from it. */
+    Iterator<RemoteLogSegmentMetadata> ofPartition(Iterator<RemoteLogSegmentMetadata> segments) {
+        return stream(segments)
+                .peek(segment -> {
+                    examine(segment);
+                    if (isLeftover(segment)) {
+                        leftovers.add(segment.remoteLogSegmentId());
+                    }
+                })
+                .iterator();
+    }
+
+    /** Records that Kafka asks for the list of an epoch, whether or not that list can be read. */
+    void onListing(int epoch) {
+        // Kafka lists every epoch to add up sizes, and then again to select. It also repeats those that have just
+        // expired.
+        addsUpSizes |= !listedEpochs.add(epoch) && !hasTriedToDelete;
+    }
+
+    /**
+     * Returns what this cycle may see of an epoch. Rows can come back at any moment, after a failover or a repair, so every list
+     * is examined. Whatever Kafka has counted has passed here before Kafka selects the first segment.
+     */
+    Iterator<RemoteLogSegmentMetadata> ofEpoch(Iterator<RemoteLogSegmentMetadata> segments) {
+        return stream(segments).peek(this::examine).filter(this::maySee).iterator();
+    }
+
+    private void examine(RemoteLogSegmentMetadata segment) {
+        hasFoundLeftovers |= isLeftover(segment) && !ignored.contains(segment.remoteLogSegmentId());
+        if (segment.state() == COPY_SEGMENT_FINISHED) {
+            highestEndOffset = Math.max(highestEndOffset, segment.endOffset());
+        }
+    }
+
+    private boolean maySee(RemoteLogSegmentMetadata segment) {
+        if (isLeftover(segment)) {
+            return true;
+        }
+        // Kafka 3.9 would count a segment in deletion beside the copy that has replaced it.
+        return segment.state() != DELETE_SEGMENT_STARTED && !hasFoundLeftovers && !waitsForHighestOffset();
+    }
+
+    private boolean isLeftover(RemoteLogSegmentMetadata segment) {
+        boolean isBelowLogStart = segment.endOffset() < logStartOffset;
+        return switch (segment.state()) {
+            case COPY_SEGMENT_FINISHED -> isBelowLogStart;
+            case DELETE_SEGMENT_STARTED -> isBelowLogStart || !expiresSegmentsInDeletion;
+            default -> false;
+        };
+    }
+
+    /** Records that Kafka tries to delete a segment. */
+    void onDeletion() {
+        hasTriedToDelete = true;
+    }
+
+    /** Records that a read has failed, which ends the cycle early. */
+    void onReadFailure() {
+        hasFailed = true;
+    }
+
+    private static Stream<RemoteLogSegmentMetadata> stream(Iterator<RemoteLogSegmentMetadata> segments) {
+        return StreamSupport.stream(Spliterators.spliteratorUnknownSize(segments, Spliterator.ORDERED), false);
+    }
+}
