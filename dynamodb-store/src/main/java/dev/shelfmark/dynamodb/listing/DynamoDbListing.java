@@ -23,12 +23,16 @@ import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.Prefetched;
 import dev.shelfmark.store.admin.Prefetched.Scope;
 import dev.shelfmark.store.admin.RecordedChange;
+import dev.shelfmark.store.admin.TopicPattern;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -81,14 +85,42 @@ public final class DynamoDbListing implements CatalogueListing {
 
     @Override
     public Page<ListedPartition> partitions(String clusterId, @Nullable String after, int limit) {
-        String registry = ItemKeys.registry(ItemKeys.cluster(clusterId));
+        Query query = page(registry(clusterId), after, limit);
+        return partitions(clusterId, query, (topicId, name) -> true, limit);
+    }
+
+    /**
+     * Reads the registry in pages of a megabyte, which is about 8,000 partitions, and then only the summaries of the topics.
+     * Kafka cannot rename a topic, so the registry's name is as good as the summary's.
+     */
+    @Override
+    public Page<ListedPartition> partitions(String clusterId, TopicPattern topics, @Nullable String after, int limit) {
+        String registry = registry(clusterId);
+        Query query = new Query(registry).after(after == null ? Map.of() : ItemKeys.of(registry, after));
+        return partitions(clusterId, query, topics::matches, limit);
+    }
+
+    private static String registry(String clusterId) {
+        return ItemKeys.registry(ItemKeys.cluster(clusterId));
+    }
+
+    private Page<ListedPartition> partitions(
+            String clusterId, Query query, BiPredicate<UUID, String> isSelected, int limit) {
+        String registry = registry(clusterId);
         Call call = table.reading("list.partitions", "listing of the partitions of cluster " + clusterId);
-        Query query = page(registry, after, limit);
         List<Listed<ListedPartition>> listed = new ArrayList<>();
         List<PartitionKey> keys = new ArrayList<>();
-        for (Item item : call.page(query)) {
+        List<Item> items = call.page(query);
+        int examined = 0;
+        while (examined < items.size() && keys.size() + listed.size() < size(limit)) {
+            Item item = items.get(examined++);
             try {
-                keys.add(ItemKeys.registered(clusterId, item.sortKey()));
+                PartitionKey key = ItemKeys.registered(clusterId, item.sortKey());
+                if (firstName(item)
+                        .map(name -> isSelected.test(key.topicId(), name))
+                        .orElse(true)) {
+                    keys.add(key);
+                }
             } catch (IllegalArgumentException e) {
                 String advice = "; Shelfmark did not write this item of " + registry + ", so delete it yourself";
                 listed.add(new Unreadable<>("item " + item.sortKey(), e.getMessage() + advice));
@@ -102,7 +134,17 @@ public final class DynamoDbListing implements CatalogueListing {
                 listed.add(listedPartition(key, summary));
             }
         }
-        return new Page<>(listed, query.next(ItemKeys.SK));
+        listed.removeIf(item -> item instanceof Found<ListedPartition> found
+                && !isSelected.test(found.value().key().topicId(), found.value().topicName()));
+        return new Page<>(
+                listed, examined < items.size() ? items.get(examined - 1).sortKey() : query.next(ItemKeys.SK));
+    }
+
+    /** Returns the name with which a partition was registered, if the writer knew the name. */
+    private static Optional<String> firstName(Item registered) {
+        return Optional.ofNullable(registered.attributes().get(ItemKeys.FIRST_TOPIC_NAME))
+                .map(AttributeValue::s)
+                .filter(name -> !name.isEmpty());
     }
 
     /** Returns the summaries that exist, by their partition key. */

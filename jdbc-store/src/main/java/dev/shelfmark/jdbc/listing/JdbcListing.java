@@ -25,6 +25,9 @@ import dev.shelfmark.store.admin.Excerpt;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.Prefetched;
 import dev.shelfmark.store.admin.RecordedChange;
+import dev.shelfmark.store.admin.SegmentCriteria;
+import dev.shelfmark.store.admin.Subtotal;
+import dev.shelfmark.store.admin.TopicPattern;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -50,6 +53,10 @@ public final class JdbcListing implements CatalogueListing {
             order by topic_id, partition
             limit :limit
             """;
+
+    /** No index has the names, because the server goes through 100,000 summaries in a fraction of a second. */
+    private static final String PARTITIONS_OF_TOPICS =
+            PARTITIONS.replace("order by", "and (topic_name like :names or topic_id = cast(:id as uuid)) order by");
 
     private static final String SEGMENTS = "select " + SegmentColumns.SELECTED + """
             from <schema>.segment s
@@ -145,6 +152,19 @@ public final class JdbcListing implements CatalogueListing {
         });
     }
 
+    @Override
+    public Page<ListedPartition> partitions(String clusterId, TopicPattern topics, @Nullable String after, int limit) {
+        String names =
+                topics.text().replaceAll("[\\\\%_]", "\\\\$0").replace('*', '%').replace('?', '_');
+        return database.run(Request.read("list.partitions", clusterId), session -> {
+            Query query = startingAfter(after, session.query(PARTITIONS_OF_TOPICS))
+                    .bind("clusterId", clusterId)
+                    .bind("names", names)
+                    .bind("id", topics.id().map(UUID::toString).orElse(null));
+            return page(session, query, limit, row -> partitionEntry(clusterId, row));
+        });
+    }
+
     private static Entry<ListedPartition> partitionEntry(String clusterId, ResultSet row) throws SQLException {
         UUID topicId = row.getObject("topic_id", UUID.class);
         int partition = row.getInt("partition");
@@ -185,6 +205,14 @@ public final class JdbcListing implements CatalogueListing {
         return database.run(
                 Request.read("list.segments", requests.get(0).key().clusterId()),
                 session -> ExcerptQuery.read(session, requests));
+    }
+
+    @Override
+    public List<Subtotal> totals(
+            List<ListedPartition> partitions, SegmentCriteria criteria, long newSinceMs, @Nullable String after) {
+        return database.run(
+                Request.read("list.totals", partitions.get(0).key().clusterId()),
+                session -> new PartitionTotals(session, criteria, newSinceMs).read(partitions, after));
     }
 
     @Override

@@ -8,6 +8,7 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.ClusterRecord;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -73,6 +74,28 @@ public interface CatalogueListing extends AutoCloseable {
     }
 
     /**
+     * Lists the partitions of some topics, in the same order. The default reads all partitions, so a store should override
+     * it if it can do better. An unreadable row is returned unless it is known to belong to another topic.
+     *
+     * @param clusterId the cluster
+     * @param topics the topics
+     * @param after {@link Page#next} of the previous page, or null for the first
+     * @param limit the maximum number of items, at least 1
+     */
+    default Page<ListedPartition> partitions(String clusterId, TopicPattern topics, @Nullable String after, int limit) {
+        Page<ListedPartition> page = partitions(clusterId, after, limit);
+        List<Listed<ListedPartition>> items = new ArrayList<>(page.items());
+        items.removeIf(item -> item instanceof Found<ListedPartition> found
+                && !topics.matches(found.value().key().topicId(), found.value().topicName()));
+        return new Page<>(items, page.next());
+    }
+
+    /** Returns all partitions of some topics. */
+    default Pages<ListedPartition> partitions(String clusterId, TopicPattern topics) {
+        return Pages.of(after -> partitions(clusterId, topics, after, MAX_PAGE));
+    }
+
+    /**
      * Lists the segments of a partition. Live segments are ordered by start offset, then by id as an unsigned number.
      * Deleted segments are in the store's own order.
      *
@@ -115,6 +138,32 @@ public interface CatalogueListing extends AutoCloseable {
      */
     default List<Optional<Excerpt>> excerpts(List<Excerpt.Request> requests) {
         return Collections.nCopies(requests.size(), Optional.empty());
+    }
+
+    /**
+     * Adds up the live segments of as many leading partitions of a list as the store can handle in a bounded time. The
+     * records count as they are stored, without regard to a deletion mark. The default reads every segment, so a store
+     * whose server can add should override it. {@link PartitionScan#addUp} goes through a whole list.
+     *
+     * @param partitions from 1 to {@link #MAX_PAGE} partitions of one cluster. Their numbers of live segments help a store
+     *     to divide the work, and need not be current
+     * @param criteria which live segments to count
+     * @param newSinceMs the time from which an upload counts towards {@link SegmentSum#newBytes}
+     * @param after null, or {@link Subtotal#next} of the first partition to continue with that partition alone
+     * @return at least one result, in the order of the partitions
+     */
+    default List<Subtotal> totals(
+            List<ListedPartition> partitions, SegmentCriteria criteria, long newSinceMs, @Nullable String after) {
+        List<PartitionKey> keys = partitions.stream().map(ListedPartition::key).toList();
+        List<Prefetched> set =
+                after == null ? prefetch(keys, Prefetched.Scope.LIVE_SEGMENTS) : List.of(Prefetched.NOTHING);
+        List<Subtotal> totals = new ArrayList<>();
+        for (int i = 0; i < set.size(); i++) {
+            Page<SegmentRecord> live = set.get(i).live();
+            Page<SegmentRecord> page = live == null ? segments(keys.get(i), Kept.LIVE, after, MAX_PAGE) : live;
+            totals.add(Subtotal.of(page, criteria, newSinceMs));
+        }
+        return totals;
     }
 
     /**

@@ -90,6 +90,23 @@ public final class PacedListing implements CatalogueListing {
     }
 
     @Override
+    public Page<ListedPartition> partitions(String clusterId, TopicPattern topics, @Nullable String after, int limit) {
+        return pacedPage(
+                "listing of the partitions of " + clusterId, () -> listing.partitions(clusterId, topics, after, limit));
+    }
+
+    @Override
+    public List<Subtotal> totals(
+            List<ListedPartition> partitions, SegmentCriteria criteria, long newSinceMs, @Nullable String after) {
+        return paced(
+                "totals of " + partitions.get(0).key(),
+                () -> listing.totals(partitions, criteria, newSinceMs, after),
+                found -> found.stream()
+                        .mapToInt(each -> Math.max(1, each.rows()))
+                        .sum());
+    }
+
+    @Override
     public Page<SegmentRecord> segments(PartitionKey key, Kept kept, @Nullable String after, int limit) {
         return pacedPage("listing of the segments of " + key, () -> listing.segments(key, kept, after, limit));
     }

@@ -6,8 +6,13 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.store.admin.CatalogueListing.Page;
 import dev.shelfmark.store.admin.Prefetched.Scope;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Reads many partitions in sets, so that the number of requests depends on the number of rows rather than the number of
@@ -47,20 +52,68 @@ public final class PartitionScan {
     }
 
     private void read(List<PartitionKey> keys, Scope scope, Consumer<Partition> each) {
+        iterate(keys, scope).forEachRemaining(each);
+    }
+
+    /** Returns each partition, in the order of the keys. A set is read when the iteration reaches its first partition. */
+    public Iterator<Partition> iterate(List<PartitionKey> keys, Scope scope) {
+        return new Iterator<>() {
+            private Iterator<Prefetched> set = Collections.emptyIterator();
+            private int next;
+
+            @Override
+            public boolean hasNext() {
+                return next < keys.size();
+            }
+
+            @Override
+            public Partition next() {
+                if (!hasNext()) {
+                    throw new NoSuchElementException();
+                }
+                if (!set.hasNext()) {
+                    beforeEachRequest.run();
+                    set = listing.prefetch(ofOneRequest(keys, next, PartitionKey::clusterId), scope)
+                            .iterator();
+                }
+                return new Partition(PartitionScan.this, keys.get(next++), set.next());
+            }
+        };
+    }
+
+    /**
+     * Passes on the subtotals of each partition, in the given order. A large partition has several subtotals. For the
+     * parameters, see {@link CatalogueListing#totals}.
+     */
+    public void addUp(
+            List<ListedPartition> partitions,
+            SegmentCriteria criteria,
+            long newSinceMs,
+            BiConsumer<ListedPartition, Subtotal> each) {
         int next = 0;
-        while (next < keys.size()) {
+        while (next < partitions.size()) {
             beforeEachRequest.run();
-            for (Prefetched prefetched : listing.prefetch(keysOfOneRequest(keys, next), scope)) {
-                each.accept(new Partition(this, keys.get(next++), prefetched));
+            List<ListedPartition> set =
+                    ofOneRequest(partitions, next, listed -> listed.key().clusterId());
+            for (Subtotal first : listing.totals(set, criteria, newSinceMs, null)) {
+                ListedPartition partition = partitions.get(next++);
+                Subtotal part = first;
+                each.accept(partition, part);
+                while (part.next() != null) {
+                    beforeEachRequest.run();
+                    part = listing.totals(List.of(partition), criteria, newSinceMs, part.next())
+                            .get(0);
+                    each.accept(partition, part);
+                }
             }
         }
     }
 
-    /** Returns up to a page of keys that belong to one cluster. */
-    private static List<PartitionKey> keysOfOneRequest(List<PartitionKey> keys, int first) {
-        String clusterId = keys.get(first).clusterId();
-        return keys.subList(first, keys.size()).stream()
-                .takeWhile(key -> key.clusterId().equals(clusterId))
+    /** Returns up to a page of partitions that belong to one cluster. */
+    private static <T> List<T> ofOneRequest(List<T> partitions, int first, Function<T, String> clusterOf) {
+        String clusterId = clusterOf.apply(partitions.get(first));
+        return partitions.subList(first, partitions.size()).stream()
+                .takeWhile(partition -> clusterOf.apply(partition).equals(clusterId))
                 .limit(CatalogueListing.MAX_PAGE)
                 .toList();
     }

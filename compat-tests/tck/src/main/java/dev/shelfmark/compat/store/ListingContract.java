@@ -6,25 +6,35 @@ import dev.shelfmark.compat.harness.Concurrently;
 import dev.shelfmark.compat.store.TestPartition.Snapshot;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionCommit;
+import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StateChange;
+import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.store.admin.Excerpt;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.PacedListing;
 import dev.shelfmark.store.admin.PartitionScan;
+import dev.shelfmark.store.admin.SegmentCriteria;
+import dev.shelfmark.store.admin.SegmentSum;
+import dev.shelfmark.store.admin.TopicPattern;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -77,6 +87,124 @@ public abstract class ListingContract extends StoreContract {
         for (int limit : new int[] {1, 2, 3, 8, 9, 10}) {
             assertThat(partitions(limit)).as("pages of %s", limit).isEqualTo(all);
         }
+    }
+
+    @Test
+    @DisplayName("The partitions of topics are found by name, by wildcards and by id, at any page size")
+    void partitionsOfTopics() {
+        Map<String, UUID> ids = new HashMap<>();
+        for (String name : List.of("a_b", "a.b", "axb", "a_bc", "A_B", "a%b")) {
+            ids.put(name, UUID.randomUUID());
+            for (int number = 0; number < 2; number++) {
+                putUnderName(new PartitionKey(cluster, ids.get(name), number), name);
+            }
+        }
+        Map<String, List<String>> namesByPattern = Map.of(
+                "a_b",
+                List.of("a_b"),
+                "a.b",
+                List.of("a.b"),
+                "a%b",
+                List.of("a%b"),
+                "a?b",
+                List.of("a_b", "a.b", "axb", "a%b"),
+                "a_b*",
+                List.of("a_b", "a_bc"),
+                "a\\",
+                List.of(),
+                TextualId.of(ids.get("axb")),
+                List.of("axb"));
+        List<ListedPartition> all = partitions(1000);
+        namesByPattern.forEach((pattern, names) -> {
+            for (int limit : new int[] {1, 3, 1000}) {
+                assertThat(drain(limit, after -> listing.partitions(cluster, new TopicPattern(pattern), after, limit)))
+                        .as("%s in pages of %s", pattern, limit)
+                        .hasSize(2 * names.size())
+                        .isEqualTo(all.stream()
+                                .filter(each -> names.contains(each.topicName()))
+                                .toList());
+            }
+        });
+    }
+
+    @Test
+    @DisplayName("A partition that was first written without its topic's name is found by the name that it has now")
+    void partitionThatWasNamedLater() {
+        putUnderName(partition.key(), "");
+        partition.put(Segments.finished(0, 9));
+
+        assertThat(listing.partitions(cluster, new TopicPattern(TestPartition.TOPIC)))
+                .hasSize(1);
+        assertThat(listing.partitions(cluster, new TopicPattern("other"))).isEmpty();
+    }
+
+    private void putUnderName(PartitionKey key, String name) {
+        PartitionSummary summary = new PartitionSummary(1, name, 0, 0, PartitionDeletion.NONE, new TreeMap<>());
+        new TestPartition(store(), key).apply(new PartitionCommit(0, summary, List.of(), List.of()));
+    }
+
+    @Test
+    @DisplayName("Totals count the live segments that meet the criteria, for each partition by itself")
+    void totalsOfSelectedSegments() {
+        partition.put(
+                dated(Segments.finished(10, 19), 1, 500, 1000),
+                dated(Segments.finished(20, 29), 2, -1, 2000),
+                dated(Segments.finished(30, 39), Integer.MAX_VALUE, Long.MAX_VALUE, 3000),
+                dated(Segments.started(40, 49), 8, 700, 4000),
+                dated(Segments.deleted(0, 9), 16, 100, 5000));
+        TestPartition other = newPartition();
+        other.put(dated(Segments.finished(0, 4), 32, 600, 1500));
+        ListedPartition neverWritten = ListedPartition.of(newPartition().key(), PartitionSummary.NEW);
+        List<ListedPartition> partitions = List.of(listed(partition), neverWritten, listed(other));
+        Set<SegmentState> finished = Set.of(SegmentState.COPY_SEGMENT_FINISHED);
+        Set<SegmentState> any = EnumSet.allOf(SegmentState.class);
+        long max = Long.MAX_VALUE;
+
+        assertThat(totals(partitions, SegmentCriteria.inStates(finished), 2000))
+                .containsExactly(
+                        new SegmentSum(3, Integer.MAX_VALUE + 3L, 10, 39, 500, max, Integer.MAX_VALUE + 2L),
+                        SegmentSum.ZERO,
+                        new SegmentSum(1, 32, 0, 4, 600, 600, 0));
+        assertThat(totals(partitions, new SegmentCriteria(any, 2000, 4000, 700, 0), 0))
+                .containsExactly(new SegmentSum(2, 10, 20, 49, 700, 700, 2), SegmentSum.ZERO, SegmentSum.ZERO);
+        assertThat(totals(partitions, new SegmentCriteria(any, 0, 2999, max, 29), max))
+                .containsExactly(new SegmentSum(1, 2, 20, 29, -1, -1, 0), SegmentSum.ZERO, SegmentSum.ZERO);
+    }
+
+    @Test
+    @DisplayName("Totals count each segment once, also beyond a page and if the number of segments was out of date")
+    void totalsOfALargePartition() {
+        int count = CatalogueListing.MAX_PAGE + 1;
+        partition.put(Segments.finished(count));
+        SegmentCriteria all = SegmentCriteria.inStates(EnumSet.allOf(SegmentState.class));
+        for (long assumed : new long[] {0, count, Long.MAX_VALUE}) {
+            ListedPartition listed = new ListedPartition(partition.key(), "", 1, assumed, PartitionDeletion.NONE);
+            assertThat(totals(List.of(listed), all, 0).get(0))
+                    .extracting(SegmentSum::segments, SegmentSum::startOffset, SegmentSum::endOffset)
+                    .containsExactly((long) count, 0L, count * 10L - 1);
+        }
+    }
+
+    private static SegmentRecord dated(SegmentRecord segment, int bytes, long newestMs, long changedMs) {
+        return segment.toBuilder()
+                .sizeInBytes(bytes)
+                .maxTimestampMs(newestMs)
+                .eventTimestampMs(changedMs)
+                .build();
+    }
+
+    private static ListedPartition listed(TestPartition partition) {
+        return ListedPartition.of(partition.key(), partition.summary());
+    }
+
+    private List<SegmentSum> totals(List<ListedPartition> partitions, SegmentCriteria criteria, long newSinceMs) {
+        Map<ListedPartition, SegmentSum> sums = new LinkedHashMap<>();
+        new PartitionScan(listing, () -> {}).addUp(partitions, criteria, newSinceMs, (partition, part) -> {
+            assertThat(part.unreadable()).isEmpty();
+            sums.merge(partition, part.sum(), SegmentSum::plus);
+        });
+        assertThat(sums.keySet()).containsExactlyElementsOf(partitions);
+        return List.copyOf(sums.values());
     }
 
     @Test

@@ -10,11 +10,17 @@ import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.PartitionScan;
+import dev.shelfmark.store.admin.SegmentCriteria;
+import dev.shelfmark.store.admin.SegmentSum;
+import dev.shelfmark.store.admin.Subtotal;
+import dev.shelfmark.store.admin.TopicPattern;
 import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.BrokerStatus;
@@ -133,6 +139,37 @@ public abstract class RefusalsContract extends StoreContract {
         assertThat(listing.segments(partition.key(), CatalogueListing.Kept.LIVE, first.next(), 1)
                         .items())
                 .containsExactly(new CatalogueListing.Found<>(sound));
+    }
+
+    @Test
+    @DisplayName("Totals name a segment whose state is unknown, and count the others")
+    void totalsWithAnUnknownSegmentState() {
+        SegmentRecord corrupted = partition.putOne(Segments.finished(0, 9));
+        SegmentRecord sound = partition.putOne(Segments.finished(10, 19));
+        corruptible().corruptSegmentState(partition.key(), corrupted.segmentId());
+        SegmentCriteria finished = SegmentCriteria.inStates(Set.of(SegmentState.COPY_SEGMENT_FINISHED));
+
+        Subtotal total = listing()
+                .totals(List.of(ListedPartition.of(partition.key(), partition.summary())), finished, 0, null)
+                .get(0);
+
+        assertThat(total.sum()).isEqualTo(SegmentSum.of(sound, 0));
+        assertThat(total.unreadable())
+                .extracting(CatalogueListing.Unreadable::id)
+                .containsExactly(TextualId.of(corrupted.segmentId()));
+    }
+
+    @Test
+    @DisplayName("A listing of a topic's partitions returns the one whose summary cannot be read")
+    void unreadablePartitionOfATopic() {
+        partition.putOne(Segments.finished(0, 9));
+        corruptible().corruptSummary(partition.key());
+
+        assertThat(listing()
+                        .partitions(cluster, new TopicPattern(TestPartition.TOPIC), null, 10)
+                        .items())
+                .singleElement()
+                .isInstanceOf(CatalogueListing.Unreadable.class);
     }
 
     @Test

@@ -1,0 +1,42 @@
+package dev.shelfmark.store.admin;
+
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import java.util.Set;
+
+/**
+ * Selects segments by the values in their records. Times are in milliseconds since 1970. All bounds are inclusive, so
+ * {@link Long#MIN_VALUE} and {@link Long#MAX_VALUE} leave out nothing.
+ *
+ * @param states the states to include
+ * @param minEventTimestampMs the earliest time of the last change
+ * @param maxEventTimestampMs the latest time of the last change
+ * @param maxTimestampMs the latest timestamp that a record of the segment may have
+ * @param minEndOffset the lowest end offset. The log start offset, for example, leaves out what no consumer can read
+ */
+public record SegmentCriteria(
+        Set<SegmentState> states,
+        long minEventTimestampMs,
+        long maxEventTimestampMs,
+        long maxTimestampMs,
+        long minEndOffset) {
+
+    /** Copies the states. */
+    public SegmentCriteria {
+        states = Set.copyOf(states);
+    }
+
+    /** Selects all segments in these states. */
+    public static SegmentCriteria inStates(Set<SegmentState> states) {
+        return new SegmentCriteria(states, Long.MIN_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MIN_VALUE);
+    }
+
+    /** Whether a segment meets all criteria. */
+    public boolean selects(SegmentRecord segment) {
+        return states.contains(segment.state())
+                && segment.eventTimestampMs() >= minEventTimestampMs
+                && segment.eventTimestampMs() <= maxEventTimestampMs
+                && segment.maxTimestampMs() <= maxTimestampMs
+                && segment.endOffset() >= minEndOffset;
+    }
+}

@@ -1,0 +1,55 @@
+package dev.shelfmark.store.admin;
+
+import dev.shelfmark.store.SegmentRecord;
+
+/**
+ * What some segments add up to. Times are in milliseconds since 1970.
+ *
+ * @param segments the number of segments
+ * @param bytes the size of their log segment files
+ * @param startOffset the lowest start offset, or -1 without segments
+ * @param endOffset the highest end offset, or -1 without segments
+ * @param oldestMs the lowest {@link SegmentRecord#maxTimestampMs} that is not negative, or -1
+ * @param newestMs the highest {@link SegmentRecord#maxTimestampMs} that is not negative, or -1
+ * @param newBytes the part of {@code bytes} in finished segments that have changed at or after a given time
+ */
+public record SegmentSum(
+        long segments, long bytes, long startOffset, long endOffset, long oldestMs, long newestMs, long newBytes) {
+
+    /** The sum of no segments. */
+    public static final SegmentSum ZERO = new SegmentSum(0, 0, -1, -1, -1, -1, 0);
+
+    /**
+     * Returns the sum of one segment.
+     *
+     * @param newSinceMs the time from which an upload counts towards {@link #newBytes}
+     */
+    public static SegmentSum of(SegmentRecord segment, long newSinceMs) {
+        long timestampMs = Math.max(-1, segment.maxTimestampMs());
+        boolean isNew = segment.finished() && segment.eventTimestampMs() >= newSinceMs;
+        return new SegmentSum(
+                1,
+                segment.sizeInBytes(),
+                segment.startOffset(),
+                segment.endOffset(),
+                timestampMs,
+                timestampMs,
+                isNew ? segment.sizeInBytes() : 0);
+    }
+
+    /** Returns the sum of this sum's segments and the other's. */
+    public SegmentSum plus(SegmentSum other) {
+        return new SegmentSum(
+                segments + other.segments,
+                bytes + other.bytes,
+                lowestKnown(startOffset, other.startOffset),
+                Math.max(endOffset, other.endOffset),
+                lowestKnown(oldestMs, other.oldestMs),
+                Math.max(newestMs, other.newestMs),
+                newBytes + other.newBytes);
+    }
+
+    private static long lowestKnown(long one, long other) {
+        return one < 0 || other < 0 ? Math.max(one, other) : Math.min(one, other);
+    }
+}

@@ -1,0 +1,43 @@
+package dev.shelfmark.store.admin;
+
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.admin.CatalogueListing.Found;
+import dev.shelfmark.store.admin.CatalogueListing.Listed;
+import dev.shelfmark.store.admin.CatalogueListing.Page;
+import dev.shelfmark.store.admin.CatalogueListing.Unreadable;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one request of {@link CatalogueListing#totals} has added up of one partition.
+ *
+ * @param sum the sum of the selected segments
+ * @param rows how many rows the store has examined for it, which is what the request has cost
+ * @param unreadable the rows that the sum lacks because they cannot be understood, whether or not they are selected
+ * @param next where to continue in this partition, in the store's own format; null if the partition is complete
+ */
+public record Subtotal(
+        SegmentSum sum,
+        int rows,
+        List<Unreadable<SegmentRecord>> unreadable,
+        @Nullable String next) {
+
+    /** Copies the rows. */
+    public Subtotal {
+        unreadable = List.copyOf(unreadable);
+    }
+
+    static Subtotal of(Page<SegmentRecord> page, SegmentCriteria criteria, long newSinceMs) {
+        SegmentSum sum = SegmentSum.ZERO;
+        List<Unreadable<SegmentRecord>> unreadable = new ArrayList<>();
+        for (Listed<SegmentRecord> item : page.items()) {
+            if (item instanceof Unreadable<SegmentRecord> row) {
+                unreadable.add(row);
+            } else if (item instanceof Found<SegmentRecord> found && criteria.selects(found.value())) {
+                sum = sum.plus(SegmentSum.of(found.value(), newSinceMs));
+            }
+        }
+        return new Subtotal(sum, page.items().size(), unreadable, page.next());
+    }
+}

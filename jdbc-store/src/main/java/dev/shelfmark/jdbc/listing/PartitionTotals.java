@@ -1,0 +1,197 @@
+package dev.shelfmark.jdbc.listing;
+
+import dev.shelfmark.jdbc.connection.Session;
+import dev.shelfmark.jdbc.partition.Columns;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.admin.CatalogueListing.Unreadable;
+import dev.shelfmark.store.admin.ListedPartition;
+import dev.shelfmark.store.admin.SegmentCriteria;
+import dev.shelfmark.store.admin.SegmentSum;
+import dev.shelfmark.store.admin.Subtotal;
+import java.sql.Array;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jdbi.v3.core.statement.Query;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets the server add up live segments. A statement covers either several small partitions, or a range of start offsets
+ * of a large one. A segment's start offset never changes, so each segment is counted once even while brokers change it.
+ */
+final class PartitionTotals {
+
+    /**
+     * In a catalogue that is larger than the server's memory, each row may be on another page. This many pages can be read
+     * within the default statement timeout, even from a network disk that needs a millisecond for each.
+     */
+    static final int ROWS_OF_STATEMENT = 10_000;
+
+    /** Finished and unfinished segments have an index each. */
+    private static final String LIVE_IN_RANGE = """
+            (select %1$s from <schema>.segment s
+             where s.partition_id = p.partition_id and s.start_offset between :first and :last
+               and s.state = 1 and s.deleted_at is null %2$s)
+            union all
+            (select %1$s from <schema>.segment s
+             where s.partition_id = p.partition_id and s.start_offset between :first and :last
+               and s.state <> 1 and s.deleted_at is null %2$s)
+            """;
+
+    /** Selects the start offset at which a range is full, or nothing if the rest of the partition fits into the range. */
+    private static final String END_OF_RANGE =
+            """
+            select live.start_offset
+            from <schema>.topic_partition p
+            cross join lateral (
+            """ + liveInRange("s.start_offset", "order by s.start_offset limit :rows") + """
+            ) live
+            where p.cluster_id = :clusterId and p.topic_id = :topicId and p.partition = :partition
+            order by live.start_offset
+            offset :rows - 1 limit 1
+            """;
+
+    /** True for the rows that {@code SegmentColumns.read} accepts. Most segments have one epoch, and need no subquery. */
+    private static final String READABLE = """
+            (s.state between 0 and 3 and s.start_offset between 0 and s.end_offset
+             and case cardinality(s.leader_epochs)
+                   when 0 then false
+                   when 1 then s.leader_epochs[1] is not null and s.epoch_start_offsets[1] is not null
+                               and cardinality(s.epoch_start_offsets) = 1
+                   else array_ndims(s.leader_epochs) + array_ndims(s.epoch_start_offsets) = 2 and not exists (
+                     select
+                     from unnest(s.leader_epochs, s.epoch_start_offsets) with ordinality as e (epoch, start_offset, n)
+                     where e.epoch is null or e.start_offset is null or e.epoch >= s.leader_epochs[(e.n + 1)::int])
+                 end) is true
+            """;
+
+    /** {@code SegmentCriteria.selects} in SQL. */
+    private static final String SELECTED = """
+            s.state = any (:states) and s.event_timestamp_ms between :minEventTimestampMs and :maxEventTimestampMs
+            and s.max_timestamp_ms <= :maxTimestampMs and s.end_offset >= :minEndOffset
+            """;
+
+    /** {@code offset 0} keeps the planner from copying the two conditions into each aggregate. */
+    private static final String TOTALS = """
+            select total.*
+            from unnest(:topicIds, :partitions) with ordinality as wanted (topic_id, partition, ordinal)
+            left join lateral (
+              select t.partition_id
+              from <schema>.topic_partition t
+              where t.cluster_id = :clusterId and t.topic_id = wanted.topic_id and t.partition = wanted.partition
+              limit 1
+            ) p on true
+            cross join lateral (
+              select count(*) as examined,
+                     count(*) filter (where readable and selected) as segments,
+                     coalesce(sum(size_in_bytes) filter (where readable and selected), 0) as bytes,
+                     coalesce(min(start_offset) filter (where readable and selected), -1) as start_offset,
+                     coalesce(max(end_offset) filter (where readable and selected), -1) as end_offset,
+                     coalesce(min(max_timestamp_ms) filter (where readable and selected and max_timestamp_ms >= 0), -1) as oldest_ms,
+                     coalesce(max(max_timestamp_ms) filter (where readable and selected and max_timestamp_ms >= 0), -1) as newest_ms,
+                     coalesce(sum(size_in_bytes)
+                       filter (where readable and selected and state = 1 and event_timestamp_ms >= :newSinceMs), 0) as new_bytes,
+                     array_agg(segment_id) filter (where not readable) as unreadable
+              from (
+            """
+            + liveInRange(
+                    "s.segment_id, s.state, s.start_offset, s.end_offset, s.size_in_bytes, s.max_timestamp_ms,"
+                            + " s.event_timestamp_ms, " + READABLE + " as readable, " + SELECTED + " as selected",
+                    "offset 0")
+            + """
+              ) live
+            ) total
+            order by wanted.ordinal
+            """;
+
+    private final Session session;
+    private final SegmentCriteria criteria;
+    private final long newSinceMs;
+
+    PartitionTotals(Session session, SegmentCriteria criteria, long newSinceMs) {
+        this.session = session;
+        this.criteria = criteria;
+        this.newSinceMs = newSinceMs;
+    }
+
+    private static String liveInRange(String columns, String ending) {
+        return LIVE_IN_RANGE.replace("%1$s", columns).replace("%2$s", ending);
+    }
+
+    /** Adds up the leading partitions that fit into a statement, or the next range of the first partition. */
+    List<Subtotal> read(List<ListedPartition> partitions, @Nullable String after) {
+        List<PartitionKey> fitting = after == null ? leadingThatFit(partitions) : List.of();
+        if (!fitting.isEmpty()) {
+            return addUp(fitting, Long.MIN_VALUE, Long.MAX_VALUE);
+        }
+        PartitionKey large = partitions.get(0).key();
+        long first = after == null ? Long.MIN_VALUE : Long.parseLong(after) + 1;
+        long last = session.query(END_OF_RANGE, large)
+                .bind("first", first)
+                .bind("last", Long.MAX_VALUE)
+                .bind("rows", ROWS_OF_STATEMENT)
+                .mapTo(Long.class)
+                .findOne()
+                .orElse(Long.MAX_VALUE);
+        return addUp(List.of(large), first, last);
+    }
+
+    private static List<PartitionKey> leadingThatFit(List<ListedPartition> partitions) {
+        List<PartitionKey> fitting = new ArrayList<>();
+        long room = ROWS_OF_STATEMENT;
+        for (ListedPartition partition : partitions) {
+            room -= Math.max(0, partition.liveSegments());
+            if (room < 0) {
+                break;
+            }
+            fitting.add(partition.key());
+        }
+        return fitting;
+    }
+
+    private List<Subtotal> addUp(List<PartitionKey> keys, long first, long last) {
+        Integer[] states =
+                criteria.states().stream().map(state -> (int) state.code()).toArray(Integer[]::new);
+        Query query = session.query(TOTALS)
+                .bind("clusterId", keys.get(0).clusterId())
+                .bind("first", first)
+                .bind("last", last)
+                .bind("states", states)
+                .bind("minEventTimestampMs", criteria.minEventTimestampMs())
+                .bind("maxEventTimestampMs", criteria.maxEventTimestampMs())
+                .bind("maxTimestampMs", criteria.maxTimestampMs())
+                .bind("minEndOffset", criteria.minEndOffset())
+                .bind("newSinceMs", newSinceMs);
+        Columns.arrays(query, keys).ids("topicIds", PartitionKey::topicId).ints("partitions", PartitionKey::partition);
+        String next = last == Long.MAX_VALUE ? null : Long.toString(last);
+        return query.map(session.counting(row -> new Subtotal(sum(row), row.getInt("examined"), unreadable(row), next)))
+                .list();
+    }
+
+    private static SegmentSum sum(ResultSet row) throws SQLException {
+        return new SegmentSum(
+                row.getLong("segments"),
+                row.getLong("bytes"),
+                row.getLong("start_offset"),
+                row.getLong("end_offset"),
+                row.getLong("oldest_ms"),
+                row.getLong("newest_ms"),
+                row.getLong("new_bytes"));
+    }
+
+    private static List<Unreadable<SegmentRecord>> unreadable(ResultSet row) throws SQLException {
+        Array ids = row.getArray("unreadable");
+        if (ids == null) {
+            return List.of();
+        }
+        return Stream.of((UUID[]) ids.getArray())
+                .map(id -> new Unreadable<SegmentRecord>(
+                        TextualId.of(id), "its state, its offsets or its leader epochs are not valid"))
+                .toList();
+    }
+}
