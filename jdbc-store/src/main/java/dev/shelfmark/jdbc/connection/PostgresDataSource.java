@@ -30,7 +30,7 @@ public final class PostgresDataSource extends PGSimpleDataSource {
 
     public PostgresDataSource(JdbcStoreConfig config, Role role, String applicationName) {
         this.url = config.url();
-        this.connector = new PrimaryConnector(config);
+        this.connector = new PrimaryConnector(config, role);
         String user = config.text(JdbcStoreConfig.USER);
         this.defaultUser = user == null ? System.getProperty("user.name", "") : user;
         this.credentials = Logins.of(config);

@@ -1,6 +1,7 @@
 package dev.shelfmark.jdbc.connection;
 
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.store.StoreContext.Role;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -22,6 +23,7 @@ final class PrimaryConnector {
     static final String NO_PRIMARY = "SM001";
 
     private final Driver driver = DriverWithoutDefaults.create();
+    private final Role client;
     private final List<String> hosts;
     private final Properties urlParameters;
     private final Duration loginTimeout;
@@ -46,7 +48,8 @@ final class PrimaryConnector {
         }
     }
 
-    PrimaryConnector(JdbcStoreConfig config) {
+    PrimaryConnector(JdbcStoreConfig config, Role client) {
+        this.client = client;
         PostgresUrl url = config.url();
         this.hosts = url.hosts();
         this.urlParameters = url.parsed();
@@ -98,7 +101,7 @@ final class PrimaryConnector {
 
     private void prepare(Connection connection, String host) throws SQLException {
         ServerStatus server = ServerStatus.of(connection);
-        if (!server.writable()) {
+        if (!server.isPrimaryFor(client)) {
             throw new SQLException(host + " is a standby or read-only", NO_PRIMARY);
         }
         if (server.pooled()) {

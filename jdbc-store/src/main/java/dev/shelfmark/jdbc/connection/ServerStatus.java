@@ -1,9 +1,11 @@
 package dev.shelfmark.jdbc.connection;
 
+import dev.shelfmark.store.StoreContext.Role;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Set;
 import org.postgresql.PGConnection;
 
 /**
@@ -12,25 +14,49 @@ import org.postgresql.PGConnection;
  * promotion.
  *
  * @param writable whether the server is a primary that accepts changes
+ * @param readOnlyLogin whether the server is no standby, and only this login's own setting forbids changes
  * @param pooled whether the connection goes through a pooler
  */
-record ServerStatus(boolean writable, boolean pooled) {
+record ServerStatus(boolean writable, boolean readOnlyLogin, boolean pooled) {
 
-    /**
-     * The names are qualified because this runs before the search path is set. A standby's transactions are read-only
-     * too.
-     */
+    /** Runs before the search path is set, so each name has its schema. A standby's transactions are read-only too. */
     private static final String SELECT =
             "select pg_catalog.current_setting('transaction_read_only'), pg_catalog.pg_backend_pid()";
 
-    /** Asks the server, with one round trip. */
+    private static final String WHY_READ_ONLY = """
+            select pg_catalog.pg_is_in_recovery(), source
+            from pg_catalog.pg_settings
+            where name operator(pg_catalog.=) 'default_transaction_read_only'
+            """;
+
+    /** The sources of a setting that ALTER ROLE or the connection's options have made, rather than a switchover. */
+    private static final Set<String> OF_LOGIN = Set.of("user", "database user", "client");
+
+    /** Asks the server, with one round trip, or with two if it is read-only. */
     static ServerStatus of(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(SELECT)) {
             row.next();
+            boolean writable = "off".equals(row.getString(1));
             // A pooler gives its clients process ids of its own.
-            int announcedPid = connection.unwrap(PGConnection.class).getBackendPID();
-            return new ServerStatus("off".equals(row.getString(1)), row.getInt(2) != announcedPid);
+            boolean pooled =
+                    row.getInt(2) != connection.unwrap(PGConnection.class).getBackendPID();
+            return new ServerStatus(writable, !writable && isReadOnlyLogin(connection), pooled);
         }
+    }
+
+    private static boolean isReadOnlyLogin(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(WHY_READ_ONLY)) {
+            return row.next() && !row.getBoolean(1) && OF_LOGIN.contains(row.getString(2));
+        }
+    }
+
+    /**
+     * Whether a client may take the server for the primary. A read-only login hides whether a switchover has also fenced the
+     * server, so a broker refuses it. The command accepts it, and cannot change anything through it.
+     */
+    boolean isPrimaryFor(Role client) {
+        return writable || (readOnlyLogin && client != Role.BROKER);
     }
 }
