@@ -69,6 +69,36 @@ public record CoordinationState(
         return statuses;
     }
 
+    /**
+     * Returns the partitions that the repair lock or a broker lists as quarantined, the locked ones first. A quarantine may
+     * have {@linkplain Quarantine#endsAt ended} since it was listed.
+     */
+    public List<QuarantinedPartition> quarantines() {
+        List<QuarantinedPartition> listed = new ArrayList<>(repairLock.partitions());
+        statuses().forEach((id, status) -> {
+            for (QuarantinedPartition partition : status.quarantine().partitions()) {
+                // No version ends a quarantine for damage, and a broker that has stopped cannot withdraw it.
+                if (partition.quarantine().cause() != Quarantine.Cause.DAMAGED || isRunning(id)) {
+                    listed.add(partition);
+                }
+            }
+        });
+        return listed;
+    }
+
+    /** Returns a lower bound for the number of quarantines that running brokers have no room to list. */
+    public int unlistedQuarantines() {
+        return statuses().entrySet().stream()
+                .filter(status -> isRunning(status.getKey()))
+                .mapToInt(status -> status.getValue().quarantine().omitted())
+                .max()
+                .orElse(0);
+    }
+
+    private boolean isRunning(int brokerId) {
+        return broker(brokerId).registration().isRunning();
+    }
+
     /** Returns this state after a broker's record was replaced. */
     public CoordinationState with(BrokerRecord next) {
         List<BrokerRecord> all = new ArrayList<>(brokers);

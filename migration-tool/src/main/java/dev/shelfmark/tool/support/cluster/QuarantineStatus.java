@@ -5,10 +5,8 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
-import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.cluster.Quarantine;
-import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
 import dev.shelfmark.tool.support.console.Formats;
 import java.util.ArrayList;
@@ -40,11 +38,8 @@ public final class QuarantineStatus {
     private QuarantineStatus(@Nullable CoordinationState coordination) {
         this.coordination = coordination;
         if (coordination != null) {
-            coordination.repairLock().partitions().forEach(this::add);
-            coordination
-                    .statuses()
-                    .forEach((id, status) ->
-                            add(status.quarantine(), coordination.broker(id).registration()));
+            coordination.quarantines().forEach(this::add);
+            omitted = coordination.unlistedQuarantines();
         }
     }
 
@@ -52,18 +47,6 @@ public final class QuarantineStatus {
     public static QuarantineStatus read(StoreAdministration administration, String clusterId) {
         return new QuarantineStatus(
                 Refusals.readableCoordination(administration, clusterId).orElse(null));
-    }
-
-    private void add(QuarantineNotice notice, BrokerRegistration registration) {
-        for (QuarantinedPartition partition : notice.partitions()) {
-            // No version ends a quarantine for damage, and a broker that has stopped cannot withdraw it.
-            if (partition.quarantine().cause() != Quarantine.Cause.DAMAGED || registration.isRunning()) {
-                add(partition);
-            }
-        }
-        if (registration.isRunning()) {
-            omitted = Math.max(omitted, notice.omitted());
-        }
     }
 
     private void add(QuarantinedPartition partition) {
