@@ -188,6 +188,7 @@ final class AuditViewsAgreeTest {
                     .filter(finding -> finding.cause() != FindingCause.GAP)
                     .map(finding -> row(
                             finding.cause(),
+                            finding.cause().kind(),
                             finding.place().topicId(),
                             finding.segmentId(),
                             finding.startOffset(),
@@ -207,6 +208,7 @@ final class AuditViewsAgreeTest {
             while (rows.next()) {
                 all.add(row(
                         rows.getString("kind"),
+                        rows.getString("finding"),
                         rows.getString("topic_id"),
                         rows.getString("segment_id"),
                         rows.getObject("start_offset"),
@@ -224,7 +226,7 @@ final class AuditViewsAgreeTest {
         boolean damaged = kind.toString().equals(FindingCause.UNREADABLE_ROW.name());
         return kind + " "
                 + Stream.of(values)
-                        .limit(damaged ? 2 : values.length)
+                        .limit(damaged ? 3 : values.length)
                         .map(Objects::toString)
                         .collect(Collectors.joining(" "));
     }

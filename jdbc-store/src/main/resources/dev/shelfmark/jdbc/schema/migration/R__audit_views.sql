@@ -153,16 +153,16 @@ left join epoch_highest_offset h on h.partition_id = p.partition_id and h.leader
 where s.deleted_at is null;
 comment on view epoch_coverage is 'What each live segment holds of each leader epoch, and the highest offset of the epoch that was ever uploaded.';
 
--- Only plain facts of the rows, under the names of their causes in `shelfmark check` and with its default ages. Whatever takes a judgement,
--- such as a gap, is left to the command.
+-- Only plain facts of the rows, with the default ages of `shelfmark check`. Whatever takes a judgement, such as a gap, is left to the
+-- command. The column finding has the command's kinds. The column kind has the names of its rules, and stays for queries written for 0.4.0.
 create or replace view anomalies as
-with found (kind, partition_id, segment_id, start_offset, end_offset, leader_epoch, since_ms, detail) as (
-  select case s.state when 0 then 'DANGLING_COPY' else 'DANGLING_DELETE' end, s.partition_id, s.segment_id, s.start_offset,
+with found (finding, kind, partition_id, segment_id, start_offset, end_offset, leader_epoch, since_ms, detail) as (
+  select 'INCOMPLETE_ROW', case s.state when 0 then 'DANGLING_COPY' else 'DANGLING_DELETE' end, s.partition_id, s.segment_id, s.start_offset,
          s.end_offset, null::integer, s.event_timestamp_ms, segment_state(s.state) || ' by broker ' || s.broker_id
   from segment s
   where s.deleted_at is null and s.state in (0, 2) and time_of(s.event_timestamp_ms) < now() - interval '6 hours'
   union all
-  select 'EPOCHS_OUTSIDE_SEGMENT', s.partition_id, s.segment_id, s.start_offset, s.end_offset, null, s.event_timestamp_ms,
+  select 'DAMAGED_ROW', 'EPOCHS_OUTSIDE_SEGMENT', s.partition_id, s.segment_id, s.start_offset, s.end_offset, null, s.event_timestamp_ms,
          'the leader epochs do not cover the segment'
   from segment s
   where s.deleted_at is null
@@ -172,7 +172,7 @@ with found (kind, partition_id, segment_id, start_offset, end_offset, leader_epo
            select from unnest(s.epoch_start_offsets) with ordinality as e (start_offset, n)
            where e.start_offset > s.epoch_start_offsets[(e.n + 1)::int]))
   union all
-  select 'HIGHEST_OFFSET_TOO_LOW', s.partition_id, null, h.highest_offset, max(e.end_offset), e.leader_epoch, null,
+  select 'INCOMPLETE_ROW', 'HIGHEST_OFFSET_TOO_LOW', s.partition_id, null, h.highest_offset, max(e.end_offset), e.leader_epoch, null,
          coalesce(h.highest_offset || ' is kept', 'none is kept') || ', but a segment holds ' || max(e.end_offset)
   from segment s
   cross join lateral epoch_ranges(s.leader_epochs, s.epoch_start_offsets, s.end_offset) e
@@ -181,8 +181,8 @@ with found (kind, partition_id, segment_id, start_offset, end_offset, leader_epo
   group by s.partition_id, e.leader_epoch, h.highest_offset
   having coalesce(h.highest_offset, -1) < max(e.end_offset)
   union all
-  select 'HEAD_MISMATCH', p.partition_id, null, null, null, null, null,
-         'the head counts ' || p.live_segments || ' live segments, there are ' || count(s.segment_id)
+  select 'OUTDATED_ROWS', 'HEAD_MISMATCH', p.partition_id, null, null, null, null, null,
+         'the partition summary counts ' || p.live_segments || ' live segments, there are ' || count(s.segment_id)
          || '; its span is ' || p.max_offset_span || ', the widest segment''s ' || coalesce(max(s.end_offset - s.start_offset), 0)
   from topic_partition p
   left join segment s on s.partition_id = p.partition_id and s.deleted_at is null
@@ -190,13 +190,13 @@ with found (kind, partition_id, segment_id, start_offset, end_offset, leader_epo
   having p.live_segments <> count(s.segment_id) or p.max_offset_span < max(s.end_offset - s.start_offset)
       or p.version < max(s.version)
   union all
-  select 'UNREADABLE_ROW', s.partition_id, s.segment_id, s.start_offset, s.end_offset, null, s.event_timestamp_ms,
+  select 'DAMAGED_ROW', 'UNREADABLE_ROW', s.partition_id, s.segment_id, s.start_offset, s.end_offset, null, s.event_timestamp_ms,
          'state ' || s.state || ', offsets ' || s.start_offset || ' to ' || s.end_offset
   from segment s
   where s.state not between 0 and 3 or s.start_offset < 0 or s.end_offset < s.start_offset
      or cardinality(s.leader_epochs) = 0 or cardinality(s.leader_epochs) <> cardinality(s.epoch_start_offsets)
   union all
-  select 'PURGE_BACKLOG', s.partition_id, null, null, null, null, min(s.event_timestamp_ms),
+  select 'PURGE_BACKLOG', 'PURGE_BACKLOG', s.partition_id, null, null, null, null, min(s.event_timestamp_ms),
          count(*) || ' rows of deleted segments are still there'
   from segment s
   where s.deleted_at < now() - interval '10 days'
@@ -212,7 +212,8 @@ select f.kind,
        f.end_offset,
        f.leader_epoch,
        time_of(f.since_ms) as since,
-       f.detail
+       f.detail,
+       f.finding
 from found f
 join topic_partition p on p.partition_id = f.partition_id
 -- The deletion mark withdraws the highest offsets before the rows follow.
