@@ -112,7 +112,10 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
         return calls().sizeInBytes(partition, epoch);
     }
 
-    /** Records what this broker leads and follows. Never blocks or throws: Kafka would not apply the rest of the change. */
+    /**
+     * Records what this broker leads and follows. Never blocks or throws, because Kafka would then skip the rest of the
+     * metadata change.
+     */
     @Override
     public void onPartitionLeadershipChanges(Set<TopicIdPartition> leaders, Set<TopicIdPartition> followers) {
         if (plugin != null) {
@@ -128,7 +131,10 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
         }
     }
 
-    /** Returns whether Kafka may use a partition. Never blocks or throws: Kafka would stop its task permanently. */
+    /**
+     * Returns whether Kafka may use a partition. Never blocks or throws, because an exception would end Kafka's task
+     * for good.
+     */
     @Override
     public boolean isReady(TopicIdPartition partition) {
         return plugin != null && calls().isReady(partition);

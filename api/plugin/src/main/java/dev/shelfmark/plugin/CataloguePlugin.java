@@ -49,8 +49,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Builds the plugin's parts in the order of their dependencies, starts them, and closes them. No call of Kafka's passes through
- * this class: they all begin in {@link BrokerCalls}.
+ * Builds the plugin's parts in the order of their dependencies, starts them, and closes them. Kafka's calls do not pass
+ * through this class, but go straight to {@link BrokerCalls}.
  */
 public final class CataloguePlugin {
 
@@ -59,7 +59,9 @@ public final class CataloguePlugin {
 
     private static final int MAX_QUEUED_LOADS = 10_000;
 
-    /** How many reads that callers can abandon may run at once. Each ends by the store's own limits. */
+    /**
+     * The number of threads for {@link BoundedReads}. An abandoned read keeps its thread until the store's own timeout.
+     */
     private static final int READERS = 16;
 
     private final RlmmConfig config;
@@ -188,7 +190,8 @@ public final class CataloguePlugin {
                 return now.waitingFor().isEmpty() ? now.withWaitingFor(quarantineNote()) : now;
             }
         });
-        // Registering the metrics takes as long as connecting, so answer first.
+        // Registering the metrics takes as long as connecting, so we postpone it until the first calls have been
+        // answered.
         Future<?> unused = background.schedule(this::publishMetrics, METRICS_AFTER_MS, TimeUnit.MILLISECONDS);
         new Purges(config, store, gate, background, environment.ticker()).start();
         LOG.info(
@@ -199,7 +202,7 @@ public final class CataloguePlugin {
                 config.brokerId());
     }
 
-    /** Says in the heartbeat how many partitions are quarantined; empty for none. */
+    /** Returns the heartbeat's note about quarantined partitions, or an empty string if there are none. */
     private String quarantineNote() {
         int partitions = failover.quarantinedPartitions().size();
         return partitions == 0
@@ -213,7 +216,6 @@ public final class CataloguePlugin {
         return calls;
     }
 
-    /** Returns the plugin's metrics. */
     public RlmmMetrics metrics() {
         return metrics;
     }
@@ -253,7 +255,7 @@ public final class CataloguePlugin {
         close("metrics", metrics::close);
     }
 
-    /** A part that cannot be closed must not keep the others open, because close is called only once. */
+    /** Logs a failure and carries on, because Kafka calls close only once, and the other parts must not stay open. */
     private static void close(String part, Runnable closing) {
         try {
             closing.run();

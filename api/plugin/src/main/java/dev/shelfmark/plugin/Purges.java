@@ -12,7 +12,7 @@ import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Removes the rows of deleted segments and the history once they are old enough, at intervals and in small batches. */
+/** Periodically removes expired history and the expired rows of deleted segments, in small batches. */
 final class Purges {
 
     private static final Logger LOG = LoggerFactory.getLogger(Purges.class);
@@ -56,7 +56,10 @@ final class Purges {
         }
     }
 
-    /** Repeats a task until the plugin is closed. The JDK's own schedule would end in silence at the first failure. */
+    /**
+     * Repeats a task until the plugin is closed. We reschedule by hand, because a periodic task of the JDK silently
+     * stops at its first exception.
+     */
     private void schedulePeriodic(String what, long delayMs, long intervalMs, Runnable task) {
         Runnable turn = () -> {
             try {

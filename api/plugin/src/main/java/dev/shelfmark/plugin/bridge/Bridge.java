@@ -43,11 +43,14 @@ import org.jspecify.annotations.Nullable;
  * only counts the writes under way. While it is {@linkplain ClusterSnapshot#migrating migrating}, a poll confirms each
  * write, and a read polls first if the source of truth may have changed.
  *
- * <p>docs/design/why-the-bridge-is-safe.md has the argument.
+ * <p>docs/design/why-the-bridge-is-safe.md explains why no write can be lost.
  */
 public final class Bridge implements ClusterWatch.ClusterObserver {
 
-    /** A write of a migrating cluster may take this many times the usual limit, because it may have to outlast a drain. */
+    /**
+     * During a migration, a write gets this many times the usual timeout, because it may have to wait for a cutover or
+     * a rollback.
+     */
     private static final int WRITE_TIMEOUT_FACTOR = 4;
 
     private final Catalogue catalogue;
@@ -59,16 +62,18 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
     private final RollbackReadiness readiness;
     private final ConfirmedWrites confirmedWrites;
 
-    /** The last poll for which a read has waited in vain. */
+    /** The last poll that a read has timed out waiting for. */
     private volatile @Nullable CompletableFuture<ClusterSnapshot> overduePoll;
 
-    /** The last poll that named the topic as the source of truth. Used by the watch's thread only, like the next. */
+    /**
+     * The last poll that named the topic as the source of truth. Only the polling thread uses this field and the next.
+     */
     private ClusterSnapshot lastOnTopic = ClusterSnapshot.beforeFirstPoll(0);
 
     private boolean hasGauges;
 
     /**
-     * What the bridge needs of the catalogue's side.
+     * The parts of the plugin through which the bridge reaches the catalogue.
      *
      * @param segmentCount estimates a partition's segments, for the heap that a rollback needs
      */
@@ -105,7 +110,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
         this.confirmedWrites = new ConfirmedWrites(config.brokerId(), permits, topic, catalogue, metrics, environment);
     }
 
-    /** Polls at once, so that waiting writes and the heartbeat need not wait for news of Kafka's manager. */
+    /** Triggers a poll, so that waiting writes and the heartbeat react at once to a change in Kafka's manager. */
     private void pollNow() {
         CompletableFuture<ClusterSnapshot> unused = catalogue.watch().nextPoll();
     }
@@ -142,11 +147,16 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
     }
 
     /**
-     * Whether the current instance of Kafka's manager, if there is one, has read everything that counts. An instance
-     * from before a rollback may not have read what the rollback exported; a new one answers only after it has. This
-     * process may have missed both a cutover and a rollback, for example while it was suspended. Then the revision has
-     * risen by more than one. If it has fallen, a failover may have lost a cutover that had written its marker. An old
-     * instance would go on answering from its cache; a new one answers only if there is no marker.
+     * Whether we can keep the running instance of Kafka's manager. A new instance answers only after it has read the
+     * whole topic, whereas an old one keeps answering from its cache. So we need a new instance in these cases:
+     *
+     * <ul>
+     *   <li>A rollback has finished, and the old instance may not have read the exported records yet.
+     *   <li>The revision has risen by more than one, so this process may have missed both a cutover and a rollback, for
+     *       example while it was suspended.
+     *   <li>The revision has fallen, so a failover may have lost a cutover that had already written its marker. A new
+     *       instance stops at that marker.
+     * </ul>
      */
     private boolean isManagerCurrent(ClusterSnapshot next) {
         return next.source() != SourceOfTruth.TOPIC
@@ -197,7 +207,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
         return !snapshot.settled() && !snapshot.migrating();
     }
 
-    /** No rollback can proceed while the permit is out, so the write needs no confirmation. */
+    /** The write needs no confirmation, because a rollback cannot proceed while we hold its permit. */
     private CompletableFuture<Void> writeDirectly(WriteRequest update, Permit permit) {
         try {
             return catalogue
@@ -212,7 +222,10 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
         }
     }
 
-    /** A last defence, for a broker that was frozen and that an operator has wrongly declared absent. */
+    /**
+     * A last line of defence, in case this broker was frozen and an operator has wrongly declared it absent from a
+     * rollback.
+     */
     private CompletableFuture<Void> repeatIfRolledBack(WriteRequest update) {
         return permits.snapshot().source() == SourceOfTruth.TOPIC
                 ? confirmedWrites.submit(update, confirmedWriteTimeout)
@@ -235,13 +248,14 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
     }
 
     /**
-     * Returns what was the source of truth at some moment during this call.
+     * Returns the side to read from, which was the source of truth at some moment during this call.
      *
      * @throws ReplicaNotAvailableException if a migrating cluster's state cannot be read in time
      */
     public SourceOfTruth sourceToRead() {
         ClusterSnapshot snapshot = permits.snapshot();
-        // While the cluster drains or after the short lease, it may have moved on without this broker.
+        // If the cluster is draining or the short lease has expired, the source of truth may have changed without this
+        // broker knowing.
         boolean mayBeOutdated = snapshot.migrating()
                 && (snapshot.writable() == SourceOfTruth.NOWHERE || snapshot.expired(ticker.nanoTime()));
         return (mayBeOutdated ? awaitPoll() : snapshot).source();
@@ -251,12 +265,12 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
     private ClusterSnapshot awaitPoll() {
         Optional<String> known = catalogue.watch().failing();
         if (known.isPresent()) {
-            // The watch keeps polling. Waiting for it would give the same result, only later.
+            // The last poll has failed, and waiting for the next one would most likely just delay the same error.
             throw unreadable(known.get());
         }
         CompletableFuture<ClusterSnapshot> next = catalogue.watch().nextPoll();
         if (next == overduePoll && !next.isDone()) {
-            // The watch still waits for the store, and the poll that timed out has not even begun.
+            // The previous poll is still stuck, and the one that we have already waited for has not even begun.
             throw unreadable("the database has not answered");
         }
         long waitMs = BrokerThread.STATE_WAIT.toMillis();

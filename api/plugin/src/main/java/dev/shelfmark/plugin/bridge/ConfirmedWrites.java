@@ -31,10 +31,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The writes of a migrating cluster. An update is acknowledged only after a poll of the cluster's record that
- * began after the write and still names the same source of truth. If the source of truth has changed, the update is
- * also written to the new one and confirmed in the same way. So it does not matter how long a thread was paused between
- * its permit and its write.
+ * Writes updates during a migration, when the source of truth can change at any moment. An update is acknowledged only
+ * after a poll of the cluster's record that began after the write and still names the same source of truth. If the
+ * source of truth has changed, the update is also written to the new one and confirmed in the same way. So it does not
+ * matter how long a thread was paused between its permit and its write.
  *
  * <p>For example, a broker writes the end of an upload to Kafka's topic, and the cutover finishes just then. The next poll names
  * the catalogue, which may have been imported without that upload. So the broker writes the upload to the catalogue as well, and
@@ -75,7 +75,7 @@ final class ConfirmedWrites {
         this.catalogue = catalogue;
         this.metrics = metrics;
         this.thread = environment.scheduler(brokerId, "bridge");
-        // Not on the sending thread, which Kafka's producer may block.
+        // Deadlines need their own thread, because Kafka's producer may block the sending thread.
         this.pendingWrites = new PendingWrites(
                 environment.scheduler(brokerId, "bridge-deadlines"), this::whyOverdue, environment.ticker());
     }
@@ -119,7 +119,8 @@ final class ConfirmedWrites {
         thread.execute(() -> {
             List<Written> again = List.copyOf(unconfirmed);
             unconfirmed.clear();
-            // Each was added after a poll that began after its write, and this poll began even later.
+            // This poll can confirm them, because it began after an earlier poll that had itself begun after their
+            // writes.
             again.forEach(written -> confirmOrRepeat(written, snapshot));
             send();
         });
@@ -168,7 +169,7 @@ final class ConfirmedWrites {
             LOG.debug("{}: not sent yet", pending.request, notStarted);
             return retryLater(permit);
         } catch (RemoteStorageException | RuntimeException | Error e) {
-            // Errors too: a permit that is never returned would block the next cutover or rollback.
+            // We also catch errors, because a permit that is never returned would block the next cutover or rollback.
             permits.end(permit);
             pending.fail("not written: " + e.getMessage(), e);
             return true;
@@ -193,7 +194,7 @@ final class ConfirmedWrites {
                         TimeUnit.MILLISECONDS);
                 retrying = true;
             } catch (RuntimeException | Error e) {
-                // No memory. The next poll sends the update too.
+                // We are probably out of memory. The next poll will send the update anyway.
             }
         }
         return false;
@@ -218,7 +219,8 @@ final class ConfirmedWrites {
     }
 
     /**
-     * Decides on a written update, given a poll that began after the write: confirms it, keeps it, or writes it again.
+     * Handles a written update, given a poll that began after the write. The update is acknowledged if the source of
+     * truth is unchanged, written again if it has changed, and kept for a later poll if the cluster is draining.
      */
     private void confirmOrRepeat(Written written, ClusterSnapshot snapshot) {
         Write pending = written.write();

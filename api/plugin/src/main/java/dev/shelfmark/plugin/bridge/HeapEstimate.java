@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 final class HeapEstimate {
 
-    /** The measurement of docs/design/performance.md, and an allowance for custom metadata. */
+    /** The size measured in docs/design/performance.md, plus an allowance for custom metadata. */
     static final long BYTES_PER_SEGMENT = 700;
 
     /** The rest of the free heap is left to the broker and its garbage collector. */
@@ -32,11 +32,7 @@ final class HeapEstimate {
     private final Map<TopicIdPartition, Long> counts = new HashMap<>();
     private final LogThrottle warnings = new LogThrottle(Duration.ofMinutes(10));
 
-    /**
-     * Creates an estimate that has counted nothing.
-     *
-     * @param liveSegments reads a partition's number of segments from the store
-     */
+    /** @param liveSegments reads a partition's number of segments from the store */
     HeapEstimate(ToLongFunction<TopicIdPartition> liveSegments, PluginEnvironment environment) {
         this.liveSegments = liveSegments;
         this.environment = environment;

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Permits writes and counts those under way. One lock covers both, so that no write begins after this broker has
- * acknowledged that it has stopped writing.
+ * Hands out permits for writes, and counts the writes that are under way. One lock covers both, so that no write begins
+ * after this broker has acknowledged that it has stopped writing.
  *
  * <p>For example, a write gets its permit at revision 4 of the cluster's record, and the next poll finds revision 5, which begins a
  * cutover. From then on no permit is given out, but the broker acknowledges revision 5 only when that write has ended. So once all
@@ -27,7 +27,10 @@ final class InFlightWrites {
     /** The last poll that has read the cluster's record. */
     private ClusterSnapshot lastRead = snapshot;
 
-    /** Counts the changes of that record. Its revision does not order them, because a failover can set it back. */
+    /**
+     * Counts the changes of that record. We cannot use its revision for this, because a failover can set the revision
+     * back.
+     */
     private long changes;
 
     InFlightWrites(Ticker ticker) {
@@ -49,7 +52,8 @@ final class InFlightWrites {
             return;
         }
         if (next.revision() <= lastRead.revision()) {
-            // The acknowledged revision may be lost, and its number will be used again.
+            // A failover has lost revisions, so the number that we have acknowledged may be reused for a different
+            // state.
             acknowledged = Acknowledgement.NOTHING;
         }
         lastRead = next;
@@ -93,7 +97,8 @@ final class InFlightWrites {
     }
 
     /**
-     * Returns the last revision on which this broker acts, with no write under way that an earlier one has permitted.
+     * Returns the latest revision that this broker can acknowledge, which requires that all writes from earlier
+     * revisions have ended.
      *
      * @param obstacle what else keeps the broker from acting on the last poll; may be empty
      */

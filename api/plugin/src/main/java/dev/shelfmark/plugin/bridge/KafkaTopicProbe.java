@@ -23,8 +23,9 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
- * Describes the metadata topic with the settings of each client of Kafka's own manager: its admin client, its consumer
- * and its producer. Kafka's own configuration class says what these settings are.
+ * Tests whether Kafka's own manager could use the metadata topic. It describes the topic with the settings of each of
+ * the manager's clients (the admin client, the consumer and the producer), which it gets from Kafka's own configuration
+ * class.
  */
 public final class KafkaTopicProbe implements TopicProbe {
 
@@ -57,7 +58,7 @@ public final class KafkaTopicProbe implements TopicProbe {
             Thread.currentThread().interrupt();
             return new Result(TopicManagerStatus.NO_CONNECTION, "the thread is interrupted");
         } catch (ReflectiveOperationException | RuntimeException e) {
-            // Only the type: the message may quote sasl.jaas.config.
+            // We report only the exception's type, because its message may quote sasl.jaas.config.
             return new Result(
                     TopicManagerStatus.START_FAILED,
                     "its clients cannot be created ("
@@ -65,7 +66,7 @@ public final class KafkaTopicProbe implements TopicProbe {
         }
     }
 
-    /** Merges clients that connect and log in alike, as they usually do. */
+    /** Merges clients that have the same connection settings, as they usually do. */
     private static List<Client> distinctClients(Object config) throws ReflectiveOperationException {
         List<Client> all = List.of(
                 new Client(adminSettings(config), EnumSet.of(AclOperation.DESCRIBE)),
@@ -94,7 +95,8 @@ public final class KafkaTopicProbe implements TopicProbe {
     private static Map<String, Object> settings(Object config, String method) throws ReflectiveOperationException {
         Map<String, Object> settings = new HashMap<>();
         ((Map<?, ?>) call(config, method)).forEach((key, value) -> settings.put(String.valueOf(key), value));
-        // Kafka's client then numbers itself, so that its metrics do not clash with those of the manager's clients.
+        // Without a client id, Kafka generates a unique one, so our metrics cannot clash with those of the manager's
+        // clients.
         settings.remove(AdminClientConfig.CLIENT_ID_CONFIG);
         return settings;
     }
@@ -113,7 +115,7 @@ public final class KafkaTopicProbe implements TopicProbe {
                             .get(TOPIC))
                     .get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
         } finally {
-            // Without a limit it would wait for the call that has timed out.
+            // Without a timeout, close() would wait for the call that we have just given up on.
             admin.close(Duration.ofMillis(100));
         }
     }

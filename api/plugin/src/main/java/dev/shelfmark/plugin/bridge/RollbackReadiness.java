@@ -10,13 +10,16 @@ import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**
- * Knows whether Kafka's own manager could start, while a rollback is being prepared or drains. {@code shelfmark rollback}
- * reads the answer from the heartbeat. Each revision of the cluster's record gets a probe of its own, so the answer that
- * comes with the acknowledgement of a drain is younger than the drain.
+ * Checks during a rollback whether Kafka's own manager could start on this broker. {@code shelfmark rollback} reads the
+ * result from the heartbeat. We probe again for each revision of the cluster's record, so the result that accompanies
+ * an acknowledgement is never older than the acknowledged state.
  */
 final class RollbackReadiness {
 
-    /** Each probe creates a client, which logs its settings. So a good result is kept for a while. */
+    /**
+     * How long a successful result is kept. Each probe creates a client, which writes all its settings to the broker's
+     * log.
+     */
     private static final Duration AFTER_SUCCESS = Duration.ofMinutes(1);
 
     private final TopicManager topic;
@@ -44,7 +47,8 @@ final class RollbackReadiness {
         long polled = snapshot.revision();
         if (polled != revision) {
             if (snapshot.state() == ClusterState.READY) {
-                // Not while the cluster drains: counting reads one summary for each replica, and uploads are paused.
+                // Recount only while the cluster is ready. Counting needs a read for each replica, and would prolong
+                // the pause of a drain.
                 thread.execute(heap::forgetCounts);
             }
             revision = polled;

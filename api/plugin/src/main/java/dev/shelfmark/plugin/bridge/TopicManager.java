@@ -32,13 +32,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates and closes Kafka's own metadata manager. It exists while the metadata topic is the source of truth; after a
- * rollback there is a new instance. This class remembers the broker's partitions for it.
+ * Creates and closes Kafka's own metadata manager. That manager runs only while the metadata topic is the source of
+ * truth, and a rollback gets a new instance. This class remembers the broker's partitions, so that it can announce them
+ * to each new instance.
  *
- * <p>Kafka's class is on the broker's class path only, so it is loaded by name. It ends the process if it finds no
- * broker within its time limit, or a topic with another number of partitions. So it is created only after a
- * {@link TopicProbe} has succeeded. That also waits for the broker's listener: from 4.2 on, brokers notify Kafka's
- * manager when they are ready, but not this plugin.
+ * <p>Kafka's class exists only on the broker's class path, so we load it by name. The manager shuts the whole broker
+ * down if it cannot reach a broker in time, or if the topic has an unexpected number of partitions. We therefore create
+ * it only after a {@link TopicProbe} has succeeded. The probe also waits for the broker's listener, which matters
+ * because brokers from 4.2 on tell Kafka's manager when they are ready, but not this plugin.
  */
 final class TopicManager {
 
@@ -63,7 +64,9 @@ final class TopicManager {
     private final Set<TopicIdPartition> partitions = new HashSet<>();
     private long openings;
 
-    /** The number of the opening that counts, or 0 if no manager is wanted. */
+    /**
+     * Identifies the latest attempt to start a manager, so that outdated attempts give up. 0 if no manager is wanted.
+     */
     private long wanted;
 
     private boolean closed;
@@ -79,7 +82,7 @@ final class TopicManager {
     private volatile TopicManagerStatus lastProbed = TopicManagerStatus.STARTABLE;
 
     /**
-     * Touches neither Kafka's manager nor its settings; {@link #open} and {@link #probe} do.
+     * Kafka's manager and its settings are not touched until {@link #open} or {@link #probe} is called.
      *
      * @param whenOpened runs after each start of a manager, on a thread of this class
      */
@@ -144,7 +147,10 @@ final class TopicManager {
         }
     }
 
-    /** Returns the manager if it has read a partition. That of Kafka 3.9 shows it only by refusing to list it. */
+    /**
+     * Returns the manager if it has finished reading a partition. Kafka 3.9 has no {@code isReady}, so there we try to
+     * list the partition.
+     */
     Optional<RemoteLogMetadataManager> readyFor(TopicIdPartition partition) {
         Optional<RemoteLogMetadataManager> manager = current();
         if (manager.isEmpty() || HAS_IS_READY) {
@@ -167,7 +173,7 @@ final class TopicManager {
         }
     }
 
-    /** Returns how far the manager that {@link #open} has asked for has come. */
+    /** Returns the progress of the manager that {@link #open} has requested. */
     TopicManagerStatus status() {
         RemoteLogMetadataManager manager;
         Set<TopicIdPartition> assigned;
@@ -189,7 +195,10 @@ final class TopicManager {
         }
     }
 
-    /** Finds out whether a manager could start now, and logs a new cause if not. May wait for several seconds. */
+    /**
+     * Finds out whether a manager could start now, and logs the reason whenever a new obstacle appears. May wait for
+     * several seconds.
+     */
     TopicManagerStatus probe() {
         if (!isBrokerReachable()) {
             return TopicManagerStatus.NO_CONNECTION;
@@ -263,7 +272,7 @@ final class TopicManager {
             found = TopicManagerStatus.START_FAILED;
             LOG.error("Kafka's own metadata manager cannot be started; trying again", e);
         } finally {
-            // Also if logging the failure has failed.
+            // Retry even if logging the failure has thrown.
             synchronized (this) {
                 if (isWanted(opening) && current == null) {
                     notStarted = found;
@@ -320,8 +329,8 @@ final class TopicManager {
             inUse = true;
         } finally {
             if (!inUse) {
-                // It may already have a consumer, a producer and threads. No other can be current: only this thread
-                // starts one.
+                // The manager may already have clients and threads. Detaching is safe, because only this thread starts
+                // managers.
                 detach();
                 close(manager);
             }
@@ -354,8 +363,9 @@ final class TopicManager {
         try {
             current().ifPresent(callback);
         } catch (RuntimeException | Error e) {
-            // Kafka reports a change once, so this manager may never be ready for a partition, or never release it. Log
-            // in the background, because logging can fail too, and the caller is the broker's metadata thread.
+            // Kafka reports each change only once, so this manager might never load or release the partition, and we
+            // replace it. We log in the background, because logging can fail too, and the caller is the broker's
+            // metadata thread.
             thread.execute(() ->
                     LOG.error("Kafka's own metadata manager failed in a leadership callback; it will be replaced", e));
             drop();
@@ -364,8 +374,9 @@ final class TopicManager {
     }
 
     /**
-     * Closes the manager, and waits a bounded time for that. A manager that has failed to start is ending the process
-     * on its own thread. Closing it waits for that thread, which waits for the broker's shutdown and so for this call.
+     * Closes the manager, but waits only for a limited time, to avoid a deadlock. If the manager has failed to start,
+     * one of its threads is shutting the broker down. Closing the manager waits for that thread, which in turn waits
+     * for this call.
      */
     void close() {
         Optional<RemoteLogMetadataManager> last;

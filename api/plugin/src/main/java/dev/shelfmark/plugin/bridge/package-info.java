@@ -1,9 +1,10 @@
 /**
- * Which source of truth a call goes to: the catalogue, or Kafka's metadata topic before a cutover and after a rollback.
+ * Sends each call to the source of truth, which is Kafka's metadata topic before a cutover and after a rollback, and
+ * otherwise the catalogue.
  *
- * <p>{@link dev.shelfmark.plugin.bridge.Bridge} is the entry point. It uses {@link dev.shelfmark.plugin.CataloguePlugin},
- * and Kafka's {@code TopicBasedRemoteLogMetadataManager} from the broker's class path.
- * docs/design/why-the-bridge-is-safe.md has the argument for its correctness.
+ * <p>{@link dev.shelfmark.plugin.bridge.Bridge} is the entry point. For the topic, it uses Kafka's
+ * {@code TopicBasedRemoteLogMetadataManager} from the broker's class path. docs/design/why-the-bridge-is-safe.md
+ * explains why no write can be lost.
  */
 @NullMarked
 package dev.shelfmark.plugin.bridge;

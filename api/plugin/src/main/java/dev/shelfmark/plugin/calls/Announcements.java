@@ -14,7 +14,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 
-/** Tells the catalogue and the parts around it which partitions this broker leads, follows and has stopped. Never blocks. */
+/**
+ * Forwards Kafka's leadership callbacks to every part of the plugin that needs to know which partitions this broker
+ * leads or follows. Never blocks.
+ */
 public final class Announcements {
 
     private final String clusterId;
@@ -24,7 +27,6 @@ public final class Announcements {
     private final DeletionWrites deletions;
     private final RlmmMetrics metrics;
 
-    /** Creates an instance for the parts that need to know. */
     public Announcements(
             String clusterId,
             Failover failover,
@@ -57,7 +59,7 @@ public final class Announcements {
         deletions.onDeletionEnded();
     }
 
-    /** Keeps the order, in which Kafka also starts its tasks. */
+    /** Preserves the order, because Kafka starts its tasks in the same order. */
     private Set<PartitionKey> keys(Collection<TopicIdPartition> partitions) {
         return partitions.stream().map(this::key).collect(Collectors.toCollection(LinkedHashSet::new));
     }

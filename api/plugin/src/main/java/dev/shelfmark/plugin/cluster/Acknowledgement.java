@@ -5,11 +5,11 @@ import dev.shelfmark.store.cluster.TopicManagerStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The revision of the cluster's record on which this broker acts, as its heartbeat reports it.
+ * The revision of the cluster's record that this broker follows, as reported in its heartbeat.
  *
  * @param state the state of that revision, or null if there is none
  * @param revision the revision, or 0
- * @param waitingFor what keeps the broker from a later revision, for display; may be empty
+ * @param waitingFor what keeps the broker from acknowledging a later revision, for display; may be empty
  * @param topicManager the status of Kafka's own metadata manager
  */
 public record Acknowledgement(
@@ -22,12 +22,10 @@ public record Acknowledgement(
         this(state, revision, waitingFor, TopicManagerStatus.NOT_REPORTED);
     }
 
-    /** Returns this acknowledgement with another text about what the broker waits for. */
     public Acknowledgement withWaitingFor(String obstacle) {
         return new Acknowledgement(state, revision, obstacle, topicManager);
     }
 
-    /** Returns this acknowledgement with a status of Kafka's own metadata manager. */
     public Acknowledgement withTopicManager(TopicManagerStatus status) {
         return new Acknowledgement(state, revision, waitingFor, status);
     }

@@ -33,7 +33,6 @@ public final class CallGate {
     private final ClusterWatch watch;
     private final Failover failover;
 
-    /** Creates the gate from the parts that decide. */
     public CallGate(
             String clusterId,
             ClusterGate cluster,
@@ -65,7 +64,10 @@ public final class CallGate {
         return readRefusal(nowNanos).filter(reason -> !guard.awaitsExamination());
     }
 
-    /** Explains a call for which the last poll named no source of truth. Tiered storage may have resumed since then, so that the gate has no reason to give. */
+    /**
+     * Returns the reason for rejecting a call when the last poll named no source of truth. If tiered storage has
+     * resumed in the meantime, the reason says so.
+     */
     public String whyThereIsNoSource(long nowNanos) {
         return readRefusal(nowNanos).orElse("the cluster's state has just changed");
     }
@@ -82,8 +84,9 @@ public final class CallGate {
     }
 
     /**
-     * Returns the catalogue's key for a call that is not refused. The first call for a partition reads Kafka's files of it, so
-     * that its watermark covers the records that this broker has dropped.
+     * Returns the catalogue's key for a call that may go ahead. On the first call for a partition, this also reads
+     * Kafka's own files from the disk, to make sure that the watermark covers the records that this broker has already
+     * deleted locally.
      */
     public PartitionKey keyAfterLocalLogCheck(TopicIdPartition partition) {
         PartitionKey key = KafkaMapping.key(clusterId, partition);

@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether the catalogue may answer for this broker's cluster: only while the last poll names the catalogue as the
- * source of truth, and is within its lease. A cluster without a record is unknown, not empty.
+ * Decides whether the catalogue may answer for this broker's cluster. It may only if the last poll named the catalogue
+ * as the source of truth, and that poll's lease has not expired. In particular, a cluster without a record is refused,
+ * rather than treated as empty.
  */
 public final class ClusterGate {
 
@@ -73,7 +74,7 @@ public final class ClusterGate {
         closed = true;
     }
 
-    /** Takes in a poll, and logs a change. Only the polling thread calls it. */
+    /** Records the result of a poll, and logs any change. Only the polling thread calls this. */
     public void onPoll(ClusterSnapshot next) {
         ClusterSnapshot before = snapshot;
         if (next.revision() != before.revision()) {

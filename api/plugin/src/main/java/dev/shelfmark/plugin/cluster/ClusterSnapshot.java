@@ -39,22 +39,24 @@ public record ClusterSnapshot(
         return state == other.state && revision == other.revision && migrating == other.migrating;
     }
 
-    /** Whether the cluster is ready and stays so: no rollback can proceed until this broker has acknowledged it. */
+    /**
+     * Whether the cluster is ready, with no rollback in preparation. The state is then stable, because a rollback first
+     * needs this broker's acknowledgement.
+     */
     public boolean settled() {
         return state == ClusterState.READY && !migrating;
     }
 
-    /** Whether the lease is over. */
     public boolean expired(long nowNanos) {
         return nowNanos - seenAtNanos > lease.toNanos();
     }
 
-    /** Returns where every acknowledged change is: nowhere if the state is unknown. */
+    /** Returns the source of truth, or {@code NOWHERE} if the state is unknown. */
     public SourceOfTruth source() {
         return state == null ? SourceOfTruth.NOWHERE : state.sourceOfTruth();
     }
 
-    /** Returns where writes may go: nowhere while the cluster drains. */
+    /** Returns where writes may go, which is {@code NOWHERE} while the cluster is draining. */
     public SourceOfTruth writable() {
         return state != null && state.draining() ? SourceOfTruth.NOWHERE : source();
     }

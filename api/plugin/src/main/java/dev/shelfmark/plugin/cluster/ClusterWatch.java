@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls the cluster's record on a thread of its own, and writes this broker's heartbeat. So no caller waits for the
- * store, and a store that becomes available later is noticed.
+ * Polls the cluster's record on a thread of its own, and writes this broker's heartbeat. Because this happens in the
+ * background, Kafka's threads do not wait for it, and the plugin recovers by itself when the store becomes available.
  */
 public final class ClusterWatch implements AutoCloseable {
 
@@ -94,7 +94,7 @@ public final class ClusterWatch implements AutoCloseable {
 
     /** Receives the polls, on the watch's thread. */
     public interface ClusterObserver {
-        /** Called with each result; most equal the one before. */
+        /** Called after every poll, even if nothing has changed. */
         void observed(ClusterSnapshot snapshot);
 
         /** Returns what this broker's heartbeat may acknowledge. */
@@ -143,7 +143,7 @@ public final class ClusterWatch implements AutoCloseable {
         scheduledPoll = thread.schedule(this::pollAgain, nanos, TimeUnit.NANOSECONDS);
     }
 
-    /** Polls at once if a request has found another server than the last poll. Never blocks. */
+    /** Polls at once if a request has reached a different server than the last poll did. Never blocks. */
     public void pollIfServerChanged() {
         long serverChanges = store.serverChanges();
         if (serverChanges != polledServerChanges) {
@@ -269,7 +269,7 @@ public final class ClusterWatch implements AutoCloseable {
         snapshot = next;
     }
 
-    /** Keeps the last known state. Its lease limits how long it counts. */
+    /** Handles a failed poll. We keep the last known state, which stays valid until its lease expires. */
     private void unreachable(ClusterObserver observer, String reason) {
         guard.onStoreFailure();
         ClusterSnapshot before = snapshot;
@@ -281,11 +281,14 @@ public final class ClusterWatch implements AutoCloseable {
         }
     }
 
-    /** Counts the last commits and gives this broker's place back. A silent store must not hold up the shutdown. */
+    /**
+     * Publishes the final counter and ends this broker's registration. We wait only briefly, so that a silent store
+     * cannot hold up the shutdown.
+     */
     private void leave() {
         try {
             thread.submit(() -> {
-                        // Since the last poll, another process may have taken the place.
+                        // Check again, because another process may have registered since the last poll.
                         if (examine(ticker.nanoTime()).verdict() instanceof Verdict.Admitted admitted) {
                             guard.publishRecord(admitted);
                             guard.leave();
@@ -308,7 +311,7 @@ public final class ClusterWatch implements AutoCloseable {
         thread.shutdownNow();
         guard.close();
 
-        // This poll fails at once, which tells those who wait that the plugin is closed.
+        // This poll fails at once, which tells any waiting callers that the plugin is closed.
         pollOnRequest();
     }
 }

@@ -14,7 +14,10 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes this broker's heartbeat when its acknowledgement or its safeguards change, and at intervals. Not thread-safe. */
+/**
+ * Writes this broker's heartbeat periodically, and whenever its acknowledgement or its safeguards change. Not
+ * thread-safe.
+ */
 final class HeartbeatWriter {
 
     private static final Logger LOG = LoggerFactory.getLogger(HeartbeatWriter.class);
@@ -53,8 +56,8 @@ final class HeartbeatWriter {
     }
 
     /**
-     * Writes a heartbeat if one is due. A failure is only logged: a missing heartbeat causes no wrong answer, because
-     * {@code shelfmark migrate} and {@code shelfmark rollback} wait for it.
+     * Writes a heartbeat if one is due. A failure is only logged. A missing heartbeat cannot cause a wrong answer,
+     * because {@code shelfmark migrate} and {@code shelfmark rollback} wait for it.
      *
      * @param polled the poll that has just ended
      * @param previousRevision the revision of the cluster's record at the poll before this one
@@ -86,7 +89,7 @@ final class HeartbeatWriter {
             try {
                 offInStore = store.safeguardsOff();
             } catch (StoreException e) {
-                // The next poll reports an outage. Until the next look, the last answer counts.
+                // The next poll will report any outage. We keep the previous answer until we next ask.
                 LOG.debug("Cluster {}: the store's settings cannot be read", config.clusterId(), e);
             }
         }
@@ -96,9 +99,10 @@ final class HeartbeatWriter {
     }
 
     /**
-     * Outside a migration a refused process reports nothing, because it may be a copy of the broker. A broker reports
-     * {@code restoring} only after a whole poll, so that a replay of its journal has time to end. It reports {@code ready}
-     * at once, or it would look silent.
+     * Whether a heartbeat may be written outside a migration. A refused process writes none, because it may be a copy
+     * of the broker. The state {@code restoring} is reported only at the second poll that sees it, which gives a
+     * running replay of the journal time to end. The state {@code ready} is reported at once, so that the broker does
+     * not look silent.
      */
     private static boolean isReportable(Acknowledgement acknowledgement, long previousRevision) {
         return acknowledgement.state() == ClusterState.READY

@@ -1,5 +1,6 @@
 /**
- * The cluster's record as this broker sees it: the poll in the background, and the gate that keeps tiered storage paused until the cluster is ready.
+ * Follows the cluster's record with a background poll, and provides the gate that refuses calls until the cluster is
+ * ready.
  */
 @NullMarked
 package dev.shelfmark.plugin.cluster;

@@ -19,9 +19,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A state directory on the broker's disk. A directory that the broker may not enter, such as a new volume that belongs to root,
- * counts as empty, so that tiering continues. However, the directory may have held a journal after all, so a file that turns up
- * once the permissions are corrected is never replaced. It is left for the next start. Thread-safe.
+ * A state directory on the broker's disk. If the broker may not enter the directory, for example because a new volume
+ * belongs to root, we treat it as empty so that tiering continues. However, it may contain a journal after all. If a
+ * file turns up once the permissions are corrected, we therefore do not overwrite it, but leave it for the next start
+ * to read. Thread-safe.
  */
 final class DiskStateDirectory implements StateDirectory {
 

@@ -14,12 +14,12 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 
 /**
- * What the plugin takes from the process that it runs in: time, threads, files and JMX. The defaults are those of a
- * broker. A simulation replaces them, and runs several plugins on one thread.
+ * The plugin's access to time, threads, files and JMX. Brokers use the defaults, while the simulation replaces them so
+ * that it can run several plugins deterministically on one thread.
  */
 public interface PluginEnvironment {
 
-    /** A broker's JVM. */
+    /** The real environment. */
     PluginEnvironment SYSTEM = new PluginEnvironment() {};
 
     /** Returns the clock that measures durations. */
@@ -55,7 +55,7 @@ public interface PluginEnvironment {
         return directories;
     }
 
-    /** Returns the bytes by which the heap's content could grow, as of the last garbage collections. */
+    /** Estimates the free heap, from the usage after the last garbage collections. */
     default long freeHeapBytes() {
         long live = ManagementFactory.getMemoryPoolMXBeans().stream()
                 .filter(pool -> pool.getType() == MemoryType.HEAP)

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Creates the plugin's threads: named daemon threads with the plugin's class loader. Kafka sets that class loader only
- * around its own calls.
+ * Creates the plugin's threads as named daemon threads. They need the plugin's class loader as their context class
+ * loader, because Kafka sets it only for the duration of its own calls.
  */
 public final class PluginThreads implements ThreadFactory {
 
@@ -22,7 +22,7 @@ public final class PluginThreads implements ThreadFactory {
         this.prefix = "shelfmark-" + brokerId + "-" + purpose + "-";
     }
 
-    /** Returns a pool of at most so many of these threads. A thread ends after a minute without work. */
+    /** Returns a bounded pool, whose threads exit after a minute without work. */
     public ThreadPoolExecutor pool(int threads, int maxQueued) {
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
                 threads, threads, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(maxQueued), this);
@@ -30,7 +30,7 @@ public final class PluginThreads implements ThreadFactory {
         return pool;
     }
 
-    /** Returns a single thread for tasks and timers. After a shutdown it drops new and delayed ones. */
+    /** Returns a single thread for tasks and timers. After a shutdown it discards new and delayed tasks. */
     public ScheduledExecutorService scheduler() {
         ScheduledThreadPoolExecutor thread =
                 new ScheduledThreadPoolExecutor(1, this, new ThreadPoolExecutor.DiscardPolicy());

@@ -13,7 +13,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares what a broker has seen with what the database says. Pure functions.
+ * Decides whether a broker may use a database, by comparing the database with what the broker has seen before. All
+ * methods are pure functions.
  *
  * <p>For example, a broker has seen the cutover, at revision 5 of the cluster's record. Then somebody restores yesterday's backup,
  * in which the cluster is still importing at revision 2. Following that record would send the broker back to Kafka's outdated
@@ -26,18 +27,21 @@ final class AdmissionRules {
 
     private AdmissionRules() {}
 
-    /** What follows from the comparison. */
+    /** The result of the comparison. */
     sealed interface Admission {
 
         /** The database holds the catalogue that the broker knows. It may still have lost commits of single partitions. */
         record Admit() implements Admission {}
 
-        /** This process pauses its tiered storage, and says why. It may not be the registered broker, so the others carry on. */
+        /**
+         * This process pauses its tiered storage, and says why. The other brokers carry on, because this process may be
+         * a misconfigured broker or a copy.
+         */
         record PauseAlone(Refusal refusal) implements Admission {}
 
         /**
-         * The cluster's own catalogue has gone back to an earlier id or cluster state. No journal can replay these. All
-         * brokers must pause tiered storage.
+         * The cluster's own catalogue has gone back to an earlier id or cluster state. No journal can replay such a
+         * change, so all brokers must pause tiered storage.
          */
         record PauseCluster(Refusal refusal) implements Admission {}
 
@@ -70,8 +74,9 @@ final class AdmissionRules {
     }
 
     /**
-     * Decides for a process that has started without a checkpoint. It cannot judge the catalogue, so it relies on the other
-     * brokers. For example, a broker with new disks must not use an empty database that the rest of its cluster refuses.
+     * Decides for a process that has started without a checkpoint. Such a <em>newcomer</em> has nothing to compare the
+     * catalogue with, so it relies on the other brokers' objections. For example, a broker with new disks must not use
+     * an empty database that the rest of its cluster refuses.
      *
      * @param seen what the process has seen since its start, or null if it has not been admitted yet
      */
@@ -92,9 +97,17 @@ final class AdmissionRules {
     }
 
     /**
-     * A newcomer that was admitted already may simply have been the first to reach a wrong database. It gives way if the
-     * objectors that have never worked with this catalogue are at least as many as the brokers that have. A single
-     * misconfigured broker therefore cannot pause a new cluster of several.
+     * Decides whether a newcomer that is already working must give way to objections. Returns the objectors that it
+     * must follow, or an empty list if it may carry on.
+     *
+     * <p>The newcomer may simply have been the first to reach a wrong database, but the objectors may also be the ones
+     * that are wrong. So we hold a vote between the <em>members</em>, which have registered in this catalogue, and the
+     * <em>outsiders</em>, which refuse it and have never registered in it. The outsiders win a tie.
+     *
+     * <p>For example, all three brokers of a cluster are given the URL of an empty database. Broker 1 has new disks, so
+     * it is admitted. When broker 2 objects, the vote is one to one, and broker 1 pauses. By contrast, if three brokers
+     * have started a new cluster and a fourth, misconfigured one objects, the vote is three to one, and the cluster
+     * keeps working.
      */
     private static List<BrokerRecord> outsidersThatPrevail(List<BrokerRecord> objectors, Observation now) {
         List<BrokerRecord> outsiders =
@@ -113,6 +126,7 @@ final class AdmissionRules {
         return new Admission.FollowOthers("broker " + broker.brokerId() + " reports: " + refusal.reason());
     }
 
+    /** Returns a broker's objection to this catalogue, if the broker has published one that has not expired. */
     private static Optional<Refusal> dispute(BrokerRecord broker, Observation now) {
         return broker.registration()
                 .refusedBecause()
@@ -123,6 +137,7 @@ final class AdmissionRules {
                         refusal.catalogueId().equals(now.coordination().catalogueId()));
     }
 
+    /** Returns a refusal if the database holds a different catalogue than the checkpoint names, or an older state. */
     private static Optional<Refusal> contradiction(CatalogueCheckpoint seen, Observation now) {
         CoordinationState coordination = now.coordination();
         boolean isSame = coordination.catalogueId().equals(seen.catalogueId());
@@ -137,15 +152,15 @@ final class AdmissionRules {
                     "the database holds the catalogue " + coordination.catalogueId()
                             + ", but this broker has worked with " + seen.catalogueId());
         }
-        // Revisions begin again in an accepted catalogue, and in one that is imported again.
+        // Revisions start over in a catalogue that replaces ours, and in one that is being imported again.
         boolean beginsAgain = !isSame && (isAccepted || now.cluster().state() == ClusterState.IMPORTING);
-        // If a lost cutover got further than this broker has seen, the topic has its cutover marker, and the bridge
-        // stops there.
+        // An older revision is harmless while both name the topic. If the database has lost a cutover that this broker
+        // never saw, the topic has the cutover marker, at which Kafka's manager stops.
         boolean staysOnTopic = isSame
                 && seen.source() == SourceOfTruth.TOPIC
                 && now.cluster().state().sourceOfTruth() == SourceOfTruth.TOPIC;
         if (!beginsAgain && !staysOnTopic && now.cluster().revision() < seen.revision()) {
-            // Such a record may name the wrong source of truth.
+            // An older record may name the wrong source of truth.
             return refusal(
                     Kind.OLDER_CATALOGUE,
                     seen,
@@ -161,14 +176,14 @@ final class AdmissionRules {
         return Optional.of(new Refusal(kind, now.coordination().catalogueId(), seen.ids(), what + NEXT_STEP));
     }
 
-    /** Whether the broker's settings name another address than before. It may be another name of the same server. */
+    /** Whether the broker's settings name a different address than before, which may still lead to the same server. */
     static boolean hasOtherAddress(CatalogueCheckpoint seen, Observation now) {
         return !seen.address().equals(now.address());
     }
 
     /**
-     * Returns the source of truth. {@code restoring} names none, but a catalogue that was the source of truth before
-     * remains so.
+     * Returns the source of truth for the checkpoint. The state {@code restoring} has none, but if the catalogue was
+     * the source of truth before, we keep remembering that.
      */
     static SourceOfTruth sourceOfTruth(@Nullable CatalogueCheckpoint seen, Observation now) {
         SourceOfTruth source = now.cluster().state().sourceOfTruth();
@@ -182,9 +197,10 @@ final class AdmissionRules {
     }
 
     /**
-     * Whether a starting broker's disks are an older copy: that of a staging cluster, or a snapshot. Only the broker
-     * raises its counter, so the stored counter is never above the checkpoint's. If the last process used another
-     * state directory, this directory is not a copy: it was only unused for a while.
+     * Whether a starting broker's disks are an older copy, such as a snapshot or a clone for a staging cluster. A
+     * broker saves its counter in the checkpoint before it publishes the counter, so a higher counter in the database
+     * reveals a copy. The exception is a state directory that was merely unused while the broker ran from a different
+     * one.
      */
     static boolean hasOlderDisks(int brokerId, CatalogueCheckpoint seen, CoordinationState coordination) {
         BrokerRecord stored = coordination.broker(brokerId);

@@ -13,8 +13,9 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Writes this broker's counter and status. Each method compares with what the poll has read, so a write that was lost or
- * overtaken is repeated. Each throws {@link StoreException} if the write fails. Not thread-safe, except for {@link #onCommit}.
+ * Writes this broker's counter and status. We write whenever the stored record differs from what it should be, so a
+ * write that was lost or overtaken is repeated at the next poll. The methods throw {@link StoreException} if a write
+ * fails. Not thread-safe, except for {@link #onCommit}.
  */
 final class BrokerRecordWriter {
 

@@ -11,7 +11,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What a broker has seen of its cluster's catalogue. It is saved across restarts in a {@link CheckpointFile}:
+ * What a broker remembers about its cluster's catalogue, so that it can recognise a wrong or outdated database. It is
+ * saved across restarts in a {@link CheckpointFile}:
  *
  * <pre>
  * catalogue xtzWWN4bTjitpL3kfd9s5g
@@ -57,7 +58,6 @@ record CatalogueCheckpoint(
         replaced = Set.copyOf(replaced);
     }
 
-    /** Reads the content of the file. */
     static CatalogueCheckpoint parse(List<String> lines, int brokerId) throws IOException {
         try {
             return parseLines(lines, brokerId);

@@ -65,7 +65,7 @@ public final class CatalogueGuard {
     private volatile Verdict verdict = new Verdict.Paused("the database has not been reached yet");
 
     /**
-     * Creates a guard that has seen no poll.
+     * Tiered storage is paused until the first successful {@link #check}.
      *
      * @param trust is granted while the broker is admitted
      * @param stateDirectory where the checkpoint is kept
@@ -155,7 +155,10 @@ public final class CatalogueGuard {
         return admit(now);
     }
 
-    /** A command that pauses the cluster waits only for brokers that it finds registered, which this one was not. */
+    /**
+     * Closes a race with a command that pauses the cluster. That command waits only for registered brokers, so it may
+     * have missed this one. After our first registration, we therefore read the cluster's record again.
+     */
     private boolean hasChangedDuringFirstRegistration(Observation now) {
         BrokerRegistration before = now.coordination().broker(broker.brokerId()).registration();
         return before.state() == BrokerRegistration.State.NONE
@@ -239,8 +242,8 @@ public final class CatalogueGuard {
     }
 
     /**
-     * Calls may use the database once the trust is granted, so the checkpoint, the repair locks and the cache are
-     * updated first.
+     * Updates the checkpoint, the repair locks and the cache, and only then grants the trust that lets calls use the
+     * database.
      */
     private Verdict admit(Observation now) {
         checkpoints.saveTrusted(now);
@@ -249,7 +252,7 @@ public final class CatalogueGuard {
             failover.onServerChanged();
             trust.grant(now.serverChanges());
         }
-        // Background work needs the trust.
+        // This comes last, because the background work needs the trust.
         failover.afterPoll();
         if (duplicates.isRegistered()) {
             tryToPublish(notices::onAdmitted);
@@ -258,8 +261,8 @@ public final class CatalogueGuard {
     }
 
     /**
-     * Writes this broker's counter and its list of quarantined partitions. This is a step of its own, so that no answer
-     * waits for it.
+     * Writes this broker's counter and its list of quarantined partitions. This is separate from {@link #check}, so
+     * that Kafka's calls need not wait for it.
      *
      * @param admitted the verdict that {@link #check} has just returned
      * @throws StoreException if the record could not be written; the next poll tries again
@@ -286,7 +289,10 @@ public final class CatalogueGuard {
                         .withRefusal(last.refusal()));
     }
 
-    /** Takes note of a poll that has failed. The other brokers may not have reached the store either. */
+    /**
+     * Records a failed poll. The other brokers may have been cut off too, so we restart the timers after which we would
+     * consider them dead.
+     */
     public void onStoreFailure() {
         duplicates.restartWait();
         silentBrokers.reset();
@@ -314,7 +320,10 @@ public final class CatalogueGuard {
         return duplicates.isRegistered() && trust.isGranted();
     }
 
-    /** Whether a request has found another server, which the next poll examines. Thread-safe. */
+    /**
+     * Whether the server has changed since the broker was admitted, so that the next poll has to examine the new one.
+     * Thread-safe.
+     */
     public boolean awaitsExamination() {
         return verdict instanceof Verdict.Admitted && !trust.isGranted();
     }

@@ -25,9 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This broker's {@link CatalogueCheckpoint}, in memory and in a file. If the file cannot be written, the broker warns and
- * goes on from memory. Only the polling thread calls this class. The file is written on another thread, because a disk that
- * hangs would otherwise stop the polls, and with them the heartbeat that reports the disk.
+ * Keeps this broker's {@link CatalogueCheckpoint} in memory and in a file. If the file cannot be written, the broker
+ * logs a warning and continues with the copy in memory. Only the polling thread calls this class. The file is written
+ * on another thread, because a disk that hangs would otherwise stop the polls, and with them the heartbeat that reports
+ * the disk.
  */
 final class Checkpoints {
 
@@ -116,14 +117,15 @@ final class Checkpoints {
         return directoryId;
     }
 
-    /** Saves what a poll has found in a database that is in order. */
+    /** Saves what a poll has found in a database that the broker has accepted. */
     void saveTrusted(Observation now) {
         CoordinationState coordination = now.coordination();
         Set<String> replaced = new TreeSet<>(coordination.replaces());
         long counter = coordination.broker(brokerId).counter();
         if (seen != null) {
             replaced.addAll(seen.ids());
-            // A failover lowers the stored counter. Following it would make a later copy of these disks look current.
+            // A failover can lower the stored counter. We keep our higher value, because otherwise an old copy of these
+            // disks could look current.
             counter = seen.isAbout(coordination) ? Math.max(counter, seen.counter()) : counter;
             if (!seen.catalogueId().equals(coordination.catalogueId())) {
                 LOG.info(
@@ -151,7 +153,10 @@ final class Checkpoints {
         return Objects.requireNonNull(seen).counter();
     }
 
-    /** Raises the counter, unless the file cannot be written: a file with a lower counter than the store looks like a copy. */
+    /**
+     * Raises the counter, but only if the file can be written. Otherwise the file would fall behind the database, and
+     * the next start would mistake the disks for a copy.
+     */
     void raiseCounter() {
         CatalogueCheckpoint raised = Objects.requireNonNull(seen).withCounter(counter() + 1);
         write(raised);

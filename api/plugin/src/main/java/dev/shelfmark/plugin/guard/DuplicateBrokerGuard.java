@@ -44,8 +44,9 @@ final class DuplicateBrokerGuard {
         UNTIL_ACCEPTED,
 
         /**
-         * A rival answered although Kafka has accepted this process, so the two belong to different clusters. This process stays
-         * out permanently, or a copy for tests would take over as soon as the original restarts.
+         * A rival answered although Kafka has accepted this process, so the two belong to different clusters. This
+         * process is refused until it restarts, because otherwise a test cluster's copy would take over as soon as the
+         * original restarts.
          */
         PERMANENT
     }
@@ -110,7 +111,10 @@ final class DuplicateBrokerGuard {
         };
     }
 
-    /** The new registration has no question, so this also answers one. */
+    /**
+     * Registers this process. The new registration has no question in it, so this also answers any question from a
+     * rival.
+     */
     private void takeRegistration(String directoryId) {
         BrokerRegistration own = BrokerRegistration.running(broker.process(), directoryId);
         registration.write(own.withRefusal(registration.get().refusal()));
@@ -133,11 +137,14 @@ final class DuplicateBrokerGuard {
             return;
         }
         registration.write(found.withQuestion(broker.process()));
-        // Only now: if the write fails, the missing question must not count as an answer.
+        // Record the question only after the write, because if the write fails, the missing question must not count as
+        // an answer.
         probe.onAsked(registration.serverId());
     }
 
-    /** Begins the wait for an answer again, for example because the other process may not have reached the store either. */
+    /**
+     * Restarts the wait for an answer, for example because an outage may have kept the other process from answering.
+     */
     void restartWait() {
         probe.restartWait();
     }

@@ -9,8 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps copies out of production. A copy of a broker has the same cluster id and broker id as the original, and a copy of the
- * database has the same catalogue id. Only the polling thread calls this class.
+ * Detects copies of a broker or of the database, such as those made for a staging cluster. Ids alone cannot do that,
+ * because a copy has the same cluster id, broker id and catalogue id as the original. Only the polling thread calls
+ * this class.
  */
 final class IdentityCheck {
 
@@ -38,14 +39,16 @@ final class IdentityCheck {
     }
 
     /**
-     * Returns why this process must keep tiered storage paused; empty if it may use the database. The disks come first, because the second check registers
-     * the process as the broker.
+     * Returns why this process must keep tiered storage paused; empty if it may use the database. We check the disks
+     * first, because the check for duplicates registers the process as the broker.
      */
     Optional<Refusal> check(@Nullable CatalogueCheckpoint seen, Observation now) {
         return olderDisks(seen, now).or(() -> duplicateBroker(now)).or(() -> aloneAtNewAddress(seen, now));
     }
 
-    /** Checked only until it has passed once: afterwards this process raises the counter itself. */
+    /**
+     * This check is needed only until it has passed once, because from then on this process raises the counter itself.
+     */
     private Optional<Refusal> olderDisks(@Nullable CatalogueCheckpoint seen, Observation now) {
         if (hasCheckedDisks) {
             return Optional.empty();

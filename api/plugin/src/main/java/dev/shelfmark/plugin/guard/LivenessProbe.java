@@ -11,7 +11,7 @@ import java.time.Duration;
  */
 final class LivenessProbe {
 
-    /** One answer proves little, because a question is also gone after a failover that the store does not report. */
+    /** We need two answers, because a question can also vanish in a failover that the store does not detect. */
     private static final int ANSWERS_THAT_PROVE_LIFE = 2;
 
     private final Duration patience;

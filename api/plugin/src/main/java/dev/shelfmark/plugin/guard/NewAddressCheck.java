@@ -12,8 +12,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a cluster from splitting between a database and a copy of it. A broker whose settings name a new address waits until the
- * other brokers have each removed a question that it has written into their registrations there, which shows that they use the same database.
+ * Keeps a cluster from splitting between a database and a copy of it. If a broker's settings name a new address, the
+ * broker writes a question into each other broker's registration there. It then waits until they have all removed their
+ * questions, which proves that they use the same database.
  *
  * <p>For example, somebody restores a dump on a new server, and changes the URL of only one broker. Without this check, that
  * broker would record its uploads in the copy alone. Its journal could replay the last four hours into the original, but not more.

@@ -9,7 +9,7 @@ import java.time.Instant;
  *
  * @param address where this broker's settings say that the catalogue is
  * @param serverChanges the store's count of server changes during the read
- * @param at when, by the store's clock
+ * @param at the time of the poll, by the store's clock
  */
 record Observation(
         ClusterRecord cluster, CoordinationState coordination, String address, long serverChanges, Instant at) {}

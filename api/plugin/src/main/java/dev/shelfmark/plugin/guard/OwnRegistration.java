@@ -5,8 +5,9 @@ import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.CoordinationState;
 
 /**
- * The registration under this broker's id, as the current poll has read or written it. Several steps of one poll change
- * different parts of it, and each must build on the step before. Only the polling thread calls this class.
+ * The current value of the registration under this broker's id. Several steps of a poll change different parts of the
+ * registration, so they share this copy in order not to undo each other's writes. Only the polling thread calls this
+ * class.
  */
 final class OwnRegistration {
 
@@ -20,7 +21,7 @@ final class OwnRegistration {
         this.broker = broker;
     }
 
-    /** Takes in a poll, before any step uses the registration. */
+    /** Loads the registration from a poll. Call this before any step uses it. */
     void observe(CoordinationState coordination) {
         current = coordination.broker(broker.brokerId()).registration();
         serverId = coordination.server().id();

@@ -4,7 +4,18 @@ import dev.shelfmark.store.cluster.ProcessRefusal;
 import dev.shelfmark.store.cluster.Refusal;
 import java.time.Instant;
 
-/** Keeps the notice in this broker's registration that says why a process is refused. Only the polling thread calls it. */
+/**
+ * Tells the operator why this process has paused tiered storage, by writing a {@link ProcessRefusal} into the
+ * registration for its broker id. {@code shelfmark state} and {@code check} show that notice. We cannot use the
+ * heartbeat, because a refused process may be a copy, and would overwrite the real broker's heartbeat.
+ *
+ * <p>Two processes with the same id share the one notice. For example, a staging copy of broker 1 reaches the
+ * production database, and writes that this is the wrong catalogue. Taken at face value, that would call for a
+ * recovery. However, the real broker 1 is working with the catalogue, so it changes the notice's kind to
+ * {@code STRANGER}, and the copy keeps that kind whenever it renews the notice.
+ *
+ * <p>Only the polling thread calls this class.
+ */
 final class RefusalNotices {
 
     private final BrokerIdentity broker;
@@ -16,10 +27,7 @@ final class RefusalNotices {
         this.registration = registration;
     }
 
-    /**
-     * Tells {@code shelfmark state} and {@code check} why this process keeps tiered storage paused. A heartbeat cannot say so, because it would overwrite the
-     * working process's heartbeat.
-     */
+    /** Writes the notice if it is new, has changed, or is due for renewal. */
     void publish(Refusal refusal, Observation now) {
         ProcessRefusal notice = new ProcessRefusal(broker.process(), now.at(), refusal);
         ProcessRefusal last = registration.get().refusal();
@@ -43,8 +51,9 @@ final class RefusalNotices {
     }
 
     /**
-     * Withdraws this process's refusal, now that it uses the catalogue. If another process with its id refuses the
-     * catalogue, marks that refusal as coming from an unregistered process, so that the command does not pause tiered storage in the whole cluster because of that refusal.
+     * Called while this process is the registered, working broker. It withdraws its own notice, if there is one. If
+     * another process's notice blames the catalogue, it marks that notice as a stranger's, so that the command does not
+     * pause the whole cluster because of it.
      */
     void onAdmitted() {
         ProcessRefusal notice = registration.get().refusal();

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds brokers that were killed and have not come back, so that nobody waits for them. A running broker
- * raises its beat every minute. Not thread-safe.
+ * Finds brokers that were killed and have not come back, so that they can be marked as stopped, and commands no longer
+ * wait for them. A running broker raises the beat in its status every minute. Not thread-safe.
  */
 final class SilentBrokers {
 
@@ -24,12 +24,11 @@ final class SilentBrokers {
 
     private record Silence(String process, long beat, Deadline end) {}
 
-    /** Creates a finder that has seen no broker. */
     SilentBrokers(Ticker ticker) {
         this.ticker = ticker;
     }
 
-    /** Takes in a poll, and returns the brokers that are registered as running but have been silent for too long. */
+    /** Examines a poll, and returns the brokers that are registered as running but have been silent for too long. */
     List<BrokerRecord> observe(CoordinationState coordination) {
         List<BrokerRecord> silent = new ArrayList<>();
         for (BrokerRecord broker : coordination.brokers()) {
@@ -46,7 +45,7 @@ final class SilentBrokers {
         return silent;
     }
 
-    /** Begins all waits again, because the other brokers may not have been able to write. */
+    /** Restarts all timers, because an outage may have kept the other brokers from writing. */
     void reset() {
         silences.clear();
     }

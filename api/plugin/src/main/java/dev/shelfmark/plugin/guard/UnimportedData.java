@@ -8,9 +8,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notices that {@code init} was run in the place of {@code migrate}: the catalogue was registered as new, and a broker
- * that has never used it has tiered data already. Such a broker keeps tiered storage paused, so that the catalogue stays empty and can
- * still be imported.
+ * Detects that someone has run {@code init} instead of {@code migrate}. In that case the catalogue is registered as
+ * new, although a broker that has never used it already has tiered data. Such a broker keeps tiered storage paused, so
+ * that the catalogue stays empty and the import is still possible.
  */
 final class UnimportedData {
 
@@ -38,7 +38,7 @@ final class UnimportedData {
                                 + " restoring and recover it: docs/guides/migration.md#metadata-is-missing");
     }
 
-    /** The registration answers for a broker that has lost its checkpoint. */
+    /** If the broker has lost its checkpoint, its registration still shows that it has used the catalogue. */
     private boolean hasUsedCatalogue(@Nullable CatalogueCheckpoint seen, Observation now) {
         return (seen != null && seen.authoritative())
                 || now.coordination().broker(broker.brokerId()).registration().state() != BrokerRegistration.State.NONE;

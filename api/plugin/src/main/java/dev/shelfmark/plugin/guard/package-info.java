@@ -1,6 +1,6 @@
 /**
- * Whether this broker may use the database that it has reached. docs/design/refusals.md numbers the rules, and gives the mistake
- * that each protects against.
+ * Decides whether this broker may use the database that it has reached. docs/design/refusals.md numbers the rules, and
+ * gives the mistake that each protects against.
  *
  * <p>Begin with {@code CatalogueGuard}, which judges each poll. It asks {@code AdmissionRules} whether this is the catalogue in the
  * broker's checkpoint, and {@code IdentityCheck} whether this process is the real broker. For example, if a staging broker is given

@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Latencies of the last one to two minutes, in buckets of an eighth of a power of two. Recording takes a few
- * nanoseconds and no lock, because a lookup in the cache takes only some hundred.
+ * A histogram of the latencies in the last one to two minutes, with eight buckets for each power of two. Recording is
+ * lock-free and takes a few nanoseconds, which matters because a cached lookup takes only a few hundred.
  */
 public final class LatencyHistogram {
 
@@ -27,7 +27,6 @@ public final class LatencyHistogram {
         this.windowStartNanos = new AtomicLong(ticker.nanoTime());
     }
 
-    /** Records a call that took so many nanoseconds. */
     public void record(long nanos) {
         count.increment();
         rotate(ticker.nanoTime());

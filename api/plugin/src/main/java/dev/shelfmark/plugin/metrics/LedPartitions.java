@@ -13,8 +13,9 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sizes and unfinished uploads of the partitions that this broker leads. It only watches Kafka's calls, and never asks
- * the store. A partition's figures go with its leadership, so a sum over all brokers counts each partition once.
+ * Tracks the sizes and the pending uploads of the partitions that this broker leads. It only observes Kafka's calls,
+ * and never asks the store. Only the current leader reports a partition, so a sum over all brokers counts each
+ * partition once.
  */
 public final class LedPartitions implements LedPartitionsMXBean {
 
@@ -32,7 +33,6 @@ public final class LedPartitions implements LedPartitionsMXBean {
         volatile @Nullable Long uploadingSinceNanos;
     }
 
-    /** Creates an instance without partitions. */
     public LedPartitions(Ticker ticker) {
         this.ticker = ticker;
     }
@@ -47,7 +47,10 @@ public final class LedPartitions implements LedPartitionsMXBean {
         partitions.forEach(led::remove);
     }
 
-    /** Records an attempt to upload. The time runs from the first, so repeated failures count like a hang. */
+    /**
+     * Records an attempt to upload. The clock starts with the first attempt, so an upload that keeps failing shows up
+     * just like one that hangs.
+     */
     public void onUploadStarted(TopicIdPartition partition) {
         Led known = led.get(partition);
         if (known != null && known.uploadingSinceNanos == null) {

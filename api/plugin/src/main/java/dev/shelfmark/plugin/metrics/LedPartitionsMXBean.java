@@ -12,8 +12,8 @@ public interface LedPartitionsMXBean {
     Map<String, Long> getRemoteBytes();
 
     /**
-     * Returns for how many seconds the broker has been trying to finish an upload, by {@code topic-partition}. Has the 20
-     * longest times above 20 seconds.
+     * Returns for how many seconds the broker has been trying to finish an upload, by {@code topic-partition}. Only
+     * times above 20 seconds are included, and at most the 20 longest.
      */
     Map<String, Long> getUploadPendingSeconds();
 }

@@ -46,7 +46,6 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
     private @Nullable ObjectName ledBean;
     private boolean closed;
 
-    /** Creates metrics that are not published yet. */
     public RlmmMetrics(Ticker ticker) {
         this.ticker = ticker;
         this.led = new LedPartitions(ticker);
@@ -74,18 +73,11 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
         }
     }
 
-    /** Returns the figures of the partitions that this broker leads. */
     public LedPartitions led() {
         return led;
     }
 
-    /**
-     * A metric.
-     *
-     * @param name its name
-     * @param description what it measures
-     * @param tags its tags, in order
-     */
+    /** The name, description and tags of a metric, in the form that Kafka's APIs need. */
     public record Metric(String name, String description, LinkedHashMap<String, String> tags) {}
 
     private record Published(Metric metric, Gauge<?> gauge) {}
@@ -112,7 +104,6 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
         }
     }
 
-    /** Publishes a value. */
     public void gauge(String name, String description, Supplier<? extends Number> value) {
         publish(name, description, Map.of(), value);
     }
@@ -127,7 +118,7 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
         publishers.forEach(publisher -> register(publisher, each));
     }
 
-    /** Returns the latencies of a call by the broker. */
+    /** Returns the latency histogram for one kind of call from Kafka. */
     public LatencyHistogram call(String name) {
         return calls.computeIfAbsent(name, unused -> histogram("call", Map.of("operation", name)));
     }
@@ -138,7 +129,6 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
         recordFailure(call);
     }
 
-    /** Counts a failed call. */
     public void recordFailure(String call) {
         count("call-failures-total", "calls of the broker that failed", Map.of("operation", call), 1);
     }
@@ -160,7 +150,6 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
         return times;
     }
 
-    /** Counts an event. */
     public void increment(String name, String description) {
         count(name, description, Map.of(), 1);
     }

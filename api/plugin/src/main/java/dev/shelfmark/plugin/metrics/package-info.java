@@ -1,4 +1,4 @@
-/** Metrics. Used by the whole plugin. */
+/** The plugin's metrics, and their publication through JMX. */
 @NullMarked
 package dev.shelfmark.plugin.metrics;
 

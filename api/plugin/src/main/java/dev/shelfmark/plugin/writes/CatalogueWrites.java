@@ -9,7 +9,10 @@ import dev.shelfmark.store.SegmentState;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Takes Kafka's updates through the gate to the queues of the catalogue, and measures them. Thread-safe. */
+/**
+ * The path of a write to the catalogue. It checks each of Kafka's updates with the gate, queues it, and records its
+ * metrics. Thread-safe.
+ */
 public final class CatalogueWrites {
 
     private final CallGate gate;
@@ -20,11 +23,7 @@ public final class CatalogueWrites {
     private final Duration timeout;
     private final Ticker ticker;
 
-    /**
-     * Creates the path of a write.
-     *
-     * @param timeout how long an update may take, from the call to its commit
-     */
+    /** @param timeout how long an update may take, from the call to its commit */
     public CatalogueWrites(
             CallGate gate,
             WriteQueues queues,
@@ -62,7 +61,7 @@ public final class CatalogueWrites {
         if (!request.deletesPartition()) {
             return queue(request, timeout);
         }
-        // These updates may wait for each other, so the gate is asked again when each has its turn.
+        // A deletion's updates may have to wait for each other, so we check the gate again when each one is sent.
         return gate.writeRefusal(ticker.nanoTime())
                 .map(reason -> fail(request, reason))
                 .orElseGet(() -> deletions.submit(request, timeout, this::queue));

@@ -20,16 +20,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the updates of a topic's deletion, and limits how long they block the broker's metadata thread. On that thread
- * Kafka reports all segments of a partition at once, waits for them without a limit, and creates no topic meanwhile.
- * {@link MarkedDeletions} turns the updates that begin the deletion into one write.
+ * Writes the updates of a topic's deletion, and limits how long they block the broker's metadata thread. Kafka sends
+ * the updates for all segments of a partition from that thread, and waits for them without a timeout. Until they are
+ * done, the broker cannot apply other changes, such as the creation of a topic. {@link MarkedDeletions} turns the
+ * updates that begin the deletion into one write.
  *
  * <p>Only as many updates as fit into one commit are under way at a time, and the time limit of each begins when it is
- * sent. So a deletion of any size continues while the store makes progress, and ends soon after it stops. No update is
- * acknowledged before it is durable, because Kafka deletes the objects next.
+ * sent. A deletion of any size therefore continues as long as the store makes progress, and fails soon after the store
+ * stops responding. No update is acknowledged before it is durable, because Kafka deletes the objects next.
  *
- * <p>After a write without an answer, further ones fail at once until the store answers again. Kafka does not repeat a
- * failed deletion; a log message, once per topic, tells the operator. Thread-safe.
+ * <p>Once a write has gone unanswered, further writes fail at once until the store responds again. Kafka does not retry
+ * a failed deletion, so we tell the operator with one log message per topic. Thread-safe.
  */
 public final class DeletionWrites {
 
@@ -43,11 +44,7 @@ public final class DeletionWrites {
     private final WriteWindow window;
     private final MarkedDeletions marked;
 
-    /**
-     * Creates an instance without a deletion.
-     *
-     * @param timer ends the wait for updates that Kafka does not send
-     */
+    /** @param timer ends the wait for expected updates that Kafka never sends */
     public DeletionWrites(
             ClusterWatch watch,
             int maxSegmentsPerCommit,
@@ -74,13 +71,13 @@ public final class DeletionWrites {
         marked.onDeletionEnded();
     }
 
-    /** Gathers no more updates, and passes on those that wait. */
+    /** Stops collecting updates, and writes those that are waiting. */
     public void close() {
         marked.close();
     }
 
     /**
-     * Submits an update of the metadata thread, with less than the usual time.
+     * Submits an update of the metadata thread, with a shorter timeout than usual.
      *
      * @param submit starts a write, given how long it may take
      */
@@ -109,7 +106,7 @@ public final class DeletionWrites {
         });
     }
 
-    /** Fails an update that was not sent, and so says nothing about the store. */
+    /** Fails an update without sending it. This does not count as a failure of the store. */
     CompletableFuture<Void> reject(WriteRequest request, String why) {
         Exception failure = new RemoteStorageException(request + ": " + why);
         if (request.deletesPartition()) {

@@ -44,13 +44,15 @@ final class MarkedDeletions {
             Function<WriteRequest, CompletableFuture<Void>> write,
             CompletableFuture<Void> outcome) {}
 
-    /** The updates that are expected for the listed segments of a partition. */
+    /**
+     * One partition's deletion: the segments that Kafka has listed, and the updates that have arrived for them so far.
+     */
     private record Round(TopicIdPartition partition, List<UUID> listed, Set<UUID> missing, List<Held> held) {
         Round(TopicIdPartition partition, List<UUID> listed) {
             this(partition, listed, new HashSet<>(listed), new ArrayList<>());
         }
 
-        /** Whether an update is one of those that are missing. If so, it no longer is. */
+        /** If the update is one that we are still expecting, ticks it off and returns true. */
         boolean takes(WriteRequest request) {
             return request.event() instanceof MetadataEvent.UpdateSegment update
                     && update.state() == SegmentState.DELETE_SEGMENT_STARTED
@@ -172,7 +174,7 @@ final class MarkedDeletions {
         }
     }
 
-    /** Gathers no more updates, and passes on those that wait. */
+    /** Stops collecting updates, and writes those that are waiting. */
     void close() {
         synchronized (this) {
             isClosed = true;

@@ -15,7 +15,10 @@ import java.util.function.Supplier;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.jspecify.annotations.Nullable;
 
-/** The writes that are not done. Kafka waits for them without a limit, so each ends by its deadline or at the close. */
+/**
+ * Tracks the unfinished writes. Kafka waits for a write without a timeout, so we fail each one at its deadline, or when
+ * the plugin closes.
+ */
 public final class PendingWrites {
 
     private static final long RETRY_MS = 200;
@@ -28,10 +31,8 @@ public final class PendingWrites {
     private volatile boolean accepting = true;
 
     /**
-     * Creates an empty set of writes.
-     *
      * @param deadlines a thread that no write can block
-     * @param timeoutDetail returns the setting of the limit, and what else is known about a write that exceeds it
+     * @param timeoutDetail returns details for a timeout's message, such as the setting that defines the limit
      */
     public PendingWrites(ScheduledExecutorService deadlines, Supplier<String> timeoutDetail, Ticker ticker) {
         this(deadlines, timeoutDetail, ticker, ConcurrentHashMap.newKeySet());
@@ -90,12 +91,11 @@ public final class PendingWrites {
                     "not written within " + limit.toMillis() + " ms " + timeoutDetail.get() + UNKNOWN,
                     write.timerFailure);
         } catch (RuntimeException | Error e) {
-            // Throwing would cancel the timer. Its next turn reports this as the cause.
+            // Throwing would cancel the timer. Instead, its next run tries again, with this exception as the cause.
             write.timerFailure = e;
         }
     }
 
-    /** Returns the number of writes that are not done. */
     public int size() {
         return pending.size();
     }

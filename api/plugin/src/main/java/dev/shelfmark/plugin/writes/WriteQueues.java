@@ -49,9 +49,9 @@ public final class WriteQueues {
     private final ScheduledExecutorService deadlines;
 
     /**
-     * Creates empty queues, whose threads start on demand.
+     * The threads start on demand.
      *
-     * @param mayWrite whether events may be written yet; until then they wait
+     * @param mayWrite whether events may be written now. While it is false, they stay queued
      */
     public WriteQueues(
             CommitLoop commits,
@@ -156,7 +156,7 @@ public final class WriteQueues {
             if (batch.size() == 1) {
                 fail(batch, e);
             } else {
-                // One event exceeds the store's limits. Write each by itself, so that the others succeed.
+                // One event exceeds the store's limits. Write them separately, so that the others succeed.
                 batch.forEach(pending -> write(key, List.of(pending)));
             }
         } catch (StoreException.Unavailable | StoreException.OutcomeUnknown e) {

@@ -11,8 +11,8 @@ import org.apache.kafka.common.TopicIdPartition;
  * An update from Kafka, which can be written to the catalogue, to Kafka's metadata topic, or to both. Idempotent.
  *
  * @param call names the broker's call in metrics
- * @param event what the catalogue takes
- * @param toTopic writes the same to the topic
+ * @param event the update in the catalogue's form
+ * @param toTopic writes the same update to the topic
  */
 public record WriteRequest(
         String call, TopicIdPartition partition, MetadataEvent event, TopicCall<CompletableFuture<Void>> toTopic) {

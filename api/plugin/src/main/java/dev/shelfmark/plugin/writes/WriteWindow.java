@@ -9,7 +9,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts writes in order, and limits how many are in flight. Queued writes have no time limit of their own: each starts when an earlier write ends, or fails together with a write that the store did not answer. Thread-safe.
+ * Starts writes in order, and limits how many are in flight. Queued writes have no timeout of their own, because each
+ * one either starts when an earlier write ends, or fails together with a write that the store did not answer.
+ * Thread-safe.
  */
 public final class WriteWindow {
 
@@ -25,7 +27,7 @@ public final class WriteWindow {
 
     private record Waiting(Supplier<CompletableFuture<Void>> write, CompletableFuture<Void> outcome) {}
 
-    /** Creates a window that keeps at most so many writes in flight. */
+    /** @param size the maximum number of writes in flight */
     public WriteWindow(int size) {
         this.size = size;
     }
@@ -56,7 +58,10 @@ public final class WriteWindow {
         }
     }
 
-    /** Returns the next write to start. If there is none, or no room, the calling thread's turn ends. */
+    /**
+     * Returns the next write to start. If there is none, or the window is full, returns null and lets another thread
+     * take over.
+     */
     private synchronized @Nullable Waiting takeNext() {
         if (waiting.isEmpty() || inFlight >= size) {
             starting = false;

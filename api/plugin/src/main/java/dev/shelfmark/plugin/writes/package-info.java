@@ -1,4 +1,6 @@
-/** Writes to the catalogue: a queue per partition, group commit, and a deadline for every future. */
+/**
+ * The path of a write to the catalogue, with a queue for each partition, group commit, and a deadline for every future.
+ */
 @NullMarked
 package dev.shelfmark.plugin.writes;
 
