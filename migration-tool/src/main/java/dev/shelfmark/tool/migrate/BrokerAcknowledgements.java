@@ -24,16 +24,18 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks and waits until every broker of a cluster acts on a revision of the cluster's record. The controller says
- * which brokers are registered and active; each broker's heartbeat says which revision it acts on. No clocks are
- * compared: the end of a lease is measured on this process's own clock.
+ * Waits until every broker of a cluster has acknowledged a revision of the cluster's record.
+ *
+ * <p>We learn from the controller which brokers are registered and active, and from each broker's heartbeat which
+ * revision it follows. Clocks of different machines are never compared. If we have to wait for a broker's lease to
+ * expire, we measure that time on our own clock.
  */
 final class BrokerAcknowledgements {
 
     /** A broker of a migrating cluster writes several heartbeats in this time. One that writes none has stopped. */
     private static final Duration NO_CHANCE = Duration.ofSeconds(5);
 
-    /** Brokers usually answer within this time, so only a longer wait is worth a line. */
+    /** Brokers usually answer within this time, so we mention only longer waits to the operator. */
     private static final long USUAL_NANOS = Duration.ofSeconds(2).toNanos();
 
     private static final Duration MARGIN = Duration.ofSeconds(2);
@@ -44,7 +46,10 @@ final class BrokerAcknowledgements {
     private final Map<Integer, Pulse> pulses = new HashMap<>();
     private final Map<Long, Long> knownSince = new HashMap<>();
 
-    /** The heartbeats as they were just after the cluster began to drain. Later ones are about this drain. */
+    /**
+     * The heartbeats as they were just after the cluster began to drain. Only newer heartbeats can acknowledge this
+     * drain.
+     */
     private @Nullable Map<Integer, String> seenAtDrain;
 
     private Set<Integer> running = Set.of();
@@ -60,7 +65,7 @@ final class BrokerAcknowledgements {
     }
 
     /**
-     * The last heartbeat seen of a broker.
+     * Identifies the last heartbeat that we have seen from a broker.
      *
      * @param nanos when this process first saw it
      */
@@ -164,7 +169,10 @@ final class BrokerAcknowledgements {
         return objectionAfterAcknowledging(beat, record);
     }
 
-    /** A broker may begin to wait during a rollback's export. A drain would stop the commits that end that wait. */
+    /**
+     * During a rollback's export, a broker may start waiting for something, such as a replay of its journal. We must
+     * not drain then, because that would stop the very commits that it is waiting for.
+     */
     private String objectionAfterAcknowledging(BrokerHeartbeat beat, ClusterRecord record) {
         boolean precedesDrain = record.preparingRollback() && route.to() == ClusterState.BRIDGED;
         return precedesDrain && !beat.waitingFor().isEmpty()
@@ -172,7 +180,7 @@ final class BrokerAcknowledgements {
                 : "";
     }
 
-    /** Whether the status of Kafka's own manager on a broker is not good enough for the step that leaves a state. */
+    /** Whether the status of Kafka's own manager on a broker prevents the next step from the given state. */
     private boolean blocks(TopicManagerStatus status, ClusterState state) {
         return switch (state) {
             case IMPORTING -> status.isFailure();
@@ -203,8 +211,8 @@ final class BrokerAcknowledgements {
     }
 
     /**
-     * Waits until every active broker has acknowledged the record, and until the leases of all others must be over, so
-     * that none of them can act on an earlier revision.
+     * Waits until every active broker has acknowledged the record, and until the leases of all other brokers have
+     * certainly expired, so that none of them can act on an earlier revision.
      *
      * <p>Only heartbeats that are written during this call count. An earlier one may have been left behind by a broker
      * that was restarted without the plugin, or may be about a revision of the same number that a failover has lost.
@@ -225,8 +233,9 @@ final class BrokerAcknowledgements {
         OF_THOSE_THAT_SERVE;
 
         /**
-         * Whether brokers must have written a heartbeat since the last poll. Not after a rollback, when they may drop
-         * the plugin. After a cutover, a broker that has dropped it may use the topic, and must be reported.
+         * Whether each broker must have written a new heartbeat since the last poll. We do not require that after a
+         * rollback, when brokers are free to drop the plugin. After a cutover, however, a broker without the plugin may
+         * be using the topic, and must be reported.
          */
         boolean needsFreshHeartbeat(ClusterRecord record) {
             return this == ACKNOWLEDGED || record.state().sourceOfTruth() == SourceOfTruth.CATALOGUE;
@@ -234,16 +243,16 @@ final class BrokerAcknowledgements {
     }
 
     /**
-     * Waits until every active broker acts on the record; others do not matter any more. Fails at once if the missing brokers
-     * would have to be restarted.
+     * Waits until every active broker follows the record. Brokers that are down no longer matter at this point. Fails
+     * at once if the missing brokers would have to be restarted.
      */
     void awaitServing(ClusterRecord record, Deadline deadline) {
         await(record, deadline, Question.OF_THOSE_THAT_SERVE);
     }
 
     private void await(ClusterRecord record, Deadline deadline, Question question) {
-        // The record was written before this moment. So every poll that returned an earlier revision began before it,
-        // too.
+        // Leases are measured from here. The record has already been written, so any poll that returned an earlier
+        // revision began before this moment.
         long since = knownSince.computeIfAbsent(record.revision(), unused -> System.nanoTime());
         long began = System.nanoTime();
         List<String> told = List.of();
@@ -328,7 +337,7 @@ final class BrokerAcknowledgements {
                 }
             });
             if (question == Question.ACKNOWLEDGED) {
-                // No broker acknowledges a revision that the database has lost.
+                // If the database has lost our revision, we would wait for acknowledgements in vain.
                 run.state.requireUnchangedRecord();
                 missing.addAll(goneWithoutAcknowledgement(beats, registered, record, waitedNanos));
             }
@@ -344,8 +353,9 @@ final class BrokerAcknowledgements {
     }
 
     /**
-     * Returns the brokers that are not alive and have not acknowledged the drain, if they still matter: before a rollback
-     * all, and otherwise those that may write under their lease. One that has stopped after it acknowledged cannot write.
+     * Returns the inactive brokers that we still have to wait for, because they have not acknowledged the drain. A
+     * rollback needs all of them. A cutover waits only until their leases have expired, after which they cannot write.
+     * A broker that stopped after acknowledging the drain cannot write either.
      */
     private List<Missing> goneWithoutAcknowledgement(
             Map<Integer, BrokerHeartbeat> beats,

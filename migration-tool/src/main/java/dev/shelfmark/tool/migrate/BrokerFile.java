@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * A broker's new {@code server.properties}.
+ * The {@code server.properties} with which a broker is going to be restarted.
  *
- * @param settings with their placeholders
+ * @param settings the file's settings, whose placeholders are not resolved yet
  */
 record BrokerFile(Path path, Map<String, String> settings) {
 
@@ -90,7 +90,10 @@ record BrokerFile(Path path, Map<String, String> settings) {
         });
     }
 
-    /** Brokers usually have the same paths, so the file of another broker names this machine's directory too. */
+    /**
+     * Whether a log directory belongs to a different broker than this file does. Brokers usually have identical paths,
+     * so the path alone does not tell.
+     */
     private boolean isOfAnotherBroker(Path meta) {
         Optional<Integer> local = Files.isReadable(meta) ? read(meta).brokerId() : Optional.empty();
         return local.isPresent() && brokerId().isPresent() && !local.equals(brokerId());

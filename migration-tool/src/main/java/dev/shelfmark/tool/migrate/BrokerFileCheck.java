@@ -31,7 +31,7 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.utils.internals.ChildFirstClassLoader;
 
-/** Finds what a broker would meet if it were restarted with a file. Changes nothing. */
+/** Finds the problems that a broker would run into if it were restarted with a given file. Changes nothing. */
 final class BrokerFileCheck {
 
     private static final String CLASS_PATH = "remote.log.metadata.manager.class.path";
@@ -85,7 +85,10 @@ final class BrokerFileCheck {
         }
     }
 
-    /** The plugin cannot refuse these settings, because it never gets them. */
+    /**
+     * Finds settings that lack the prefix. The plugin cannot complain about them, because the broker never passes them
+     * on.
+     */
     private void checkPrefixes() {
         Set<String> known = new TreeSet<>(RlmmConfig.configDef().names());
         run.context.providers().forEach(store -> known.addAll(store.configDef().names()));
@@ -131,7 +134,7 @@ final class BrokerFileCheck {
         }
         ConfigEntry runningClass = running.get(BrokerFile.CLASS_NAME);
         if (runningClass != null && BrokerFile.isPlugin(String.valueOf(runningClass.value()))) {
-            // The broker was restarted already, and the file may correct what it runs with.
+            // The broker already runs the plugin, so the file may differ on purpose, to correct a mistake.
             return;
         }
         ConfigEntry before = running.get(LISTENER);
@@ -272,7 +275,10 @@ final class BrokerFileCheck {
         }
     }
 
-    /** The addresses may differ, as with a pooler. The cluster's record tells, because it has the time of its change. */
+    /**
+     * Checks that the broker and the command reach the same catalogue. Their addresses may differ, for example because
+     * of a pooler, so we compare the cluster's record, which includes the time of its last change.
+     */
     private void requireSameCatalogue(CatalogueStore store, Optional<ClusterRecord> record) {
         if (!store.cluster(run.clusterId).equals(record)) {
             found.add(Obstacle.error(
@@ -310,7 +316,7 @@ final class BrokerFileCheck {
         found.add(Obstacle.warning(Kind.NOT_TRIED, file + ": " + problem, cure));
     }
 
-    /** Something is missing on this machine. That is an error only if this machine is the broker. */
+    /** Reports something that is missing on this machine. That is an error only if the broker runs on this machine. */
     private void missingHere(String problem, String cure) {
         if (file.isOnItsBroker()) {
             wrong(problem, cure);

@@ -21,7 +21,7 @@ final class Cancellation {
         this.context = context;
     }
 
-    /** Limits what follows, calls to Kafka included. */
+    /** Sets a deadline for everything that follows, including calls to Kafka. */
     Deadline endIn(Duration limit) {
         Deadline end = Deadline.in(limit);
         deadline = end;

@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.errors.AuthorizationException;
 
-/** Makes the catalogue complete: imports the metadata topic, compares the two, and writes the cutover marker. */
+/**
+ * The work of a migration: imports the metadata topic into the catalogue, compares the two, and writes the cutover
+ * marker.
+ */
 final class Cutover implements Switchover.Work {
     private static final Duration RENEWAL = Duration.ofSeconds(10);
     private static final String START_AGAIN =
@@ -55,7 +58,10 @@ final class Cutover implements Switchover.Work {
         return true;
     }
 
-    /** Imports and checks everything, while brokers may write. Takes as long as it needs. */
+    /**
+     * Imports and verifies the topic while the brokers keep writing to it. Nothing is paused yet, so there is no time
+     * limit.
+     */
     void prepare() {
         try (BulkLoader loader = run.state.claim()) {
             MetadataTopic imported = run.topic.describe();
@@ -102,13 +108,13 @@ final class Cutover implements Switchover.Work {
         try {
             run.topic.putMarkers();
         } catch (CommandException e) {
-            // After any other failure, some partitions may have the record.
+            // Only a denied write proves that no partition has the marker.
             isMarked = before || !(e.getCause() instanceof AuthorizationException);
             throw e;
         }
         run.progress.line(CutoverMarker.IN_PLACE);
-        // Kafka's manager acknowledges only what it has read back. So this finds all that anybody has acknowledged,
-        // even a broker that the controller did not list.
+        // Kafka's manager acknowledges a write only after reading it back, and it cannot read past the marker. So this
+        // import finds every acknowledged write, even from a broker that the controller did not list.
         MetadataTopic imported;
         try (BulkLoader loader = run.state.claim()) {
             imported = catchUp(loader);
@@ -117,8 +123,9 @@ final class Cutover implements Switchover.Work {
     }
 
     /**
-     * Makes sure that the cluster cannot become ready without this import. A failover loses the last changes, so one
-     * that loses a part of the import from here on loses this revision too, on which the last move depends.
+     * Makes sure that a failover cannot leave the cluster ready with an incomplete import. We write a new revision, and
+     * then check that the import is still there. If a later failover loses part of the import, it also loses this
+     * revision, and the final move to {@code ready} fails.
      */
     private void requireDurable(MetadataTopic imported) {
         run.state.move(ClusterState.DRAINING_TO_READY, "shelfmark migrate: the topic is marked and imported");
@@ -143,7 +150,7 @@ final class Cutover implements Switchover.Work {
         }
     }
 
-    /** Imports up to the topic's present end offsets, and returns the topic with those. */
+    /** Imports up to the topic's current end offsets, and returns the topic's description with these offsets. */
     private MetadataTopic catchUp(BulkLoader loader) {
         MetadataTopic topic = run.topic.describe();
         prepareImport(loader, topic).run();
@@ -155,7 +162,10 @@ final class Cutover implements Switchover.Work {
         return new TopicImport(run, loader, topic, decoder, skipped, TopicImport.Limits.DEFAULT);
     }
 
-    /** Fails unless what the catalogue has comes from this topic, and the topic still reaches that far. */
+    /**
+     * Fails unless the catalogue's contents were imported from this very topic, and the topic still extends as far as
+     * that import has read.
+     */
     private void requireSameHistory(BulkLoader loader, MetadataTopic topic) {
         Map<Integer, Checkpoint> checkpoints = loader.checkpoints();
         Map<Integer, Long> ends = topic.ends();
@@ -187,7 +197,9 @@ final class Cutover implements Switchover.Work {
         }
     }
 
-    /** Compares under the claim, so that the catalogue stays at the offsets that were imported. */
+    /**
+     * Compares the two sides while holding the claim, so that no other import changes the catalogue in the meantime.
+     */
     private void verify(BulkLoader loader, MetadataTopic imported) {
         run.progress.line("comparing the catalogue with Kafka's own cache");
         long began = System.nanoTime();

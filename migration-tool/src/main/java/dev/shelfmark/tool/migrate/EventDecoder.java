@@ -23,9 +23,7 @@ final class EventDecoder {
     private final BiConsumer<MetadataRecord, RemoteLogMetadata> observer;
 
     /**
-     * Creates a decoder for the records of the metadata topic.
-     *
-     * @param skip asked about each record that cannot be read, which is an error unless this returns true
+     * @param skip decides whether to skip a record that cannot be read. If it returns false, the record causes an error
      */
     EventDecoder(Predicate<MetadataRecord> skip) {
         this(skip, (record, event) -> {});
@@ -41,7 +39,7 @@ final class EventDecoder {
     record Decoded(RemoteLogMetadata metadata, MetadataEvent change) {}
 
     /**
-     * Decodes a record; empty if it reports no change.
+     * Decodes a record, or returns empty if the record describes no change.
      *
      * @param ignored receives the reason if the record can be read, but names no partition
      * @throws CommandException if the record cannot be read; the message names it

@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.migrate;
 
-/** What a run wants to do, which decides what stands in its way. */
+/** The purpose of a run, which determines the obstacles that matter. */
 enum Goal {
     /** Read the metadata topic, and write nothing to Kafka. */
     IMPORT,

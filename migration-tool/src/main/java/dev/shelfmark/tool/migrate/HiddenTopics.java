@@ -35,7 +35,7 @@ final class HiddenTopics {
             return Optional.empty();
         }
         HiddenTopics hidden = new HiddenTopics(run);
-        // Unreadable records are for the import to report.
+        // Skip unreadable records, because the import will report them.
         EventDecoder decoder = new EventDecoder(unreadable -> true, hidden::observe);
         MetadataTopic topic = run.topic.describe();
         run.progress.startBar(topic.records());
@@ -64,7 +64,10 @@ final class HiddenTopics {
         withEvents.putIfAbsent(partition.topicId(), partition.topic());
     }
 
-    /** Returns a warning if an observed topic is hidden. It is no error, because a deleted topic looks the same. */
+    /**
+     * Returns a warning if an observed topic is hidden. This cannot be an error, because a deleted topic looks the
+     * same.
+     */
     Optional<Obstacle> find() {
         Set<String> names = new TreeSet<>();
         run.kafka.topicStatuses(withEvents).forEach((id, status) -> {

@@ -21,26 +21,27 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Reads what an import's events start from: the store's contents, as they will be after the step that is being written.
+ * Provides the state to which an import applies its next events. This is what the store will contain once the step that
+ * is currently being written has finished.
  *
- * <p>It does not ask the store for segments that it cannot have. That is known for a partition that was empty when this
- * object first saw it: it has only what was loaded since. A bitmap of fixed size remembers those segments; a false match
- * only costs a read. If someone else changes such a partition, the store refuses the next load of it.
+ * <p>Most events add a new segment, so we try not to look these up. If a partition was empty when we first saw it, it
+ * can contain only what we have loaded since, and we remember those ids in a Bloom filter with a single hash function.
+ * A false positive only costs a read. If someone else changes such a partition, the store rejects our next load.
  *
  * <p>Not thread-safe. Discard it after a failed load.
  */
 final class ImportedSegments {
 
-    /** Two megabytes. With a million segments, one in 17 new ones is a false match. */
+    /** Two megabytes. With a million segments, one in 17 new ones is a false positive. */
     private static final int HASH_BITS = 24;
 
-    /** Spreads ids that are not random over the bitmap: 2^64 divided by the golden ratio. */
+    /** 2^64 divided by the golden ratio (Fibonacci hashing), which spreads even non-random ids over the bitmap. */
     private static final long HASH_MULTIPLIER = 0x9E3779B97F4A7C15L;
 
     private final CatalogueStore store;
     private final BitSet loadedIds = new BitSet();
 
-    /** The current summary of each partition all of whose segments are in {@link #loadedIds}. */
+    /** The current summaries of the partitions that {@link #loadedIds} covers completely. */
     private final Map<PartitionKey, PartitionSummary> summaries = new HashMap<>();
 
     /** The loads of the last step, each of which the store may or may not have yet. */
@@ -50,7 +51,10 @@ final class ImportedSegments {
         this.store = store;
     }
 
-    /** Finds the empty ones among these partitions, if the store can check many at once. They then need no read. */
+    /**
+     * Finds out with a few requests which of these partitions are empty, so that they need no read of their own. Does
+     * nothing if the store cannot check many partitions at once.
+     */
     void findEmpty(String clusterId, Collection<PartitionKey> partitions) {
         if (!(store instanceof BatchVersionReader reader)) {
             return;
@@ -67,9 +71,9 @@ final class ImportedSegments {
     }
 
     /**
-     * Passes on those of the segments that the partition has, and returns its summary.
+     * Looks up segments by id, passes those that exist to the consumer, and returns the partition's summary.
      *
-     * @throws CommandException if the store shows that someone else changes the partition
+     * @throws CommandException if the store shows that someone else is changing the partition
      */
     PartitionSummary read(PartitionKey key, Collection<UUID> ids, Consumer<SegmentRecord> segments) {
         PartitionSummary known = summaries.get(key);
@@ -101,8 +105,8 @@ final class ImportedSegments {
     }
 
     /**
-     * Records a step that may not be written yet. It has each partition once. All earlier steps must be in the store
-     * before the next call of {@link #findEmpty} or {@link #read}.
+     * Records a step that may not be written yet. A step contains each partition at most once. All earlier steps must
+     * be in the store before the next call of {@link #findEmpty} or {@link #read}.
      */
     void record(List<PartitionLoad> step) {
         lastStep.clear();
@@ -116,7 +120,10 @@ final class ImportedSegments {
         }
     }
 
-    /** Frees the memory for the partitions so far, when no more of their events are expected. They can still be read. */
+    /**
+     * Forgets the partitions seen so far, to free memory once no more events are expected for them. They can still be
+     * read from the store.
+     */
     void forgetPartitions() {
         summaries.clear();
         loadedIds.clear();

@@ -50,7 +50,7 @@ final class KafkaRules {
         return found;
     }
 
-    /** An import writes nothing to Kafka, so what only stops the step after it is a warning. */
+    /** Downgrades an obstacle to a warning if it affects only the cutover, and this run is just an import. */
     private Obstacle afterTheImport(Obstacle obstacle) {
         return goal == Goal.IMPORT ? obstacle.asWarning() : obstacle;
     }
@@ -84,7 +84,7 @@ final class KafkaRules {
                         Kind.OLD_KAFKA, why, "Upgrade Kafka before you install the plugin on any broker"));
     }
 
-    /** Returns the obstacle of a login that is asked to create the metadata topic, and may not. */
+    /** Returns the obstacle for a login that should create the metadata topic, but lacks the permission. */
     static Obstacle noCreateAcl() {
         return lacks(Kind.NO_CREATE_ACL, "Create on " + TOPIC + ", which --create-topic needs");
     }
@@ -157,7 +157,10 @@ final class KafkaRules {
         return found;
     }
 
-    /** Finds a metadata topic that is compacted. Its records have no keys in the format that this build knows. */
+    /**
+     * Returns an obstacle if the metadata topic is compacted. In the format that this build knows, its records have no
+     * keys.
+     */
     static Optional<Obstacle> compaction(TopicInfo settings) {
         if (!settings.cleanupPolicy().contains("compact")) {
             return Optional.empty();
@@ -169,7 +172,9 @@ final class KafkaRules {
                         + " a newer format (remote.log.metadata.version 1 or 2), which needs a newer Shelfmark"));
     }
 
-    /** Finds a metadata topic that does not keep all records. The cutover marker must stay too. */
+    /**
+     * Returns an obstacle if the metadata topic deletes old records, which would eventually include the cutover marker.
+     */
     static Optional<Obstacle> retention(TopicInfo settings) {
         if (settings.retentionMs() < 0 && settings.retentionBytes() < 0) {
             return Optional.empty();
@@ -181,7 +186,7 @@ final class KafkaRules {
                 "Set both to -1 with kafka-configs.sh"));
     }
 
-    /** Finds a metadata topic that would reject what a cutover or a rollback writes. */
+    /** Returns an obstacle if the metadata topic would reject the batches that a cutover or a rollback writes. */
     static Optional<Obstacle> messageSize(TopicInfo settings) {
         long limit = settings.maxMessageBytes();
         if (limit < 0 || limit >= BATCH_BYTES) {
@@ -231,7 +236,9 @@ final class KafkaRules {
                 .toList();
     }
 
-    /** Returns the obstacle that a broker is while nobody knows with which settings it comes back. */
+    /**
+     * Returns the obstacle for a broker that is down, because we cannot know whether it will come back with the plugin.
+     */
     static Obstacle brokerDown(int broker) {
         return Obstacle.error(
                 Kind.BROKER_DOWN,

@@ -25,8 +25,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The operating system's user as which a broker runs. The command often runs as root, who can read every file, so its own
- * success says nothing about the broker's.
+ * The operating system user that runs a broker, for checking whether the broker can read its files. The command often
+ * runs as root, who can read every file, so its own success says nothing about the broker's.
  */
 record KafkaUser(UserPrincipal user, GroupPrincipal group) {
 
@@ -44,11 +44,12 @@ record KafkaUser(UserPrincipal user, GroupPrincipal group) {
     }
 
     /**
-     * Takes the user from a log directory. Empty if the question does not arise, because the broker runs as root or as
-     * this command's user, or because the file system has no owners.
+     * Finds the user from the owner of the files in a log directory. Returns empty if there is nothing to check,
+     * because the broker runs as root or as this command's user, or because the file system has no owners.
      */
     static Optional<KafkaUser> of(Path logDirectory) {
-        // A running broker rewrites its checkpoint, whereas root may have formatted the directory.
+        // Prefer the checkpoint, which the broker itself writes. The other file may date from when root formatted the
+        // directory.
         return Stream.of("recovery-point-offset-checkpoint", "meta.properties")
                 .map(logDirectory::resolve)
                 .filter(file ->

@@ -24,7 +24,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code shelfmark migrate}: takes a cluster from Kafka's metadata topic to the catalogue, from wherever it is. */
+/**
+ * {@code shelfmark migrate}: moves a cluster from Kafka's metadata topic to the catalogue, or continues a migration
+ * that has already begun.
+ */
 @Command(
         name = "migrate",
         description = {
@@ -118,12 +121,15 @@ public final class MigrateCommand extends ToolCommand {
             }
             run.administration.pendingGrants().forEach(grant -> progress().line("pending: " + grant));
         }
-        // With --create-roles the broker's role may not exist yet. The run itself tries it.
+        // With --create-roles, the broker's role may not exist yet, so only the real run can test its login.
         brokerFiles.forEach(file -> found.addAll(BrokerFileCheck.check(run, file, storeAnswers && !roles.given())));
         return found;
     }
 
-    /** Follows {@link #begin}, because the broker's privileges can be tried only on a catalogue that exists. */
+    /**
+     * Checks the brokers' files. This has to follow {@link #begin}, because privileges can only be tested on an
+     * existing catalogue.
+     */
     private void requireUsable(Migration run, List<BrokerFile> files) {
         List<BrokerFile> unusable = new ArrayList<>();
         for (BrokerFile file : files) {
@@ -165,7 +171,7 @@ public final class MigrateCommand extends ToolCommand {
         Switchover switchover = new Switchover(run, Switchover.Route.TO_THE_CATALOGUE);
         switch (state) {
             case IMPORTING -> {
-                // Restarting the brokers takes long, so what was checked before it is checked again.
+                // Restarting the brokers takes a long time, so if we had to wait, we import and verify again.
                 do {
                     work.prepare();
                 } while (switchover.awaitBrokers());
@@ -183,7 +189,8 @@ public final class MigrateCommand extends ToolCommand {
             }
             case READY -> {
                 run.state.restoreLongLease("shelfmark migrate: a rollback was abandoned");
-                // The brokers first: if they use the topic, the record is outdated, and a marker would stop them.
+                // Check the brokers first. If they are using the topic, our record is outdated, and a marker would stop
+                // them.
                 switchover.confirmAgain();
                 checkMarker(run);
                 return;
@@ -194,7 +201,7 @@ public final class MigrateCommand extends ToolCommand {
         progress().line("done     the migration is complete, and the brokers do not need another restart");
     }
 
-    /** Looks for obstacles, and makes the cluster importing if its migration has not begun. */
+    /** Looks for obstacles, and sets the cluster to {@code importing} if its migration has not begun yet. */
     private void begin(Migration run, boolean hasSchema) {
         Optional<ClusterState> stored = hasSchema ? run.state.stored() : Optional.empty();
         if (stored.isPresent()) {
@@ -207,7 +214,7 @@ public final class MigrateCommand extends ToolCommand {
         }
         Preflight.require(run, goal());
         roles.createIfAsked(run.administration, progress()::line);
-        // Also if the schema exists: a run that was killed may have left it without its grants.
+        // Run this even if the schema exists, because a killed run may have left it without its grants.
         run.administration.migrate().forEach(step -> progress().line("done: " + step));
         if (run.administration.cluster(run.clusterId).isEmpty()) {
             run.state.register();
@@ -227,7 +234,7 @@ public final class MigrateCommand extends ToolCommand {
         }
     }
 
-    /** They do after a rollback, unless the operator has removed the plugin since. */
+    /** Whether the brokers already run the plugin, as they do after a rollback unless the operator has removed it. */
     private boolean brokersRunThePlugin(Migration run) {
         Instant since =
                 Heartbeats.storeTime(run.administration, context().now()).minus(Heartbeats.SILENT);

@@ -16,9 +16,12 @@ import java.util.TreeSet;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.RetriableException;
 
-/** What the steps of one run of {@code migrate} or {@code rollback} work with: the cluster, the store and the operator. */
+/**
+ * The context that all steps of one run of {@code migrate} or {@code rollback} share, such as the Kafka cluster, the
+ * store and the options.
+ */
 final class Migration {
-    /** The way out wherever metadata is missing but the objects are not. */
+    /** The advice for any situation in which metadata is missing, but the objects still exist. */
     static final String RECOVERY = "run 'shelfmark repair --bucket' to restore every segment whose objects still exist"
             + " (docs/guides/migration.md#metadata-is-missing)";
 
@@ -59,7 +62,10 @@ final class Migration {
         this.topic = new TopicAccess(kafka, state, cancellation);
     }
 
-    /** Returns every broker that this run has seen. Kafka 3.9 does not list brokers that are down, so none is forgotten. */
+    /**
+     * Returns every broker that this run has seen. We have to remember them, because Kafka 3.9 does not list brokers
+     * that are down.
+     */
     Set<Integer> knownBrokers() {
         return new TreeSet<>(knownBrokers);
     }
@@ -75,7 +81,7 @@ final class Migration {
         return layout;
     }
 
-    /** Whether {@code init} was run in the place of {@code migrate}, and no broker has used the catalogue yet. */
+    /** Whether {@code init} was run instead of {@code migrate}, and no broker has used the catalogue yet. */
     boolean registeredByMistake() {
         return state.record().registeredAsNew()
                 && kafka.metadataTopic().filter(topic -> topic.records() > 0).isPresent()
@@ -86,7 +92,7 @@ final class Migration {
         return KafkaMapping.key(clusterId, partition);
     }
 
-    /** Whether a failure of the store or of Kafka may pass by itself. */
+    /** Whether a failure of the store or of Kafka may be temporary. */
     static boolean isRetriable(RuntimeException failure) {
         return failure instanceof StoreException.Unavailable
                 || failure instanceof StoreException.OutcomeUnknown

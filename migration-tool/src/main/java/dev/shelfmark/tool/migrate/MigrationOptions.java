@@ -105,7 +105,7 @@ final class MigrationOptions {
         }
     }
 
-    /** How long the cluster may drain. */
+    /** How long uploads may be paused before the command gives up. */
     Duration deadline() {
         return deadline;
     }

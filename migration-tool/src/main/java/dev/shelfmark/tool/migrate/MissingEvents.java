@@ -26,16 +26,16 @@ import org.apache.kafka.server.log.remote.storage.RemotePartitionDeleteState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which events the topic lacks, so that Kafka's cache of a partition agrees with the catalogue. There are none
- * if it already does, so a repeated export adds nothing.
+ * Works out which events a rollback must add to the topic, so that Kafka's cache of a partition agrees with the
+ * catalogue. If the two already agree, there are no such events, so an export can safely be repeated.
  *
  * <ul>
- *   <li>Segments that the catalogue has deleted are deleted.
- *   <li>Segments that the cache lacks are added and brought to their state. Segments whose state in the topic is outdated are updated. All
- *       this happens in the order in which they were finished, because of two overlapping segments Kafka's cache keeps
- *       the later one.
- *   <li>A highest offset may be missing because its segment was added and deleted in the catalogue only. A marker
- *       raises it: a segment of one offset, without objects, that is added, finished and deleted at once.
+ *   <li>A segment that the catalogue no longer has is deleted from the cache.
+ *   <li>A segment that the cache lacks is added, and one with an outdated state is updated. We go through the segments
+ *       in the order in which they were finished, because Kafka's cache keeps the later of two overlapping segments.
+ *   <li>The cache may lack a highest offset, if the segment was added and deleted while the catalogue was in use. We
+ *       raise such an offset with a dummy segment of one offset and no objects, which is added, finished and deleted at
+ *       once.
  * </ul>
  */
 final class MissingEvents {
@@ -49,8 +49,6 @@ final class MissingEvents {
     private final List<RemoteLogMetadata> events = new ArrayList<>();
 
     /**
-     * Prepares the comparison of one partition.
-     *
      * @param partition the partition, with the topic's name in Kafka
      * @param kafka Kafka's cache of the topic's current content. The missing events are applied to it
      */
@@ -62,7 +60,7 @@ final class MissingEvents {
     /**
      * Returns the missing events, in order. Call it once.
      *
-     * @param records the live segments that the catalogue has of the partition
+     * @param records the live segments of the partition in the catalogue
      * @throws CommandException if the topic has something that the catalogue lacks
      */
     List<RemoteLogMetadata> find(PartitionSummary summary, Collection<SegmentRecord> records) {
@@ -91,7 +89,7 @@ final class MissingEvents {
         return events;
     }
 
-    /** Takes a segment from its state in the topic to that in the catalogue. */
+    /** Adds the events that bring a segment from its state in the topic to its state in the catalogue. */
     private void addEventsFor(
             PartitionSummary summary, SegmentRecord ours, @Nullable RemoteLogSegmentMetadata inTopic) {
         RemoteLogSegmentMetadata wanted = KafkaMapping.segment(partition, ours);
@@ -118,7 +116,10 @@ final class MissingEvents {
         add(ours.state() == SegmentState.COPY_SEGMENT_STARTED ? wanted : update(wanted, wanted.state()));
     }
 
-    /** A deletion mark withdraws the highest offsets while its segments are live. The topic must not raise them again. */
+    /**
+     * Whether the highest offsets include a segment. A deletion mark withdraws them while the segments are still live,
+     * and our events must not raise them again.
+     */
     private static boolean isCountedBy(PartitionSummary summary, SegmentRecord segment) {
         return segment.epochRanges().stream()
                 .allMatch(range -> summary.highestOffsets().getOrDefault(range.epoch(), -1L) >= range.end());

@@ -8,16 +8,19 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.TopicIdPartition;
 
-/** Finds offsets that brokers have deleted from their disks as tiered, and for which the import has found no segment. */
+/**
+ * Finds offsets that brokers have deleted from their disks because they were tiered, but for which the catalogue has no
+ * segment.
+ */
 final class MissingOffsets {
 
     private MissingOffsets() {}
 
     /**
-     * Fails if brokers have offsets in the remote storage only for which the catalogue has no segment, beyond what the
-     * operator accepts.
+     * Fails if more offsets are missing than the operator has accepted.
      *
-     * @param catchUp brings in what brokers have tiered meanwhile; only what is missing before and after it counts
+     * @param catchUp imports what brokers have tiered in the meantime. Offsets count as missing only if they are
+     *     missing both before and after that
      */
     static void requireNone(Migration run, Runnable catchUp) {
         Optional<Obstacle> missing = find(run, catchUp);
@@ -27,7 +30,7 @@ final class MissingOffsets {
         missing.ifPresent(accepted -> run.progress.line("warning  " + accepted.text()));
     }
 
-    /** Returns what {@link #requireNone} refuses, or as a warning what the operator has accepted. */
+    /** Returns an error if too many offsets are missing, or a warning if the operator has accepted them. */
     static Optional<Obstacle> find(Migration run, Runnable catchUp) {
         Map<TopicIdPartition, Long> lastMissing = new HashMap<>();
         Coverage.gaps(run.kafka, run.store).forEach(gap -> lastMissing.merge(gap.partition(), gap.end(), Math::max));

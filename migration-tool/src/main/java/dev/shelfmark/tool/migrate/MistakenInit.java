@@ -12,14 +12,19 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Makes a cluster importing that {@code init} has registered as new by mistake. A broker that has begun to use the catalogue holds the long lease, and could commit to the catalogue after the topic has become the source of truth. So the cluster
- * is paused first.
+ * Undoes an {@code init} that should have been a {@code migrate}, by setting the cluster to {@code importing}.
+ *
+ * <p>We have to pause the cluster first. A broker that has started with the catalogue holds the long lease, and could
+ * otherwise still commit to the catalogue after the topic has become the source of truth.
  */
 final class MistakenInit {
 
     private MistakenInit() {}
 
-    /** Pauses tiered storage, waits for the brokers, and sets the cluster to importing if the catalogue is still empty. Repeatable. */
+    /**
+     * Pauses tiered storage, waits for the brokers, and sets the cluster to importing if the catalogue is still empty.
+     * It is safe to repeat this after an interruption.
+     */
     static void undo(Migration run) {
         run.state.move(
                 ClusterState.RESTORING, CatalogueCondition.REGISTERED_AS_NEW, "shelfmark migrate: undoing 'init'");
@@ -42,8 +47,9 @@ final class MistakenInit {
     }
 
     /**
-     * Returns the brokers that have ever registered, and have not acknowledged the pause. One that counts as stopped may only
-     * be frozen. One that registers later reads the cluster's record again before it uses the catalogue.
+     * Returns the brokers that have ever registered, and have not acknowledged the pause yet. This includes brokers
+     * marked as stopped, because they may only be frozen. A broker that registers later is no danger, because it reads
+     * the cluster's record again before it uses the catalogue.
      */
     private static List<Integer> brokersNotYetPaused(Migration run) {
         Set<Integer> paused = run.administration.heartbeats(run.clusterId).stream()

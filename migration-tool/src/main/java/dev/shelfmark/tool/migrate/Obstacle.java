@@ -3,18 +3,18 @@ package dev.shelfmark.tool.migrate;
 import dev.shelfmark.tool.support.failure.CommandException;
 
 /**
- * Something that stands in the way of a migration or a rollback, or that the operator should know before.
+ * A problem that prevents a migration or a rollback, or that the operator should know about beforehand.
  *
  * @param problem the facts, without a full stop
- * @param cure what the operator does, as sentences without the last full stop
+ * @param cure what the operator should do, as sentences without the final full stop
  */
 public record Obstacle(Kind kind, Severity severity, String problem, String cure) {
 
     /** Whether the command can continue. */
     public enum Severity {
-        /** It cannot. */
+        /** The command must stop. */
         ERROR,
-        /** It can. */
+        /** The command continues, but tells the operator. */
         WARNING
     }
 
@@ -71,12 +71,18 @@ public record Obstacle(Kind kind, Severity severity, String problem, String cure
         return warning(kind, problem, cure);
     }
 
-    /** Whether it is normal during a rolling restart. The commands then wait for it, and say so themselves. */
+    /**
+     * Whether this obstacle is normal during a rolling restart, so that the commands wait for it to clear instead of
+     * failing.
+     */
     boolean isAwaited() {
         return kind == Kind.BROKER_DOWN || kind == Kind.NOT_IN_BRIDGE_MODE;
     }
 
-    /** Returns the failure of a command that this obstacle stops, with the exit code of the side that refuses. */
+    /**
+     * Returns the exception with which this obstacle stops a command. Its exit code says whether Kafka or the store is
+     * at fault.
+     */
     CommandException toFailure(String message) {
         return switch (kind) {
             case NO_READ_ACL, NO_WRITE_ACL, NO_DELETE_ACL, NO_CREATE_ACL -> CommandException.kafka(message, null);

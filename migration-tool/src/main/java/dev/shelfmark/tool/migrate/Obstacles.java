@@ -35,9 +35,8 @@ public final class Obstacles {
     }
 
     /**
-     * Fails if any obstacle blocks: with one line, or after a list of all that do.
-     *
-     * @param progress gets the list
+     * Fails if any obstacle is an error. A single error becomes the exception's message, while several are first listed
+     * on {@code progress}.
      */
     static void requireNone(List<Obstacle> obstacles, ProgressDisplay progress) {
         List<Obstacle> errors = obstacles.stream().filter(Obstacle::blocks).toList();
@@ -53,7 +52,7 @@ public final class Obstacles {
                 "cannot continue because of the " + errors.size() + " obstacles above. Nothing was changed");
     }
 
-    /** Names the first few of some things, as in "a, b, c and 4 more". */
+    /** Lists the first few elements, as in "a, b, c and 4 more". */
     static String some(Collection<?> things) {
         String first = things.stream().limit(3).map(String::valueOf).collect(Collectors.joining(", "));
         return things.size() > 3 ? first + " and " + (things.size() - 3) + " more" : first;

@@ -24,8 +24,8 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares all answers about one partition in which Kafka's cache and the catalogue could differ. The differences that
- * docs/reference/differences.md explains do not count.
+ * Compares the answers that Kafka's cache and the catalogue give for one partition. It tries every query on which they
+ * could disagree, and ignores the deliberate differences that docs/reference/differences.md describes.
  */
 final class PartitionComparison {
 
@@ -120,7 +120,7 @@ final class PartitionComparison {
         }
     }
 
-    /** Of several finished segments that hold the offset, each side may return another. */
+    /** If several finished segments hold the offset, the two sides may return different ones, which is fine. */
     private void compareLookup(int epoch, long offset) {
         questions++;
         RemoteLogSegmentMetadata theirs = kafka.lookup(epoch, offset).orElse(null);

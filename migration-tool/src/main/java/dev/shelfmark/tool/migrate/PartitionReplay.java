@@ -31,9 +31,9 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies events to one partition by the catalogue's rules. Like Kafka's cache, it drops a segment as soon as its
- * deletion has finished, and keeps the highest offsets. So the result does not depend on how the events are divided
- * into loads.
+ * Turns one partition's events from the metadata topic into a load, using the catalogue's rules. Like Kafka's cache, it
+ * drops a segment as soon as its deletion has finished, and keeps the highest offsets. So the result does not depend on
+ * how the events are divided into loads.
  */
 final class PartitionReplay {
 
@@ -57,7 +57,7 @@ final class PartitionReplay {
     /** The segments that the store has, and whose deletion the events have finished. */
     private final Set<UUID> deleted = new HashSet<>();
 
-    /** Takes as many of the pending events as fit into one load, and reads what they start from. */
+    /** Takes as many of the pending events as fit into one load, and reads the state to which they apply. */
     PartitionReplay(ImportedSegments imported, BulkLoader loader, PartitionKey key, Queue<Event> pending) {
         this.key = key;
         Set<UUID> named = take(pending, loader.maxSegmentsPerLoad(), loader.maxBytesPerLoad());
@@ -65,7 +65,10 @@ final class PartitionReplay {
         this.update = new PartitionUpdate(base, stored::get);
     }
 
-    /** Returns the segments that the taken events name. A segment's metadata counts again with each of its events. */
+    /**
+     * Moves events from the queue until the load is full, and returns the ids of their segments. We overestimate the
+     * size, by counting a segment's metadata once for each of its events.
+     */
     private Set<UUID> take(Queue<Event> pending, int mostSegments, long mostBytes) {
         Set<UUID> named = new HashSet<>();
         long bytes = 0;
@@ -135,8 +138,8 @@ final class PartitionReplay {
         List<SegmentRecord> added = new ArrayList<>();
         List<SegmentRecord> replaced = new ArrayList<>();
         Set<UUID> removed = new HashSet<>(deleted);
-        // In the order of the events, which is nearly that of offsets and versions, so that inserts go to the right end
-        // of the indexes.
+        // Keep the order of the events. It is close to the order of offsets and versions, so most inserts append to the
+        // indexes.
         for (SegmentRecord segment : update.segments()) {
             boolean addedAgain = removed.remove(segment.segmentId());
             if (addedAgain || stored.containsKey(segment.segmentId())) {

@@ -18,27 +18,28 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Reads many partitions of the catalogue in sets, with the reads by which a broker loads its partitions. A damaged
- * partition, which a store leaves out of a set, is read alone, so that its failure reaches the caller.
+ * Reads many partitions of the catalogue in sets, using the same requests as a broker, so that the comparison sees what
+ * a broker would. A store leaves a damaged partition out of a set, so we then read that partition separately to get its
+ * error.
  */
 final class PartitionSets {
 
-    /** How many segments a set has at most, by the counts of its summaries. A larger partition is read alone. */
+    /** The maximum number of segments in a set, according to the summaries. A larger partition is read alone. */
     private static final int MAX_SEGMENTS = 10_000;
 
     private final CatalogueStore store;
     private final Runnable beforeEachRequest;
 
-    /** @param beforeEachRequest throws to stop */
+    /** @param beforeEachRequest may throw to stop the reading */
     PartitionSets(CatalogueStore store, Runnable beforeEachRequest) {
         this.store = store;
         this.beforeEachRequest = beforeEachRequest;
     }
 
     /**
-     * Passes on each partition, in the order of the keys, with its summary and live segments as of one version.
+     * Passes a consistent snapshot of each partition to the consumer, in the order of the keys.
      *
-     * @return the partitions that had another version after they were passed on than before they were read
+     * @return the partitions that changed while they were being read or processed
      */
     Set<PartitionKey> readEach(List<PartitionKey> keys, BiConsumer<PartitionKey, PartitionIndex> each) {
         Set<PartitionKey> changed = new HashSet<>();
@@ -87,7 +88,7 @@ final class PartitionSets {
 
     private void readSegments(List<PartitionKey> set, BiConsumer<PartitionKey, PartitionIndex> each) {
         if (set.size() == 1) {
-            // A store may hold a whole set in memory, but passes on the segments of one partition while it reads them.
+            // A store may hold a whole set in memory, whereas it streams the segments of a single partition.
             each.accept(set.get(0), readAlone(set.get(0)));
             return;
         }

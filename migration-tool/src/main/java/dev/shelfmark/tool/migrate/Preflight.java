@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Tests all that can be known before a migration or a rollback, and changes nothing. */
+/** Looks for every obstacle that can be detected before a migration or a rollback begins. Changes nothing. */
 final class Preflight {
 
     private static final String STATE = "Run 'shelfmark state' to see the next step";
@@ -36,7 +36,7 @@ final class Preflight {
     /**
      * Returns every obstacle.
      *
-     * @param wanted {@code CUTOVER} stands for {@code MARKER} too, if the cluster is migrated already
+     * @param wanted the goal. If the cluster has already been migrated, {@code CUTOVER} is treated as {@code MARKER}
      */
     static List<Obstacle> check(Migration run, Goal wanted) {
         ClusterLayout layout = run.readLayout();
@@ -76,7 +76,10 @@ final class Preflight {
                 .map(refusal -> Obstacle.error(Obstacle.Kind.CATALOGUE_REFUSED, refusal, Migration.RECOVERY));
     }
 
-    /** Fails if a rollback lacks an ACL on the topic that it has created. Brokers tell them only for a topic that exists. */
+    /**
+     * Fails if a rollback lacks an ACL on the topic that it has created. We cannot check this earlier, because brokers
+     * report the allowed operations only for an existing topic.
+     */
     static void requireAclsOnNewTopic(Migration run) {
         ClusterLayout layout = run.readLayout();
         List<Obstacle> lacking = layout.metadataTopic()

@@ -34,13 +34,19 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the metadata topic complete. It writes the whole catalogue after a new cutover marker, and at the very end deletes
- * everything up to that cutover marker. So Kafka's own manager never reads a part of an export, nor what an earlier one left.
+ * The work of a rollback: exports the catalogue to the metadata topic.
+ *
+ * <p>We append a new cutover marker, write the whole catalogue after it, and only at the very end delete everything up
+ * to and including that marker. Kafka's own manager cannot read past a marker, so it never sees a partial export, or
+ * the remains of an earlier one.
  */
 final class Rollback implements Switchover.Work {
     private static final int MOST_EXPORTS = 4;
 
-    /** How long a permission to write counts, so that a process that was suspended asks again. */
+    /**
+     * How long we keep writing before we check the cluster's record again, so that a suspended process notices that it
+     * was replaced.
+     */
     private static final Duration PERMISSION = Duration.ofMillis(200);
 
     private final RemoteLogMetadataSerde serde = new RemoteLogMetadataSerde();
@@ -59,7 +65,7 @@ final class Rollback implements Switchover.Work {
         this.afterFence = afterFence;
     }
 
-    /** Writes the catalogue to the topic while brokers change it. Takes as long as it needs. */
+    /** Exports the catalogue while the brokers keep changing it. Nothing is paused yet, so there is no time limit. */
     static Rollback prepare(Migration run) {
         Rollback work = new Rollback(run, run.topic.putMarkers());
         run.progress.line("writing the catalogue to the topic");
@@ -76,7 +82,7 @@ final class Rollback implements Switchover.Work {
         exportAndCompare(verification());
     }
 
-    /** Commands look for the cutover marker at the end of each partition, where the export now is. */
+    /** Appends another marker, because commands look for one at the end of each partition, where the export now is. */
     @Override
     public void postpone() {
         run.topic.putMarkers();
@@ -123,8 +129,9 @@ final class Rollback implements Switchover.Work {
     }
 
     /**
-     * Replays what follows the cutover marker into Kafka's own cache, and writes the events that are missing. Where none are, it
-     * compares the answers of both. In memory are the caches of one metadata partition at a time.
+     * Replays what follows the cutover marker into Kafka's own cache, and writes the events that are missing. If a
+     * partition needs no events, we compare the answers of both sides instead. Only the caches of one metadata
+     * partition are in memory at a time.
      *
      * @return whether nothing was missing, and no partition changed meanwhile
      */
@@ -157,13 +164,16 @@ final class Rollback implements Switchover.Work {
                                 missing(partition, catalogue, exists, caches.remove(partition), verification));
                     });
             uncompared.addAll(changed);
-            // Records that wait could be sent long after the state was last checked.
+            // Flush now, because buffered records could otherwise be sent long after we last checked the state.
             writer.flush();
         }));
         return uncompared.isEmpty();
     }
 
-    /** The topic has no such mark, and no broker writes to the catalogue while a rollback drains. */
+    /**
+     * Writes a deletion mark into the rows. The topic has no equivalent of the mark, and brokers cannot lift it during
+     * a drain.
+     */
     private void liftDeletionMark(ListedPartition partition) {
         try {
             DeletionMarks.lift(run.store, partition.key(), run.cancellation::check);
@@ -211,7 +221,8 @@ final class Rollback implements Switchover.Work {
     private void write(BiConsumer<Integer, byte[]> writer, int target, List<RemoteLogMetadata> events) {
         for (int i = 0; i < events.size(); i++) {
             RemoteLogMetadata event = events.get(i);
-            // Never between a segment's first event and the next: by itself, the first sets a finished segment back.
+            // Never stop between a segment's first event and its next, because the first alone would turn a finished
+            // segment into an unfinished one.
             if (permitted.passed() && (i == 0 || event instanceof RemoteLogSegmentMetadata)) {
                 permitted = Deadline.in(PERMISSION);
                 run.cancellation.check();
@@ -241,7 +252,7 @@ final class Rollback implements Switchover.Work {
                                 + " segment that finished later: " + holes));
     }
 
-    /** The catalogue has what was exported, so a later migration imports only what follows it. */
+    /** Moves the import's checkpoints past the export, so that a later migration reads only newer records. */
     private void skipInNextImport() {
         String topicId = run.topic.describe().id().toString();
         try (BulkLoader loader = run.state.claim()) {

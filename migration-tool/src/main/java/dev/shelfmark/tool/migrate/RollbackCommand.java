@@ -14,7 +14,10 @@ import dev.shelfmark.tool.support.kafka.Brokers;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code shelfmark rollback}: takes a cluster from the catalogue to Kafka's metadata topic, from wherever it is. */
+/**
+ * {@code shelfmark rollback}: moves a cluster from the catalogue back to Kafka's metadata topic. If an earlier rollback
+ * was interrupted, it starts again.
+ */
 @Command(
         name = "rollback",
         description = {
@@ -63,7 +66,7 @@ public final class RollbackCommand extends ToolCommand {
     private void rollBack(Migration run) {
         Preflight.require(run, Goal.ROLLBACK);
         run.topic.createIfAsked(run.options);
-        // The new revision also ends an earlier rollback that still runs.
+        // The new revision also ends any earlier rollback that is still running.
         run.state.move(ClusterState.READY, CatalogueCondition.PREPARING_ROLLBACK, "shelfmark rollback: preparing");
         try {
             prepareAndMove(run);
@@ -76,7 +79,8 @@ public final class RollbackCommand extends ToolCommand {
 
     private void prepareAndMove(Migration run) {
         if (run.topic.describe().records() == 0) {
-            // A broker that is started with Kafka's manager by mistake would find nothing tiered.
+            // Mark the empty topic, or a broker that is started with Kafka's manager by mistake would conclude that
+            // nothing is tiered.
             run.topic.putMarkers();
         }
         if (options.createTopic != null) {
@@ -85,7 +89,7 @@ public final class RollbackCommand extends ToolCommand {
         Switchover switchover = new Switchover(run, Switchover.Route.TO_THE_TOPIC);
         switchover.awaitBrokers();
         Rollback work = Rollback.prepare(run);
-        // What brokers have written during a wait is exported before uploads pause.
+        // If we had to wait, export the latest changes now, to keep the pause short.
         if (switchover.awaitBrokers()) {
             work.catchUp();
         }
@@ -95,11 +99,11 @@ public final class RollbackCommand extends ToolCommand {
         }
     }
 
-    /** The failure that has ended the rollback matters more than one of this step. */
+    /** Only warns if this fails, because the error that ended the rollback is the more important one. */
     private void tryToRestoreLongLease(Migration run) {
         try {
             run.state.restoreLongLease("shelfmark rollback: stopped");
-            // Another run's record, or an earlier one of this run that a failover has brought back.
+            // The record may still say so, if another run wrote it or a failover has brought it back.
             run.administration
                     .cluster(run.clusterId)
                     .filter(ClusterRecord::preparingRollback)

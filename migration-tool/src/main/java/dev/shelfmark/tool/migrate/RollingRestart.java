@@ -20,12 +20,12 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the operator how each broker is while they are restarted with the plugin, and when to restart the next one. It only
- * advises: {@link BrokerAcknowledgements} decides when the cluster may be cut over.
+ * Guides the operator through the rolling restart, by showing each broker's condition and saying when to restart the
+ * next one. This is only advice. {@link BrokerAcknowledgements} decides when the cluster may be cut over.
  */
 final class RollingRestart {
 
-    /** From the best to the worst. */
+    /** A broker's progress through the restart, ordered from best to worst. */
     private enum Condition {
         /** Runs the plugin, and serves tiered data. */
         RESTARTED,
@@ -48,7 +48,10 @@ final class RollingRestart {
         }
     }
 
-    /** A broker's plugin starts before its listener does, and tries that listener only every few seconds. */
+    /**
+     * How many times we tolerate a connection failure. The plugin starts before the broker's listener, and retries only
+     * every few seconds.
+     */
     private static final int LOOKS_WHILE_CONNECTING = 3;
 
     private final Migration run;
@@ -129,9 +132,11 @@ final class RollingRestart {
                 .collect(Collectors.toMap(BrokerHeartbeat::brokerId, beat -> beat));
     }
 
-    /** Returns the status of a running broker that holds up the cutover.
+    /**
+     * Returns the status of a running broker that holds up the cutover.
      *
-     * @param settings those with which the broker runs; null if they are not known */
+     * @param settings the settings of the running broker, or null if they are not known
+     */
     private static Status objectedStatus(int id, String objection, boolean hasHeartbeat, @Nullable Config settings) {
         ConfigEntry manager = settings == null ? null : settings.get(BrokerFile.CLASS_NAME);
         if (manager != null && !BrokerFile.isPlugin(String.valueOf(manager.value()))) {

@@ -28,7 +28,7 @@ final class SkippedEvents {
     /** Why an event was skipped. */
     enum Reason {
         DELETION_OF_UNKNOWN("deletes a segment that was already deleted, or whose first event is not in the topic"),
-        /** The segment's first record had its offsets, so it cannot be imported. */
+        /** Only a segment's first record contains its offsets, so the segment cannot be imported without it. */
         FINISHED_WITHOUT_START("finishes a segment whose first event is not in the topic"),
         ILLEGAL_TRANSITION("is a state transition that Kafka also ignores"),
         TOMBSTONE("has no value"),
@@ -47,7 +47,7 @@ final class SkippedEvents {
     private final Map<Reason, Long> counts = new EnumMap<>(Reason.class);
     private final List<String> unwritten = new ArrayList<>();
 
-    /** Creates a log of skipped events; without a file they are only counted. */
+    /** @param file where to write the events, or null to only count them */
     SkippedEvents(@Nullable Path file) {
         this.file = file;
     }

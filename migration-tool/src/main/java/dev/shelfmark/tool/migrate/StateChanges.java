@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Changes the cluster's state on behalf of one run of {@code migrate} or {@code rollback}.
  *
- * <p>This is optimistic locking: the run remembers the cluster's record as it last saw it, and each write requires that record.
- * So if two operators migrate at once, the first change by one of them stops the other at its next write.
+ * <p>This is optimistic locking: the run remembers the cluster's record as it last saw it, and each write succeeds only
+ * if that record is still there. So if two operators migrate at once, the first change by one of them stops the other
+ * at its next write.
  */
 final class StateChanges {
 
@@ -33,7 +34,10 @@ final class StateChanges {
         this.cancellation = cancellation;
     }
 
-    /** Fails unless this login may change clusters' records. Changes nothing: no record precedes this revision. */
+    /**
+     * Fails unless this login may change clusters' records. We try to write an impossible revision, which tests the
+     * privilege without changing anything.
+     */
     void tryOwnersPrivileges() {
         Optional<ClusterRecord> unused =
                 records.put(clusterId, ClusterState.IMPORTING, CatalogueCondition.ORDINARY, Long.MAX_VALUE, "");
@@ -71,8 +75,8 @@ final class StateChanges {
     }
 
     /**
-     * Fails if the record has changed. Call it before each write to the topic. The revision alone does not tell: after a
-     * failover has lost it, another run can write the same one.
+     * Fails if the record has changed. Call it before each write to the topic. We compare the whole record, because
+     * after a failover another run can write the same revision number.
      */
     void requireUnchangedRecord() {
         ClusterRecord own = record();
@@ -97,7 +101,7 @@ final class StateChanges {
         }
     }
 
-    /** The failure for a state from which this command cannot begin. */
+    /** Returns the error for a state in which this command cannot begin. */
     CommandException wrongState() {
         return CommandException.refused(describe(record()) + ". Run 'shelfmark state' to see the next step");
     }

@@ -15,10 +15,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Moves the brokers from one source of truth to the other. The cluster drains, the new side is completed while writes
- * wait, the cutover marker is written or deleted, and the state changes. A failure before the marker changes returns the cluster to
- * its previous state. After that it stays draining until the command is run again, so brokers never write to one side
- * while the marker stands for the other.
+ * Moves the brokers from one source of truth to the other, in four steps. The cluster drains, the new side is completed
+ * while writes wait, the cutover marker is written or deleted, and finally the state changes.
+ *
+ * <p>If a step fails before the marker has changed, the cluster returns to its previous state. After that point, it
+ * keeps draining until the command is run again, so that brokers never write to one side while the marker indicates the
+ * other.
  */
 final class Switchover {
     private static final Duration FOR_HEARTBEATS = Duration.ofSeconds(5);
@@ -46,12 +48,12 @@ final class Switchover {
                 "roll back");
     }
 
-    /** What completes the new source of truth. */
+    /** The part of a switchover that differs between a migration and a rollback. */
     interface Work {
         /** Adds the latest changes of the old side to the new one while brokers still write, so that few are left. */
         void catchUp();
 
-        /** Leaves both sides as they must be if the last step is not taken now. */
+        /** Called if the operator does not take the last step now, to leave both sides in a safe state. */
         void postpone();
 
         /** Adds the last changes of the old side to the new one, and checks it. */
@@ -60,7 +62,7 @@ final class Switchover {
         /** Writes or deletes the cutover marker. */
         void commit();
 
-        /** Whether the marker is certainly as the previous state needs it. */
+        /** Whether the marker is certainly unchanged, so that the cluster may return to its previous state. */
         boolean reversible();
     }
 
@@ -72,8 +74,8 @@ final class Switchover {
     }
 
     /**
-     * Waits until every broker has acknowledged the cluster's record, and so holds the short lease. No time replaces that.
-     * Returns whether any broker had to be named.
+     * Waits until every broker has acknowledged the cluster's record, and so holds the short lease. Waiting for a lease
+     * to expire is no substitute for that. Returns whether we had to wait for any broker.
      *
      * @throws CommandException before a rollback, as soon as a broker cannot start Kafka's own manager
      */
@@ -97,7 +99,10 @@ final class Switchover {
         return !told.isEmpty();
     }
 
-    /** Returns the lines that say what the command waits for. Gives the brokers a few seconds for a new heartbeat each. Outages are reasons to wait, as brokers restart. */
+    /**
+     * Returns lines that describe what the command is waiting for, after giving each broker a few seconds to write a
+     * new heartbeat. An outage is just another reason to wait, because brokers are being restarted.
+     */
     private List<String> objections() {
         Deadline deadline = Deadline.in(FOR_HEARTBEATS);
         try {
@@ -151,7 +156,7 @@ final class Switchover {
         return true;
     }
 
-    /** Drains the cluster, or takes over from a run that has, and moves it. */
+    /** Performs the switchover. The cluster may already be draining, if an earlier run was interrupted. */
     void move(Work work) {
         run.topic.requireUsable();
         run.state.move(route.draining(), route.command());
@@ -169,7 +174,7 @@ final class Switchover {
             // heartbeat.
             brokers.await(drained, deadline);
             run.cancellation.check();
-            // Giving up from here on would pause uploads even longer.
+            // Start a new deadline, because giving up from here on would pause uploads even longer.
             run.cancellation.endIn(run.options.deadline());
             work.commit();
             run.state.move(route.to(), route.command());

@@ -8,7 +8,10 @@ import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.util.Map;
 import java.util.Optional;
 
-/** Kafka's metadata topic as {@code migrate} and {@code rollback} use it. Each call asks the brokers again. */
+/**
+ * The operations on Kafka's metadata topic that {@code migrate} and {@code rollback} need. Nothing is cached, so each
+ * call asks the brokers.
+ */
 final class TopicAccess {
 
     private final Brokers kafka;
@@ -43,7 +46,7 @@ final class TopicAccess {
         }
     }
 
-    /** Creates the metadata topic of a ready cluster that has none, if the operator has said how. */
+    /** Creates the metadata topic of a ready cluster that has none, if {@code --create-topic} was given. */
     void createIfAsked(MigrationOptions options) {
         Integer partitions = options.createTopic;
         if (partitions == null || kafka.hasMetadataTopic()) {
@@ -63,7 +66,7 @@ final class TopicAccess {
         return describe().ends();
     }
 
-    /** Returns the obstacle that a cutover marker is for an import. */
+    /** Returns the obstacle for an import that finds a cutover marker. */
     Obstacle outdated() {
         return Obstacle.error(
                 Obstacle.Kind.TOPIC_FENCED,

@@ -32,9 +32,10 @@ import org.apache.kafka.common.TopicIdPartition;
  * Imports each metadata partition from its checkpoint to a given end. After a temporary failure it continues from the
  * checkpoints.
  *
- * <p>The calling thread reads a window of records and decides on its loads. A {@link WriteQueue} writes them, a step
- * at a time, so only one thread at a time uses the loader. While one step is written, the next can wait for its turn,
- * and the window after that is read.
+ * <p>Reading and writing overlap. The calling thread reads a batch of records, called a <em>window</em>, and computes
+ * its loads. A {@link WriteQueue} writes the loads in <em>steps</em>, one after the other, so the loader is never used
+ * by two threads at once. While one step is being written, the next can be waiting, and the window after that is
+ * already being read.
  */
 final class TopicImport {
 
@@ -54,18 +55,14 @@ final class TopicImport {
     /**
      * The limits of an import.
      *
-     * @param recordsPerWindow at most about how many records are read before their loads are decided
-     * @param pauses between attempts without progress
+     * @param recordsPerWindow the approximate maximum number of records in a window
+     * @param pauses the pauses between attempts that make no progress
      */
     record Limits(int recordsPerWindow, Backoff pauses) {
         static final Limits DEFAULT = new Limits(50_000, new Backoff(Duration.ofMillis(200), Duration.ofSeconds(20)));
     }
 
-    /**
-     * Prepares an import.
-     *
-     * @param topic the topic's state at the start; {@link #run} reads to its end offsets
-     */
+    /** @param topic the topic's state at the start; {@link #run} reads to its end offsets */
     TopicImport(
             Migration run,
             BulkLoader loader,
@@ -81,7 +78,10 @@ final class TopicImport {
         this.limits = limits;
     }
 
-    /** Returns what is not imported yet. The topic may begin after a checkpoint; that shows as missing offsets. */
+    /**
+     * Returns the part of the topic that has not been imported yet. If records after a checkpoint were deleted, that
+     * later shows up as missing offsets.
+     */
     private MetadataTopic rest() {
         Map<Integer, Long> imported = new HashMap<>();
         loader.checkpoints().forEach((partition, checkpoint) -> imported.put(partition, checkpoint.nextOffset()));
@@ -106,7 +106,7 @@ final class TopicImport {
      * Imports the records as {@link #run()} does, with a reader that stays open.
      *
      * @param progress receives the number of records of each window that is imported
-     * @param dropped receives each segment whose deletion has finished; after a failure, some twice
+     * @param dropped receives each segment whose deletion has finished. After a failure, it may receive a segment twice
      */
     void run(MetadataReader reader, LongConsumer progress, BiConsumer<PartitionKey, SegmentRecord> dropped) {
         loaded = progress;
@@ -135,7 +135,7 @@ final class TopicImport {
      */
     private void attempt(MetadataReader reader) {
         ImportedSegments imported = new ImportedSegments(run.store);
-        // Asked now, because from the first write on the loader belongs to the other thread.
+        // Read the progress now, because the writing thread owns the loader from the first write on.
         Map<Offsets, Map<PartitionKey, Long>> sources = new LinkedHashMap<>();
         for (Offsets offsets : rest().partitions()) {
             if (offsets.start() < offsets.end()) {
@@ -157,8 +157,8 @@ final class TopicImport {
     }
 
     /**
-     * Imports the rest of one metadata partition. No event is applied twice: each partition's load records how far it
-     * has come, so after a kill only the rest of a window is applied.
+     * Imports the rest of one metadata partition. Each load records how far its partition has come, so no event is
+     * applied twice, even if the process is killed in the middle of a window.
      */
     private final class SourceImport {
         private final Offsets offsets;
@@ -168,17 +168,13 @@ final class TopicImport {
         private final long windowSize;
         private long windowBegins;
 
-        /**
-         * Prepares the import of these offsets.
-         *
-         * @param applied how far earlier attempts have brought partitions beyond the checkpoint
-         */
+        /** @param applied how far earlier attempts have brought partitions beyond the checkpoint */
         SourceImport(Offsets offsets, Map<PartitionKey, Long> applied, ImportedSegments imported) {
             this.offsets = offsets;
             this.applied = applied;
             this.imported = imported;
             this.windowBegins = offsets.start();
-            // Windows of equal size, because after a short one the store would wait for the next.
+            // Make the windows equally large, because the store would be idle after a short one.
             long records = offsets.end() - offsets.start();
             long windows = 1 + (records - 1) / limits.recordsPerWindow();
             this.windowSize = 1 + (records - 1) / windows;
@@ -206,7 +202,7 @@ final class TopicImport {
             PartitionKey key = run.key(partition);
             if (record.offset() >= applied.getOrDefault(key, 0L)) {
                 Queue<Event> events = window.computeIfAbsent(key, unused -> new ArrayDeque<>());
-                // A copy of the partition in each event would be a third of the window's memory.
+                // Share the partition object, because a copy in each event would take a third of the window's memory.
                 Event first = events.peek();
                 TopicIdPartition shared =
                         first != null && first.partition().equals(partition) ? first.partition() : partition;
@@ -214,7 +210,7 @@ final class TopicImport {
             }
         }
 
-        /** Decides on the window's loads, and queues their writes. */
+        /** Computes the window's loads, and queues their writes. */
         private void loadWindow(long end) {
             awaitEarlierSteps();
             imported.findEmpty(run.clusterId, window.keySet());
@@ -225,7 +221,7 @@ final class TopicImport {
                     new PartitionReplay(imported, loader, partition.getKey(), pending)
                             .fold(skipped, segment -> deleted.accept(partition.getKey(), segment))
                             .ifPresent(step::add);
-                    // A step has each partition once: further events are decided on the result of these.
+                    // A step may contain a partition only once, so its remaining events go into the next step.
                     if (!pending.isEmpty()) {
                         queueStep(step);
                         awaitEarlierSteps();
@@ -239,15 +235,15 @@ final class TopicImport {
         }
 
         /**
-         * Waits until further loads can be decided. They start from the store's contents and from the last step, so all
-         * steps before that one must be written.
+         * Waits until we can compute further loads. They are based on the store's contents plus the last step, so all
+         * earlier steps must have been written.
          */
         private void awaitEarlierSteps() {
             writes.awaitAllButLast();
             run.cancellation.check();
         }
 
-        /** Queues a step that more of the same window will follow. */
+        /** Queues a step that is not the last of its window. */
         private void queueStep(List<PartitionLoad> step) {
             queue(step, () -> step.isEmpty() ? loader.renew() : loader.load(step), 0);
         }
@@ -258,7 +254,7 @@ final class TopicImport {
             queue(step, () -> loader.loadAndCheckpoint(step, offsets.partition(), checkpoint), end - windowBegins);
         }
 
-        /** Queues the write of a step, after which this many more records are imported. */
+        /** Queues the write of a step. {@code records} is the number of records by which it advances the checkpoint. */
         private void queue(List<PartitionLoad> step, Supplier<LoadResult> write, long records) {
             skipped.flush();
             writes.add(() -> {

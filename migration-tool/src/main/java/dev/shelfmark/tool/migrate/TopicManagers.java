@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 /** Reads what the brokers of a migrating cluster report about Kafka's own metadata manager. */
 final class TopicManagers {
 
-    /** Such a broker writes several heartbeats in this time, and repeats a probe that has failed. */
+    /** In this time, a migrating broker writes several heartbeats, and repeats a failed probe. */
     private static final Duration FOR_NEW_HEARTBEATS = Duration.ofSeconds(5);
 
     /** A probe ends within this time. */
@@ -54,7 +54,7 @@ final class TopicManagers {
                 };
     }
 
-    /** Returns what the operator does about a status. */
+    /** Returns the advice for a status. */
     private String cure(TopicManagerStatus status) {
         String restart = ", and restart the broker";
         return switch (status) {
@@ -72,7 +72,7 @@ final class TopicManagers {
         };
     }
 
-    /** Returns a status that is not good enough as an obstacle. */
+    /** Returns the obstacle for a broker whose status holds up the next step. */
     Obstacle obstacle(BrokerHeartbeat beat) {
         return Obstacle.error(Obstacle.Kind.MANAGER_CANNOT_START, describe(beat), cure(beat.topicManager()));
     }
@@ -144,7 +144,7 @@ final class TopicManagers {
 
     /**
      * Returns the heartbeats that still have such a status after a few seconds. A heartbeat that is not renewed in that
-     * time does not count: its broker has stopped, or has left it behind when it restarted without the plugin.
+     * time is ignored, because its broker has either stopped or restarted without the plugin.
      */
     private List<BrokerHeartbeat> lasting(Predicate<TopicManagerStatus> such) {
         Map<Integer, BrokerHeartbeat> first = new HashMap<>();

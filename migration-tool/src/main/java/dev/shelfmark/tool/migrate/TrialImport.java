@@ -45,7 +45,9 @@ public final class TrialImport implements AutoCloseable {
     /** The topic as far as it is imported; null before the first import. */
     private @Nullable MetadataTopic imported;
 
-    /** Whether records were deleted under the reader, so that events are missing in the middle of the copy. */
+    /**
+     * Whether records were deleted before the reader got to them, so that events are missing in the middle of the copy.
+     */
     private boolean overtaken;
 
     /** Whether the copy lacks tiered segments because the topic has lost its beginning, or that cannot be ruled out. */
@@ -56,7 +58,8 @@ public final class TrialImport implements AutoCloseable {
      *
      * @param scratch an empty store that no broker uses
      * @param deleted receives each segment that the import drops because its deletion has finished
-     * @param observer sees each event, in the order of its metadata partition; after a failed read, some twice
+     * @param observer sees each event, in the order of its metadata partition. After a failed read, it may see an event
+     *     twice
      */
     public TrialImport(
             Brokers kafka,
@@ -91,8 +94,8 @@ public final class TrialImport implements AutoCloseable {
     }
 
     /**
-     * Returns the obstacles to a migration in a cluster's layout. The login of a trial need not be the one that
-     * migrates, so its lack of Write and Delete does not count.
+     * Returns the obstacles to a migration in a cluster's layout. Missing Write and Delete ACLs do not count, because
+     * the real migration may use a different login.
      *
      * @throws CommandException if the metadata topic cannot be read
      */
@@ -125,7 +128,8 @@ public final class TrialImport implements AutoCloseable {
     }
 
     /**
-     * Imports the whole topic, and says so. Call it once, before {@link #catchUp}.
+     * Imports the whole topic, and tells the operator that we are working without a database. Call it once, before
+     * {@link #catchUp}.
      *
      * @param afterEach runs after each metadata partition, while nothing is being written to the store
      */

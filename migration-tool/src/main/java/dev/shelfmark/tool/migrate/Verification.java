@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the catalogue with Kafka's own cache, which it rebuilds from the metadata topic, one metadata partition at a
- * time. It changes nothing, and collects the results of one reading of the topic.
+ * time. It changes nothing. An instance collects the results of one pass over the topic.
  */
 final class Verification {
     private final Migration run;
@@ -52,7 +52,7 @@ final class Verification {
     /**
      * Prepares a comparison of the catalogue with the metadata topic.
      *
-     * @param checkCancelled called often; throws to end the comparison
+     * @param checkCancelled is called often, and throws to end the comparison
      */
     Verification(Migration run, EventDecoder decoder, Runnable checkCancelled) {
         this.run = run;
@@ -124,7 +124,10 @@ final class Verification {
                         + " but no events");
     }
 
-    /** Reads the topic, and passes on Kafka's caches of each metadata partition with that partition's number. */
+    /**
+     * Replays the topic into Kafka's caches. After each metadata partition, it calls {@code each} with the caches and
+     * that partition's number.
+     */
     void replay(MetadataTopic topic, ObjIntConsumer<Map<TopicIdPartition, KafkaCache>> each) {
         run.progress.startBar(topic.records());
         try (MetadataReader reader = run.kafka.reader()) {
@@ -146,12 +149,12 @@ final class Verification {
     }
 
     /**
-     * Passes on what the catalogue has of each partition, in their order.
+     * Reads the partitions from the catalogue, and passes them to the consumer in order.
      *
      * @return the partitions that changed meanwhile
      */
     List<TopicIdPartition> readEach(List<TopicIdPartition> wanted, BiConsumer<TopicIdPartition, PartitionIndex> each) {
-        // Events may give a partition under two names of its topic.
+        // The events may refer to one partition under two different topic names.
         Map<PartitionKey, List<TopicIdPartition>> byKey =
                 wanted.stream().collect(Collectors.groupingBy(run::key, LinkedHashMap::new, Collectors.toList()));
         Set<PartitionKey> changed = sets.readEach(
@@ -179,7 +182,7 @@ final class Verification {
     }
 
     /**
-     * Says what was compared.
+     * Returns a summary of a successful comparison.
      *
      * @throws CommandException with the next step, if there was an unexpected difference
      */

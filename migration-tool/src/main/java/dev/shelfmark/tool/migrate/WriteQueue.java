@@ -24,11 +24,7 @@ final class WriteQueue {
     /** The writes whose outcome the caller has not seen yet, oldest first. */
     private final Deque<CompletableFuture<Long>> writes = new ArrayDeque<>();
 
-    /**
-     * Creates an empty queue.
-     *
-     * @param imported receives the result of each successful write, on the caller's thread
-     */
+    /** @param imported receives the result of each successful write, on the caller's thread */
     WriteQueue(LongConsumer imported) {
         this.imported = imported;
     }
@@ -39,7 +35,7 @@ final class WriteQueue {
         writes.add(before.thenApplyAsync(unused -> write.getAsLong(), NEW_THREAD));
     }
 
-    /** Takes the outcomes of the writes that have ended, without waiting for the others. */
+    /** Collects the results of the writes that have ended, without waiting for the others. */
     void collectEnded() {
         while (!writes.isEmpty() && writes.getFirst().isDone()) {
             awaitOldest();

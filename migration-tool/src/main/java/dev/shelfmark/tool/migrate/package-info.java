@@ -1,6 +1,6 @@
 /**
- * The commands that move a cluster from Kafka's metadata topic to the catalogue and back. Each command completes one side
- * ({@code Cutover}, {@code Rollback}), and {@code Switchover} moves the brokers to it.
+ * The commands that move a cluster from Kafka's metadata topic to the catalogue and back. {@code Cutover} and
+ * {@code Rollback} copy the metadata to the new side, and {@code Switchover} then moves the brokers there.
  */
 @NullMarked
 package dev.shelfmark.tool.migrate;

@@ -25,7 +25,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code shelfmark assess}: says what Shelfmark would do for a cluster that knows nothing of it. */
+/** {@code shelfmark assess}: reports what Shelfmark would change for a cluster that still uses Kafka's own manager. */
 @Command(
         name = "assess",
         description = {
@@ -45,7 +45,7 @@ public final class AssessCommand implements Callable<Integer> {
         JSON
     }
 
-    /** Read by the other options. */
+    /** Not used here directly, but the other options take their defaults from this file. */
     @Mixin
     final ConfigOption config = new ConfigOption();
 

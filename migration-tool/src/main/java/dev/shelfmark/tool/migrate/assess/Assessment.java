@@ -10,8 +10,9 @@ import java.util.List;
  * What {@code assess} has found. The names of the components are the fields of its JSON, which docs/guides/assess.md explains.
  *
  * @param bucketCompared whether the findings include the bucket's objects
- * @param notExamined what the findings leave out, as clauses
- * @param topicsWithRetentionBytes how many tiered topics have a retention by size, by which Kafka can delete too much
+ * @param notExamined the parts that could not be examined, each described by a clause
+ * @param topicsWithRetentionBytes how many tiered topics have {@code retention.bytes}, with which Kafka can delete too
+ *     much
  */
 record Assessment(
         String clusterId,
@@ -30,9 +31,9 @@ record Assessment(
     /**
      * What the metadata topic holds.
      *
-     * @param liveSegments all that are not deleted, in any state
-     * @param finishedSegments those that can be read, as {@code topics} counts them
-     * @param deadSegments those that are deleted, but whose events brokers still replay
+     * @param liveSegments the segments that are not deleted
+     * @param finishedSegments the segments that can be read, as {@code topics} counts them
+     * @param deadSegments the segments that are deleted, but whose events brokers still replay
      */
     record Counts(
             long events,
@@ -47,7 +48,7 @@ record Assessment(
     /** The finished segments of a topic. */
     record TopicSize(String topic, String topicId, long segments, long bytes) {}
 
-    /** A broker's estimated heap with Kafka's own manager, and at most with Shelfmark. */
+    /** A broker's estimated heap with Kafka's own manager, and its maximum heap with Shelfmark. */
     record BrokerHeap(int broker, long segments, long defaultHeapBytes, long shelfmarkHeapBytes) {}
 
     /** What the catalogue would need on each store, with the plugin's default settings. */

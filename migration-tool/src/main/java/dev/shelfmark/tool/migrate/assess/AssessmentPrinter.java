@@ -11,7 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
-/** Words an assessment for people: for one screen, and for the HTML report. */
+/** Formats an assessment as text, both for the terminal and for the HTML report. */
 final class AssessmentPrinter {
 
     private static final int LABEL_WIDTH = 14;

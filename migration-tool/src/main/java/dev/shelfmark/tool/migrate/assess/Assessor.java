@@ -27,7 +27,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** One assessment of a cluster: imports its metadata topic into a store in memory, and examines that copy. */
+/** Assesses a cluster by importing its metadata topic into a store in memory, and examining that copy. */
 final class Assessor {
 
     private static final int LARGEST_TOPICS = 5;
@@ -56,7 +56,7 @@ final class Assessor {
     /**
      * Assesses the cluster.
      *
-     * @param bucket null if none is compared
+     * @param bucket the bucket to compare with, or null
      */
     Result assess(CheckOptions options, @Nullable BucketComparison bucket) {
         ClusterLayout layout = kafka.layout();
@@ -82,7 +82,7 @@ final class Assessor {
         trial.unreadableRecords().ifPresent(obstacles::add);
 
         List<PartitionTotals> partitions = new ArrayList<>();
-        // From the store, which stands still, so that the totals agree with the numbers of events.
+        // Read the store directly, without catching up, so that the totals agree with the counts of events.
         copy.store()
                 .listing()
                 .partitions(kafka.clusterId())

@@ -18,7 +18,7 @@ final class Estimates {
     /** The three objects that hold a segment's custom metadata in Kafka's cache, without its bytes. */
     private static final long HEAP_PER_CUSTOM_METADATA = 48;
 
-    /** Up to this heap on a broker and this many events to replay, a database is hard to justify. */
+    /** Below this heap size, and the number of events that follows, a database is hard to justify. */
     private static final long HARMLESS_HEAP = 128L << 20;
 
     private static final long HARMLESS_EVENTS = 1_000_000;
@@ -38,7 +38,7 @@ final class Estimates {
     private static final long MINUTES_PER_MONTH = 43_200;
     private static final long COMMITS_PER_SEGMENT = 4;
 
-    /** For one read unit in each poll of a broker. The records of eight brokers make a unit. */
+    /** The monthly cost if each of a broker's polls consumes one read unit. Every eight brokers' records add a unit. */
     private static final double DOLLARS_PER_POLLED_UNIT_AND_MONTH = POLLS_PER_MONTH * 0.125 / 1e6;
 
     private static final double DOLLARS_PER_BROKER_RECORD = 2 * 0.625 / 1e6;
@@ -47,7 +47,10 @@ final class Estimates {
 
     private Estimates() {}
 
-    /** Kafka's own manager holds the segments of every partition with a replica on the broker; Shelfmark those it leads. */
+    /**
+     * Estimates each broker's heap. Kafka's own manager caches all of a broker's replicas, but Shelfmark only those
+     * that it leads.
+     */
     static List<Assessment.BrokerHeap> heaps(String clusterId, ClusterLayout layout, List<PartitionTotals> partitions) {
         Map<PartitionKey, PartitionTotals> byKey = new HashMap<>();
         partitions.forEach(partition -> byKey.put(partition.key(), partition));

@@ -9,13 +9,13 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
-/** Counts the events of the metadata topic, each once, and the uploads of the last days. */
+/** Counts the events in the metadata topic, ignoring any that are read twice, and estimates the recent upload rate. */
 final class EventCounter {
 
     /** How long the catalogue keeps deleted segments and history by default. */
     static final Duration RECENT = Duration.ofDays(7);
 
-    /** A rate from a shorter history would be a guess. */
+    /** The minimum period over which we compute a rate, because a shorter one would be guesswork. */
     private static final Duration SHORTEST_HISTORY = Duration.ofHours(1);
 
     private final Instant now;
@@ -25,7 +25,7 @@ final class EventCounter {
     private final Map<TopicIdPartition, History> histories = new HashMap<>();
     private boolean lacksBeginning;
 
-    /** The forgotten partitions' histories as one, and the sum of their rates. */
+    /** The combined history of the forgotten partitions. {@link #forgottenRate} is the sum of their rates. */
     private History forgotten = new History(Long.MAX_VALUE, 0);
 
     private double forgottenRate;
@@ -51,7 +51,7 @@ final class EventCounter {
         if (event instanceof RemoteLogSegmentMetadata) {
             uploads++;
             long timeMs = event.eventTimestampMs();
-            // What a rollback writes to keep a highest offset has no time.
+            // Skip the dummy segments that a rollback writes to preserve a highest offset, which have no timestamp.
             if (timeMs > 0) {
                 boolean isRecent = timeMs > now.minus(RECENT).toEpochMilli();
                 histories.merge(event.topicIdPartition(), new History(timeMs, isRecent ? 1 : 0), History::plus);

@@ -18,7 +18,7 @@ final class FindingTally {
     private final Report report = new Report(Advice.WITHOUT_CATALOGUE);
     private final List<String> notExamined = new ArrayList<>();
 
-    /** Runs one run of the checker. */
+    /** Runs the checker, and collects its findings. */
     static FindingTally of(ConsistencyChecker checker) {
         FindingTally tally = new FindingTally();
         CheckSummary summary = checker.checkPartitions(found -> found.forEach(tally::add));

@@ -7,13 +7,16 @@ import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.util.List;
 
-/** Stops the import before the heap is full. Java would first collect garbage for minutes. */
+/**
+ * Stops the import with a clear error before the heap is full. Otherwise the JVM would spend minutes collecting garbage
+ * before it failed.
+ */
 final class HeapGuard {
 
     private static final double FULL = 0.85;
     private static final int EVENTS_PER_LOOK = 10_000;
 
-    /** The pools of long-lived objects: only they support a usage threshold. */
+    /** The pools for long-lived objects, which we recognise because only they support a usage threshold. */
     private final List<MemoryPoolMXBean> pools = ManagementFactory.getMemoryPoolMXBeans().stream()
             .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
             .toList();

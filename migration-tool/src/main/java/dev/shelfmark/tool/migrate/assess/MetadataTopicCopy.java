@@ -40,16 +40,16 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Kafka's metadata topic in memory, for every command that works without a database.
+ * A copy of Kafka's metadata topic in memory, which stands in for the catalogue when a command has no database.
  *
  * <p>Each request first asks the brokers for the topic's end offsets, and imports whatever is new. That takes one round
- * trip, as a request to a database does. It keeps the checks from mistaking a concurrent upload or deletion for damage,
- * because they rely on rows that are newer than what the leaders and the bucket have told them. Not thread-safe.
+ * trip, as a request to a database does. The checks need rows that are at least as new as what the leaders and the
+ * bucket have told them, or they would mistake a concurrent upload or deletion for damage. Not thread-safe.
  */
 public final class MetadataTopicCopy implements TopicCopy {
     private static final int ROWS_PER_PREFETCH = 20_000;
 
-    /** An empty partition needs about a kilobyte. Most clusters never have this many, and so keep them all. */
+    /** How many empty partitions we keep before dropping those of deleted topics. Each needs about a kilobyte. */
     private static final int MOST_EMPTY_PARTITIONS = 10_000;
 
     private final Brokers kafka;
@@ -201,7 +201,10 @@ public final class MetadataTopicCopy implements TopicCopy {
         return kept == Kept.LIVE ? imported.segments(key, kept, after, limit) : deletedSegments(key);
     }
 
-    /** Returns them as one page. Events can be repeated, so a segment may have been deleted twice, or added again. */
+    /**
+     * Returns the deleted segments as one page. Events can be repeated, so a segment may have been deleted twice, or
+     * added again.
+     */
     private Page<SegmentRecord> deletedSegments(PartitionKey key) {
         Map<UUID, Listed<SegmentRecord>> deleted = new LinkedHashMap<>();
         deletions.of(key).forEach(segment -> deleted.put(segment.segmentId(), new Found<>(segment)));

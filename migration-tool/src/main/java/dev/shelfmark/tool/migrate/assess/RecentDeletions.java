@@ -11,21 +11,23 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * The deleted segments that a copy of the metadata topic keeps. An import drops them all, because a topic may hold
- * millions, but the checks need three kinds:
+ * Remembers a few deleted segments for the copy of the metadata topic. An import normally drops them all, because there
+ * may be millions, but the checks need three kinds:
  *
  * <ul>
  *   <li>Failed uploads, which Kafka deletes at once, and which show that a partition's uploads are stalled.
  *   <li>The segments that expired last. After a kill, a broker's log may start at offsets that retention has deleted,
- *       and only these segments tell that from a loss (see {@code Expiry}). One record stands for all of them.
+ *       and only these segments distinguish that from a loss (see {@code Expiry}). One record stands for all of them.
  *   <li>Segments that are deleted while the command runs. The bucket's listing may still have their objects.
  * </ul>
  */
 final class RecentDeletions {
-    /** The first failure tells since when uploads fail, and the latest ones tell that they still do. */
+    /**
+     * We keep the first failure, which shows when the problem began, and the latest ones, which show that it persists.
+     */
     private static final int FAILURES_PER_PARTITION = 10;
 
-    /** The id of a record that stands for several segments, so that no object in the bucket belongs to it. */
+    /** The id for a record that stands for several segments. No object in the bucket has this id. */
     private static final UUID SEVERAL = new UUID(0, 0);
 
     private final long oldestMs;
@@ -54,8 +56,9 @@ final class RecentDeletions {
     }
 
     /**
-     * Returns one record for the unbroken range of offsets that has expired last. For example, segments with the offsets
-     * 0-99, 200-299 and 300-399 become 200-399. It has the newest timestamp of them, and the rest from the last one.
+     * Returns one record for the unbroken range of offsets that has expired last. For example, segments with the
+     * offsets 0-99, 200-299 and 300-399 become 200-399. The record gets their newest timestamp, and its other values
+     * from the last segment.
      */
     private static SegmentRecord join(SegmentRecord earlier, SegmentRecord next) {
         if (next.endOffset() < earlier.endOffset()
@@ -74,7 +77,10 @@ final class RecentDeletions {
                 .build();
     }
 
-    /** Keeps only failures at the highest start offset, because the uploads before that offset have gone on. */
+    /**
+     * Keeps only failures at the highest start offset, because the uploads of earlier offsets have evidently succeeded
+     * since.
+     */
     private static void addFailure(List<SegmentRecord> failures, SegmentRecord failure) {
         failures.removeIf(earlier -> earlier.startOffset() < failure.startOffset());
         if (failures.isEmpty() || failures.get(0).startOffset() == failure.startOffset()) {

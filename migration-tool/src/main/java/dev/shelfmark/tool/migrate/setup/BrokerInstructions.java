@@ -5,7 +5,7 @@ import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.tool.support.cli.StoreHandle;
 import java.io.PrintWriter;
 
-/** Prints what brokers need to use a catalogue. */
+/** Prints the settings and privileges that brokers need in order to use a catalogue. */
 public final class BrokerInstructions {
 
     /** The class that a broker's file names. */
@@ -18,7 +18,7 @@ public final class BrokerInstructions {
         StoreAdministration administration = target.schemaAdministration();
         administration.privileges().forEach(out::println);
         String store = target.storeName();
-        // Where the pages unpack each store's plugin.
+        // These are the directories that the installation guides use.
         String directory = store.equals("jdbc") ? "/opt/shelfmark" : "/opt/shelfmark-" + store;
         out.println();
         out.println("# Add to the file of every broker, and adapt the paths:");

@@ -75,7 +75,7 @@ public final class DeleteClusterCommand extends ToolCommand {
                     + " may still be running, because brokers that have refused the catalogue do not write"
                     + " heartbeats. Follow docs/guides/restore.md, or add --brokers-are-gone");
         }
-        // A day outlasts maintenance and outages.
+        // We require a day of silence, so that maintenance or an outage is not mistaken for the cluster's end.
         Duration silence = cluster.state() == ClusterState.RESTORING ? Heartbeats.SILENT : Duration.ofDays(1);
         administration.heartbeats(clusterId).stream()
                 .max(Comparator.comparing(BrokerHeartbeat::at))

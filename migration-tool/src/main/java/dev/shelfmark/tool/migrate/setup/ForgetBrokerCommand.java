@@ -60,7 +60,10 @@ public final class ForgetBrokerCommand extends ToolCommand {
                         : " is gone. Nothing was changed; add --yes to forget it"));
     }
 
-    /** Silence in this database is no proof: the broker may be using a copy of it. */
+    /**
+     * Asks Kafka whether the broker is gone. Missing heartbeats are no proof, because the broker may be using a copy of
+     * the database.
+     */
     private void requireUnregistered() {
         try (Brokers cluster = brokers.connect(context(), clusterId)) {
             if (cluster == null) {
@@ -73,7 +76,7 @@ public final class ForgetBrokerCommand extends ToolCommand {
         }
     }
 
-    /** A broker may have been killed before its first heartbeat. */
+    /** Whether the broker has a record, which it can have without a heartbeat if it was killed early. */
     private boolean hasProgress(StoreAdministration administration) {
         return administration.coordination(clusterId).stream()
                 .flatMap(progress -> progress.brokers().stream())

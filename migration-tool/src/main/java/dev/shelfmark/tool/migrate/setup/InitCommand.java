@@ -99,7 +99,8 @@ public final class InitCommand extends ToolCommand {
         administration.migrate().forEach(step -> out().println("done: " + step));
         out().println("the schema is at version " + administration.schema().current());
 
-        // Brokers with tiered data refuse a cluster that is new. Not so once the operator has given that data up.
+        // Brokers with tiered data refuse a cluster that is registered as new, so we omit that condition if the
+        // operator has given the data up.
         boolean isGivenUp = id.equals(loseHistoryOf);
         String note = "registered as new; " + cluster.howChecked()
                 + (isGivenUp

@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The passwords of new roles, each in a file that only its owner can read. A password is on disk before its role exists,
- * and no file is ever replaced. So a run that is killed leaves no role whose password is lost.
+ * Saves the passwords of new roles, each in a file that only its owner can read. We write a password before its role is
+ * created, and never replace a file, so a killed run cannot leave a role whose password is lost.
  *
  * @param user the name of the user who runs the command
  */
@@ -34,7 +34,7 @@ record PasswordFiles(Path directory, String user) {
         return directory.resolve(role + ".password");
     }
 
-    /** Returns the password in a role's file, after it has written a random one if there is no file. */
+    /** Returns the password in a role's file. If there is no file, creates one with a random password. */
     String readOrCreate(String role) {
         Path file = of(role);
         try {
@@ -78,7 +78,7 @@ record PasswordFiles(Path directory, String user) {
         String password = HexFormat.of().formatHex(random);
         String line = password + "\n";
         new ResultFile(RoleOptions.NAME, file).writePrivately(out -> out.write(line.getBytes(StandardCharsets.UTF_8)));
-        // The file's name must survive a power loss too.
+        // Sync the directory too, so that the new file survives a power loss.
         try (FileChannel entries = FileChannel.open(directory)) {
             entries.force(true);
         }

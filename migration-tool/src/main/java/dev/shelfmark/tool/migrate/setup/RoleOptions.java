@@ -19,7 +19,6 @@ public final class RoleOptions {
                     + " Existing roles keep their passwords.")
     private @Nullable Path directory;
 
-    /** Returns whether the roles are to be created. */
     public boolean given() {
         return directory != null;
     }

@@ -91,7 +91,8 @@ public final class StateCommand extends ToolCommand {
             String state = id + " is " + StateMeaning.name(cluster.state());
             Refusals refusals = Refusals.read(administration, id, context().now());
             if (refusals.isCatalogueRefused()) {
-                // The record may be out of date, and so would be the step that follows from it.
+                // A refused catalogue's record may be out of date, so we must not suggest the usual next step for its
+                // state.
                 err().println("next     " + id + ": " + Refusals.NEXT_STEP);
             } else {
                 StateMeaning.nextStep(cluster).ifPresent(step -> err().println("next     " + state + ": " + step));
@@ -117,7 +118,10 @@ public final class StateCommand extends ToolCommand {
         print(CLUSTERS, clusters, ClusterRecords.NO_CLUSTER);
     }
 
-    /** A store without a schema advises {@code upgrade-schema}, but that registers no cluster. */
+    /**
+     * Opens the store. If it has no schema, we replace the store's advice to run {@code upgrade-schema}, which would
+     * not register a cluster.
+     */
     private StoreAdministration administrationOfCatalogue() {
         try {
             return target().administration();

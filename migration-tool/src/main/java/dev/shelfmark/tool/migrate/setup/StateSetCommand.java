@@ -93,7 +93,7 @@ public final class StateSetCommand extends ToolCommand {
         String change = StateMeaning.name(current.state()) + " to " + StateMeaning.name(next);
         boolean resumes = current.state() == ClusterState.RESTORING
                 && (next == ClusterState.READY || next == ClusterState.IMPORTING);
-        // All other changes belong to a migration, and go with the cutover marker.
+        // All other changes are part of a migration or a rollback, and must be coordinated with the cutover marker.
         if (!resumes && next != ClusterState.RESTORING) {
             throw CommandException.refused("cannot change the state from " + change
                     + " manually, because brokers would lose segments. Run 'shelfmark migrate' or 'shelfmark"
@@ -116,7 +116,10 @@ public final class StateSetCommand extends ToolCommand {
         }
     }
 
-    /** Brokers would follow the state to a topic that may lack their commits, and may have no cutover marker. A broker registers before its first commit. */
+    /**
+     * Refuses to return to the topic if any broker has used the catalogue, because the topic would lack that broker's
+     * commits. Brokers register before their first commit, so the registrations tell.
+     */
     private void requireUnusedCatalogue() {
         boolean isUsed = target().administration().coordination(clusterId).stream()
                 .flatMap(coordination -> coordination.brokers().stream())
@@ -144,7 +147,9 @@ public final class StateSetCommand extends ToolCommand {
         };
     }
 
-    /** Brokers take what the catalogue lacks as deleted. */
+    /**
+     * Checks that the catalogue covers all tiered records, because brokers would treat any missing segment as deleted.
+     */
     private void requireComplete() {
         if (noBrokerCheck) {
             brokers.ignoreFile();
