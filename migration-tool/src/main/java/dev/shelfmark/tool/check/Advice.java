@@ -4,8 +4,9 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.tool.support.cli.TopicCopy;
 
 /**
- * What to tell the operator about findings. On a cluster that runs Kafka's own manager, {@code repair} and {@code clean}
- * cannot help, because they need a catalogue, so the advice says what can be done by hand.
+ * Chooses the advice for a finding, depending on whether the cluster has a catalogue. On a cluster that runs Kafka's
+ * own manager, {@code repair} and {@code clean} cannot help, because they need a catalogue, so the advice says what can
+ * be done by hand.
  */
 public enum Advice {
     WITH_CATALOGUE,

@@ -18,7 +18,6 @@ public final class BucketComparison implements AutoCloseable {
     private final Workers requests;
     private @Nullable BucketIndex index;
 
-    /** Opens the bucket that the options name. */
     public BucketComparison(BucketOptions options, ToolContext context) {
         this.bucket = options.open();
         this.workDirectory = options.workDirectory();
@@ -26,7 +25,7 @@ public final class BucketComparison implements AutoCloseable {
     }
 
     /**
-     * Lists the bucket, with which all later runs of the checker compare the catalogue. Call it once.
+     * Lists the bucket, so that all later runs of the checker compare the catalogue with it. Call it once.
      *
      * @throws CommandException if the bucket looks like a wrong one
      */

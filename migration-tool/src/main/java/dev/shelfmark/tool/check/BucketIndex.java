@@ -33,10 +33,12 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One listing of a bucket, grouped by partition in a temporary file. Memory holds one partition.
+ * A listing of a bucket, grouped by partition. It is kept in a temporary file, and only one partition is in memory at a
+ * time. On request, it also reads a segment's <em>description</em>, which is the metadata that can be recovered from
+ * the objects themselves.
  *
- * <p>The bucket is listed before the catalogue is read. A segment has its row before its upload begins, so the row of
- * every listed object is found, if it has one.
+ * <p>We list the bucket before we read the catalogue. Kafka writes a segment's row before it begins the upload, so in
+ * this order a new object cannot look like an orphan.
  */
 public final class BucketIndex implements AutoCloseable {
 
@@ -102,7 +104,9 @@ public final class BucketIndex implements AutoCloseable {
     private final SpillFile<PartitionKey, Segment> file;
     private final Set<UUID> compressedTopics = new HashSet<>();
 
-    /** Whether a segment was described that has no object of the size of its log. */
+    /**
+     * Whether we have read a segment that is probably compressed, because none of its objects has the size of its log.
+     */
     private volatile boolean sawCompressedSegment;
 
     public BucketIndex(Bucket bucket, String clusterId, Workers requests, Depth depth, Path workDirectory) {
@@ -113,7 +117,6 @@ public final class BucketIndex implements AutoCloseable {
         this.file = new SpillFile<>(workDirectory, Segment.class);
     }
 
-    /** The bucket that is listed. */
     public Bucket bucket() {
         return bucket;
     }
@@ -195,7 +198,7 @@ public final class BucketIndex implements AutoCloseable {
         return segments;
     }
 
-    /** If a segment's ids occur under two keys, chooses the objects that are where brokers look for them. */
+    /** If the same segment appears under two keys, prefers the copy that brokers can read. */
     private Segment preferReadable(Segment one, Segment other) {
         return !other.complete() || read(one).described() != null ? one : other;
     }
@@ -265,8 +268,9 @@ public final class BucketIndex implements AutoCloseable {
     }
 
     /**
-     * Reads the segments whose sizes in the listing do not fit their rows. A row has the size before compression, so one
-     * intact segment of another size ends the comparison for its topic, unless the rows also have the stored size.
+     * Reads the descriptions of segments whose listed sizes do not match their rows. A row has the uncompressed size,
+     * so a mismatch is normal if the storage plugin compresses. Once we find an intact segment with a different size,
+     * we assume that its topic is compressed, and compare only rows whose custom metadata has the stored size.
      */
     private void readSuspectSizes(PartitionSnapshot snapshot, Map<UUID, Segment> segments) {
         List<Segment> suspects = new ArrayList<>();
@@ -314,7 +318,7 @@ public final class BucketIndex implements AutoCloseable {
                 .orElse(-1L);
     }
 
-    /** Reads one segment whose row has no custom metadata, to see whether it should have some. */
+    /** Whether rows lack custom metadata that they should have, judging by one sample segment. */
     private boolean lacksCustomMetadata(PartitionSnapshot snapshot) {
         return bucket.customMetadataWarning().isEmpty()
                 && snapshot.rows().in(COPY_SEGMENT_FINISHED).stream()

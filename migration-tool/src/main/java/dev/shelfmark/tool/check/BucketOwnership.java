@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.check;
 
-/** Which topics in a bucket count as those of the cluster that is checked. */
+/** Which of a bucket's topics are considered to belong to the cluster that is being checked. */
 public enum BucketOwnership {
     /** The topics that the brokers or the catalogue know. */
     KNOWN_TOPICS,

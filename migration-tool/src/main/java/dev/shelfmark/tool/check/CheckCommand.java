@@ -142,7 +142,10 @@ public final class CheckCommand extends ToolCommand {
         metrics.ifPresent(file -> shown.forEach(file::add));
     }
 
-    /** Names what is off or was left out by the operator's choice, so that "no findings" promises no more than it can. */
+    /**
+     * Mentions the safeguards and checks that are off by the operator's choice, so that "no findings" does not promise
+     * too much.
+     */
     private void printNotes(List<ConsistencyChecker> checkers) {
         for (ConsistencyChecker checker : checkers) {
             checker.notes()

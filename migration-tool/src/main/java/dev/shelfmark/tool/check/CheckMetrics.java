@@ -35,7 +35,7 @@ final class CheckMetrics {
     private final Map<String, Long> oldest = new TreeMap<>();
 
     /**
-     * Creates metrics that go to a file.
+     * Checks that the file can be used, before the check begins.
      *
      * @throws CommandException if the collector would ignore a file of this name, if the file cannot be written, or
      *     if it has the metrics of the other kind of check

@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 /** The options that say what counts as a finding. */
 public final class CheckOptions {
 
-    /** DynamoDB removes expired items days late. */
+    /** A grace period, because DynamoDB can take days to remove expired items. */
     private static final Duration PURGE_DELAY = Duration.ofDays(3);
 
     @Option(

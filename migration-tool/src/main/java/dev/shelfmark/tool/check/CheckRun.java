@@ -24,11 +24,12 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run over the selected partitions of a cluster.
+ * One pass of the checker over the selected partitions of a cluster.
  *
- * <p>Brokers write while a partition is read. So findings count only if the partition's version was the same before and
- * after the read; otherwise the partition is read again. If it changes during every read, only the findings of all
- * reads count. A summary mismatch never counts then, because summary and rows can be compared only at one version.
+ * <p>Brokers keep writing while we read a partition, which can produce false findings. We therefore accept findings
+ * only if the partition's version was the same before and after the read, and otherwise read it again. If it changes
+ * during every read, we report only the findings that appeared each time. We then also drop any mismatch between the
+ * summary and the rows, because these can be compared only at one version.
  */
 public final class CheckRun {
 
@@ -42,7 +43,7 @@ public final class CheckRun {
     private static final int MAX_READS = 5;
     private static final Backoff PAUSES = new Backoff(Duration.ofMillis(50), Duration.ofMillis(100));
 
-    /** One read of a partition, and what the rules make of it. */
+    /** One read of a partition, with the resulting findings. */
     private record Evaluation(PartitionSnapshot snapshot, List<Finding> findings) {
 
         long version() {
@@ -71,11 +72,7 @@ public final class CheckRun {
     private long partitions;
     private long segments;
 
-    /**
-     * Prepares a run.
-     *
-     * @param stalledUploads null if the run does not look for stalled uploads
-     */
+    /** @param stalledUploads null if the run does not look for stalled uploads */
     CheckRun(ConsistencyChecker checker, CheckScope scope, @Nullable StalledUploadCheck stalledUploads) {
         this.sources = checker.sources();
         this.topics = checker.topics();
@@ -89,7 +86,7 @@ public final class CheckRun {
         this.stalledUploads = stalledUploads;
     }
 
-    /** Passes on the findings of one partition after another, each in the order of their kinds. */
+    /** Checks each partition, and passes its findings to the consumer, ordered by cause. */
     CheckSummary run(Consumer<List<Finding>> found) {
         forEachPartition(partition -> found.accept(partition.findings()));
         unreadableSummaries(reportedAsDamaged).forEach(summary -> found.accept(List.of(summary)));
@@ -98,7 +95,7 @@ public final class CheckRun {
         return new CheckSummary(partitions, segments, omissions);
     }
 
-    /** Passes on one partition after another. */
+    /** Checks each partition, and passes the result to the consumer. */
     void forEachPartition(Consumer<CheckedPartition> checked) {
         Map<PartitionKey, TieredOffsets> offsets = readTieredOffsets();
         reader.forEach(
@@ -150,7 +147,7 @@ public final class CheckRun {
         boolean isCopy = sources.listing() instanceof TopicCopy;
         segments += (isCopy ? snapshot.rows().live() : snapshot.rows().all()).size();
         List<Finding> findings = evaluation.findings();
-        // A summary that is only missing is no loss: the repair of its partition restores the summary.
+        // The partition's own findings already cover its summary, so we need not report the listing's entry again.
         if (!snapshot.rows().unreadable().isEmpty() || findings.stream().anyMatch(Finding::needsRecovery)) {
             reportedAsDamaged.add(snapshot.key());
         }
@@ -164,7 +161,7 @@ public final class CheckRun {
                 snapshot.rows().newestVersion());
     }
 
-    /** Reads a partition again as long as it has findings and changes. */
+    /** Reads a partition again for as long as it has findings and keeps changing. */
     private Evaluation evaluateUntilStable(PartitionSnapshot first) {
         Evaluation latest = evaluate(first);
         if (latest.findings().isEmpty()) {
@@ -231,7 +228,10 @@ public final class CheckRun {
         return finding.cause().severity() == FindingCause.Severity.LOSS;
     }
 
-    /** Whether a finding is serious, and may only show that retention or producers have moved the log during the run. */
+    /**
+     * Whether to ask the leader again before we report a serious finding, which may only be due to the log having moved
+     * during the run.
+     */
     private static boolean needsCurrentLog(Finding finding, PartitionSnapshot snapshot) {
         return switch (finding.cause().severity()) {
             case LOSS -> true;
@@ -268,7 +268,7 @@ public final class CheckRun {
                         : scope.partitions().test(place.key()));
     }
 
-    /** Records and returns what could not be examined of a partition. */
+    /** Records and returns what could not be examined in a partition. */
     private Set<CheckSummary.Omission> recordOmissions(PartitionSnapshot snapshot) {
         String topic = snapshot.topic().name();
         if (topics.isHidden(snapshot.key().topicId())) {

@@ -10,7 +10,8 @@ import java.util.function.Predicate;
  *
  * @param mode whether brokers may be writing to these partitions. A quarantined partition counts as paused in any case
  * @param partitions narrows the operator's selection
- * @param required partitions that are examined even if the catalogue, the brokers and the bucket have nothing of them
+ * @param required partitions that are examined even if the catalogue, the brokers and the bucket know nothing about
+ *     them
  */
 public record CheckScope(CatalogueMode mode, Predicate<PartitionKey> partitions, Set<PartitionKey> required) {
 

@@ -19,7 +19,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The store, the brokers, the bucket and the console of one run of {@code check}, {@code repair} or {@code clean}. */
+/**
+ * Holds the connections and the console that one run of {@code check}, {@code repair} or {@code clean} uses, and closes
+ * them at the end.
+ */
 public final class CheckSession implements AutoCloseable {
 
     /** Enough segments to keep all requests busy while the next page of the listing is awaited. */
@@ -42,17 +45,14 @@ public final class CheckSession implements AutoCloseable {
         this.progress = progress;
     }
 
-    /** The store of this run. */
     public StoreHandle store() {
         return store;
     }
 
-    /** The clock, the connections and the stop signal of this run. */
     public ToolContext context() {
         return context;
     }
 
-    /** The status line on standard error. */
     public ProgressDisplay progress() {
         return progress;
     }
@@ -116,7 +116,9 @@ public final class CheckSession implements AutoCloseable {
         return checkers;
     }
 
-    /** A lost catalogue does not know its cluster, so the brokers or the operator may name one that is not registered. */
+    /**
+     * Returns the clusters to check. They need not be registered, because a lost catalogue no longer knows its cluster.
+     */
     private static List<String> clusterIds(
             PartitionFilter filter, CatalogueListing listing, @Nullable Brokers brokers, BucketOwnership ownership) {
         if (brokers != null) {

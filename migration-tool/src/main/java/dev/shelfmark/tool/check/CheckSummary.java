@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What one run over a cluster has examined, and what it could not.
+ * How much of a cluster a run has examined, and what it had to leave out.
  *
  * @param partitions the number of partitions with rows or objects
  * @param segments the number of rows
@@ -30,7 +30,6 @@ public record CheckSummary(long partitions, long segments, Set<Omission> omissio
      */
     public record Omission(Unexamined what, String reason) {}
 
-    /** Copies the omissions. */
     public CheckSummary {
         omissions = Set.copyOf(omissions);
     }
@@ -62,7 +61,6 @@ public record CheckSummary(long partitions, long segments, Set<Omission> omissio
         return omissions.stream().map(Omission::reason).distinct().sorted().toList();
     }
 
-    /** Returns whether the run has an omission of this kind. */
     public boolean omitted(Unexamined what) {
         return omissions.stream().anyMatch(omission -> omission.what() == what);
     }

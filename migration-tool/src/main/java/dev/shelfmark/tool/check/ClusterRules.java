@@ -33,7 +33,8 @@ final class ClusterRules {
     /**
      * Returns the findings.
      *
-     * @param notes receives what the operator should know, but may well have chosen
+     * @param notes receives facts that are worth mentioning but are not findings, because the operator may have chosen
+     *     them
      */
     static List<Finding> evaluate(
             ConsistencyChecker.Sources sources, Topics topics, Instant now, Consumer<String> notes) {
@@ -86,7 +87,7 @@ final class ClusterRules {
         return findings;
     }
 
-    /** Brokers that run Kafka's own manager have no heartbeats, journals or refusals, so only the topics are judged. */
+    /** Brokers that run Kafka's own manager have no heartbeats, journals or refusals, so we check only the topics. */
     static List<Finding> evaluateWithoutCatalogue(ConsistencyChecker.Sources sources, Topics topics, TopicCopy copy) {
         Finding.Place place = new Finding.Place(sources.clusterId(), "", "", null);
         List<Finding> findings = new ArrayList<>();

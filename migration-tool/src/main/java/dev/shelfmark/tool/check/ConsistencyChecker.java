@@ -27,7 +27,10 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Compares the catalogue of one cluster with itself, with the brokers' logs and with the bucket. Changes nothing. */
+/**
+ * Checks that a cluster's catalogue is consistent in itself, and that it agrees with the brokers' logs and with the
+ * bucket. Changes nothing.
+ */
 public final class ConsistencyChecker {
 
     /**
@@ -72,10 +75,9 @@ public final class ConsistencyChecker {
         this.options = options;
         this.context = context;
         this.progress = progress;
-        this.topics = new Topics(sources, options, Set.of(), context.now());
+        this.topics = Topics.read(sources, options, Set.of(), context.now());
     }
 
-    /** What is checked, and against what. */
     public Sources sources() {
         return sources;
     }
@@ -89,7 +91,6 @@ public final class ConsistencyChecker {
         return options;
     }
 
-    /** The time by the command's clock. */
     public Instant now() {
         return context.now();
     }
@@ -101,15 +102,15 @@ public final class ConsistencyChecker {
 
     /** Asks the catalogue and the brokers again which topics and partitions there are. */
     public void reloadTopics() {
-        topics = new Topics(sources, options, index == null ? Set.of() : index.partitions(), context.now());
+        topics = Topics.read(sources, options, index == null ? Set.of() : index.partitions(), context.now());
     }
 
-    /** Lists a bucket, with which all later runs compare the catalogue. */
+    /** Lists a bucket, so that all later runs compare the catalogue with it. */
     public void listBucket(BucketIndex bucket) {
         index = bucket;
         Map<UUID, String> names = new HashMap<>();
         topics.selected().forEach(key -> names.put(key.topicId(), topics.name(key)));
-        // An empty catalogue needs every segment, so reading need not wait for the end of the listing.
+        // If the catalogue is empty, we will need every segment's description, so we start reading during the listing.
         Predicate<UUID> readNow = topicId -> topics.listed().isEmpty() && topics.isOurs(topicId);
         bucket.list(names, sources.filter(), readNow, progressCounter("segments listed"));
         reloadTopics();
@@ -148,7 +149,7 @@ public final class ConsistencyChecker {
                 .map(cluster -> STATES_OF_A_COPY.contains(cluster.state()))
                 .orElseGet(() -> topics.all().values().stream()
                         .anyMatch(topic -> topic.name().equals(MetadataTopic.NAME)));
-        // The state of a catalogue that brokers refuse may be that of a backup.
+        // If brokers refuse the catalogue, it may be an old backup, so we cannot trust its state.
         return topicIsSource && !refusals().isCatalogueRefused();
     }
 
@@ -189,14 +190,14 @@ public final class ConsistencyChecker {
     }
 
     /**
-     * Passes on everything that is wrong: first with the cluster, then with one partition after another.
+     * Passes all findings to the consumer, first those about the whole cluster, and then those of each partition.
      *
      * @throws CommandException if the brokers or the bucket cannot be read, or the command is stopped
      */
     public CheckSummary check(Consumer<List<Finding>> found) {
         List<Finding> ofCluster = clusterFindings();
         if (isCopyOfMetadataTopic()) {
-            // Such a catalogue is paused to brokers on purpose, and lacks whatever they have done since the copy.
+            // Brokers deliberately do not use such a catalogue, and it lacks whatever they have done since the import.
             found.accept(ofCluster.stream()
                     .filter(finding -> finding.cause() != FindingCause.CLOSED)
                     .toList());
@@ -218,17 +219,17 @@ public final class ConsistencyChecker {
         return run(new CheckRun(this, CheckScope.all(CatalogueMode.IN_USE), stalls), found);
     }
 
-    /** Passes on the findings of one partition after another, without stalled uploads, for a catalogue that is in use. */
+    /** Checks all selected partitions of a catalogue that is in use, without looking for stalled uploads. */
     public CheckSummary checkPartitions(Consumer<List<Finding>> found) {
         return checkPartitions(CheckScope.all(CatalogueMode.IN_USE), found);
     }
 
-    /** Passes on the findings of one partition of a scope after another, without stalled uploads. */
+    /** Checks the partitions of a scope, without looking for stalled uploads. */
     public CheckSummary checkPartitions(CheckScope scope, Consumer<List<Finding>> found) {
         return run(new CheckRun(this, scope, null), found);
     }
 
-    /** Passes on each partition of a scope, also if nothing is wrong with it. */
+    /** Passes the result for each partition of a scope to the consumer, even if the partition has no findings. */
     public void checkEach(CheckScope scope, Consumer<CheckedPartition> checked) {
         new CheckRun(this, scope, null).forEachPartition(checked);
         progress.end();

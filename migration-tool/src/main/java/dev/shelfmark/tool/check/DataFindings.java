@@ -4,12 +4,12 @@ import dev.shelfmark.tool.check.data.DataCheck;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Makes findings of what {@code check --read-data} reads. */
+/** Converts the problems that {@code check --read-data} detects into findings. */
 final class DataFindings {
 
     private DataFindings() {}
 
-    /** Reads the selected segments of a cluster, and passes on the findings of one partition after another. */
+    /** Reads the selected segments of a cluster, and passes each partition's findings to the consumer. */
     static void check(DataCheck data, ConsistencyChecker.Sources sources, Consumer<List<Finding>> found) {
         data.run(
                 sources.listing(),

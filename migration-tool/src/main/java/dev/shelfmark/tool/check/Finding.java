@@ -50,12 +50,11 @@ public record Finding(
             String topicId,
             @Nullable Integer partition) {
 
-        /** Returns the place that is this partition. */
         public static Place of(PartitionKey key, String topic) {
             return new Place(key.clusterId(), topic, TextualId.of(key.topicId()), key.partition());
         }
 
-        /** The key of a place that is a partition. */
+        /** The partition's key. Call this only if the place is a partition. */
         public PartitionKey key() {
             return new PartitionKey(clusterId, TextualId.parse(topicId), Objects.requireNonNull(partition));
         }
@@ -65,7 +64,7 @@ public record Finding(
     public sealed interface Action {}
 
     /**
-     * Brings a segment's row to another state, unless it has changed meanwhile.
+     * Writes a segment's row, unless the row has changed since it was read.
      *
      * @param before the row as it was read, or null if there was none
      * @param after the row as it should be, except for its versions
@@ -75,7 +74,7 @@ public record Finding(
     /** Replaces a summary that is still at the version at which its rows were read. */
     public record PutSummary(long expectedVersion, PartitionSummary summary) implements Action {}
 
-    /** Removes what the store cannot read of a partition. The next run finds those rows missing. */
+    /** Removes a partition's unreadable rows. The next run then finds them missing. */
     public record DiscardUnreadable() implements Action {}
 
     /** Raises the highest offset that the summary keeps for a leader epoch. */
@@ -98,12 +97,11 @@ public record Finding(
                 .withSince(Instant.ofEpochMilli(row.eventTimestampMs()));
     }
 
-    /** Returns the one finding for all quarantines of a partition. */
+    /** Returns a single finding that covers all of a partition's quarantines. */
     public static Finding ofQuarantines(Place place, List<Quarantine> quarantines) {
         return of(FindingCause.QUARANTINED, place, QuarantineStatus.describe(quarantines));
     }
 
-    /** Whether this finding says that its partition is quarantined. */
     public boolean isQuarantine() {
         return cause == FindingCause.QUARANTINED;
     }
@@ -135,7 +133,7 @@ public record Finding(
         return ((DeleteObjects) Objects.requireNonNull(action)).objects();
     }
 
-    /** Returns the failure of a command that refuses to continue because of this finding. */
+    /** Returns the exception with which a command refuses to continue because of this finding. */
     public CommandException toRefusal(String consequence) {
         String where = place.partition() == null ? "" : " in " + place.topic() + "-" + place.partition();
         return CommandException.refused(kind() + where + ": " + detail + ". " + consequence);

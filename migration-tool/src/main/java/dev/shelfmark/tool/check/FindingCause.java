@@ -121,15 +121,15 @@ public enum FindingCause {
 
     /** Which command repairs a finding, and in which state of the cluster. */
     public enum Remedy {
-        /** Rows are changed while brokers work. */
+        /** The rows can be changed while the brokers keep working. */
         REPAIR("shelfmark repair"),
         /** The catalogue has lost something. Rows are changed only while they are locked for repair. */
         RECOVER("shelfmark repair"),
         /** If the operator asks for it, wrong rows are retired in a recovery, which then finds them missing. */
         REWRITE("shelfmark repair --rewrite"),
-        /** Finished rows are given up, but only those of topics that the operator names. */
+        /** Finished rows are retired, which gives up their records, but only for topics that the operator names. */
         RETIRE("shelfmark repair --retire TOPIC"),
-        /** Objects are deleted, while every cluster is ready. */
+        /** The objects are deleted, provided that every cluster is ready. */
         CLEAN("shelfmark clean"),
         /** Objects are deleted, but only if the operator names the kind. */
         CLEAN_IF_NAMED("shelfmark clean --include KIND"),
@@ -153,17 +153,14 @@ public enum FindingCause {
         this.remedy = remedy;
     }
 
-    /** The kind of finding that this cause belongs to. */
     public FindingType kind() {
         return kind;
     }
 
-    /** How bad a finding with this cause is. */
     public Severity severity() {
         return severity;
     }
 
-    /** How a finding with this cause is resolved. */
     public Remedy remedy() {
         return remedy;
     }

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The list of findings that operators see, with one kind for each thing that they have to do. The commands, the HTML report
- * and docs/reference/findings.md take their texts from here, and show findings in this order.
+ * The kinds of findings that operators see. Causes that call for the same action share a kind. The commands, the HTML
+ * report and docs/reference/findings.md take their texts from here, and show findings in this order.
  */
 public enum FindingType {
     CLOSED(
@@ -142,7 +142,6 @@ public enum FindingType {
         return advice;
     }
 
-    /** The causes of this kind. */
     public List<FindingCause> causes() {
         return Stream.of(FindingCause.values())
                 .filter(cause -> cause.kind() == this)

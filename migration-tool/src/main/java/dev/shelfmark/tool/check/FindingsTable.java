@@ -22,7 +22,10 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Prints findings, one row for each cause in a partition, and then for each kind what it means and what repairs it. */
+/**
+ * Prints findings as a table, with one row for each cause in a partition. Below the table, it explains each kind and
+ * how to repair it.
+ */
 public final class FindingsTable implements AutoCloseable {
 
     static final List<Column<Row>> COLUMNS = List.of(
@@ -76,7 +79,7 @@ public final class FindingsTable implements AutoCloseable {
         this.advice = advice;
     }
 
-    /** Adds the findings of one partition, with what became of each. */
+    /** Adds the findings of one partition, together with what the command has done about each. */
     public void add(List<Finding> findings, Function<Finding, Outcome> result) {
         Map<Object, List<Finding>> causes = new LinkedHashMap<>();
         for (Finding finding : findings) {
@@ -117,7 +120,7 @@ public final class FindingsTable implements AutoCloseable {
     }
 
     private String command(Finding finding) {
-        // People paste this into a shell, and a name from the catalogue can be anything.
+        // People paste this command into a shell, and a name from the catalogue could contain anything.
         String topic =
                 finding.place().topic().matches("[\\w.-]+") ? finding.place().topic() : "TOPIC";
         if (movesConsumers(finding)) {

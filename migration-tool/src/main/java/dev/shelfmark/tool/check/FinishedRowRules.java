@@ -90,7 +90,7 @@ final class FinishedRowRules {
         if (objectsAreGone) {
             return finding.withAction(snapshot.retirementOf(row));
         }
-        // Brokers finish this deletion, and delete the objects that are left.
+        // We only begin the deletion, so that a broker finishes it and deletes the remaining objects.
         return finding.withAction(snapshot.transitionOf(row, DELETE_SEGMENT_STARTED));
     }
 

@@ -71,7 +71,7 @@ final class GapRules {
         return ofLowerEpochs.isEmpty() ? Long.MAX_VALUE : Collections.max(ofLowerEpochs) + 1;
     }
 
-    /** The first epoch begins inside its segment if records were deleted before the upload. That is no gap. */
+    /** The first epoch begins inside its segment if records were deleted before the upload. That is not a gap. */
     private static long actualStart(SegmentRecord segment, EpochRange range) {
         return range.epoch() == segment.leaderEpochs().epoch(0) ? segment.startOffset() : range.start();
     }

@@ -30,7 +30,8 @@ final class MissingRowRules {
     private MissingRowRules() {}
 
     /**
-     * Whether a segment with this row (null: no row) may be made readable. A segment that a broker has deleted may not.
+     * Whether a segment may be made readable again, given its row, or null if it has none. We never restore a segment
+     * that a broker has deleted.
      */
     static boolean isRestorable(@Nullable SegmentRecord row) {
         return row == null
@@ -39,7 +40,8 @@ final class MissingRowRules {
     }
 
     /**
-     * Returns a finding for each row to restore, in the order of the uploads: a lookup prefers the row that finished last.
+     * Returns a finding for each row to restore, in the order of the uploads, because a lookup prefers the row that
+     * finished last.
      *
      * @param finishedRows the segments that consumers can read now
      */
@@ -73,7 +75,7 @@ final class MissingRowRules {
                 .toList();
     }
 
-    /** Of the segments without a row, selects all but old duplicates to get a row. */
+    /** Selects the segments without a row that should get one, which is all of them except old duplicates. */
     private static List<SegmentRecord> selectWithoutRow(
             PartitionSnapshot snapshot, List<SegmentRecord> candidates, SegmentCoverage coverage) {
         long lastKnownUploadMs = coverage.segments().stream()
@@ -87,8 +89,8 @@ final class MissingRowRules {
             if (snapshot.rows().find(segment.segmentId()) != null || segment.endOffset() < firstOffset) {
                 continue;
             }
-            // A duplicate may have lost its row too. That is ruled out only if the catalogue is in use and has seen
-            // later uploads.
+            // Even a duplicate may have had a row that was lost. We can rule that out only if the catalogue is in use
+            // and has recorded later uploads.
             boolean oldDuplicate = !snapshot.isPaused()
                     && segment.eventTimestampMs() < lastKnownUploadMs
                     && covered.covers(segment, snapshot.log().start());
@@ -101,7 +103,8 @@ final class MissingRowRules {
     }
 
     /**
-     * Without brokers, a catalogue in use shows how far retention has come. A paused catalogue may lack its first rows.
+     * Returns the offset below which segments have probably expired. If we cannot ask the brokers, the first row shows
+     * how far retention has come. That does not work for a paused catalogue, which may have lost its first rows.
      */
     private static long firstOffsetWorthRestoring(PartitionSnapshot snapshot) {
         if (snapshot.isPaused() || snapshot.topic().existence() == TopicExistence.PRESENT) {
@@ -114,7 +117,10 @@ final class MissingRowRules {
         return finished.get(0).startOffset();
     }
 
-    /** Selects the unfinished and retired rows that become finished: those with records that no other segment has. */
+    /**
+     * Selects the unfinished and retired rows that should become finished, because they have records that no other
+     * segment has.
+     */
     private static ExistingRows selectWithRow(
             PartitionSnapshot snapshot, List<SegmentRecord> candidates, SegmentCoverage coverage) {
         RecordSet covered = coverage.intactRecords();
@@ -130,7 +136,8 @@ final class MissingRowRules {
                 continue;
             }
             Optional<Finding> contradiction = ContradictionRule.evaluate(snapshot, row, segment);
-            // A retired row may differ: --rewrite retires rows so that their objects replace them here.
+            // A retired row may contradict its objects, because --rewrite retires wrong rows precisely so that their
+            // objects replace them here.
             if (row.state().live() && contradiction.isPresent()) {
                 contradictions.add(contradiction.get());
             } else {

@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which objects may be deleted. The later steps of {@code clean} can spare objects, but never add any.
  *
- * <p>Objects are an {@link FindingCause#ORPHAN} only if it is proved that nothing can read them again. Objects that may
- * be the last copy of their records get another cause, whose kind the operator must name.
+ * <p>Objects are an {@link FindingCause#ORPHAN} only if we can prove that nothing will read them again. Objects that
+ * may be the last copy of their records get a different cause, and are deleted only if the operator asks for that kind
+ * explicitly.
  */
 public final class OrphanRules {
 
@@ -78,8 +79,8 @@ public final class OrphanRules {
     }
 
     /**
-     * Whether somebody has restored the objects of a deleted segment: a broker reports a deletion only once the objects
-     * are gone. Restored objects keep their old date, so {@code --age} does not protect them.
+     * Whether somebody has restored the objects of a deleted segment. We can tell because a broker reports a deletion
+     * only once the objects are gone. Restored objects keep their old date, so {@code --age} does not protect them.
      */
     private static boolean wasUndeleted(BucketIndex.Segment objects, @Nullable SegmentRecord row) {
         boolean deletedByBroker =

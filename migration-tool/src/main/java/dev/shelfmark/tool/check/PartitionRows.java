@@ -22,10 +22,10 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the catalogue has of one partition.
+ * One partition's summary and rows, as read from the catalogue.
  *
  * @param summary read after the rows, so at least as new as the rows
- * @param summaryError why the summary cannot be read or does not match its last commit; null normally. After such an error,
+ * @param summaryError why the summary cannot be read or does not match its last commit, or null. After such an error,
  *     {@code summary} has only a version
  * @param byId the live rows by start offset, then the deleted rows
  * @param byState the same rows in the same order, by their states
@@ -68,7 +68,8 @@ public record PartitionRows(
     }
 
     /**
-     * Reads a partition by the listings, which also show rows whose summary is lost.
+     * Reads a partition through the listings, because unlike a broker's read they also return rows whose summary is
+     * lost.
      *
      * @param listedVersion its version in the list of partitions, or 0
      */
@@ -83,7 +84,7 @@ public record PartitionRows(
                     .forEach(row -> rows.put(row.segmentId(), row));
         }
         String summaryError = null;
-        // Twice, so that a commit that is being applied does not pass for damage.
+        // Try twice, so that we do not mistake a commit in progress for damage.
         for (int attempt = 0; attempt < 2; attempt++) {
             try {
                 PartitionSummary summary = partition.summary();
@@ -102,12 +103,12 @@ public record PartitionRows(
                 PartitionSummary.NEW.with(listedVersion, new TreeMap<>()), summaryError, rows, unreadable);
     }
 
-    /** Whether rows may have been left out, so that their number says nothing. */
+    /** Whether rows may have been left out, in which case they cannot be compared with the summary's count. */
     boolean isExcerpt() {
         return excerpt != null;
     }
 
-    /** Whether a finding is a gap that only shows which rows were left out. */
+    /** Whether a finding is a false gap, caused by the rows that the excerpt leaves out. */
     boolean explains(Finding finding) {
         Long start = finding.startOffset();
         Long end = finding.endOffset();

@@ -22,7 +22,8 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the catalogue, the brokers and the bucket say about one partition. It is the rules' only input.
+ * What the catalogue, the brokers and the bucket say about one partition. The rules see nothing else, which makes them
+ * easy to test.
  *
  * @param log where the brokers' log begins and ends; {@link LogRange#UNKNOWN} if no leader has answered
  * @param tiered what the leader counts as tiered, asked before the rows were read; {@link TieredOffsets#UNKNOWN} if
@@ -55,7 +56,9 @@ record PartitionSnapshot(
         return new PartitionSnapshot(key, topic, rows, log, tiered, local, objects, mode, now, options);
     }
 
-    /** Returns the log without the offsets at its beginning that no segment holds, because they have expired. */
+    /**
+     * Returns the log's range, without any offsets at its beginning that are missing only because they have expired.
+     */
     LogRange retainedLog(SegmentCoverage coverage) {
         TopicInfo info = topic.info();
         if (info == null || tiered == null || !hasLeaderOffsets()) {
@@ -183,7 +186,7 @@ record PartitionSnapshot(
         return topic.existence() == TopicExistence.PRESENT && !isTieringOff() && log.start() < 0;
     }
 
-    /** The action that takes a row out of the catalogue, and leaves its objects. */
+    /** The action that retires a row, without deleting its objects. */
     Finding.PutRow retirementOf(SegmentRecord row) {
         return transitionOf(row, DELETE_SEGMENT_FINISHED);
     }

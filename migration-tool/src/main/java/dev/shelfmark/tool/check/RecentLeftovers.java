@@ -9,7 +9,7 @@ import java.util.LongSummaryStatistics;
  * @param bytes the size of their objects; 0 if no bucket is compared
  */
 public record RecentLeftovers(long segments, long bytes) {
-    /** Counts them in all partitions that a checker selects. */
+    /** Counts the recent leftovers in all partitions that a checker selects. */
     public static RecentLeftovers of(ConsistencyChecker checker) {
         LongSummaryStatistics sizes = new LongSummaryStatistics();
         new SnapshotReader(checker, CheckScope.all(CatalogueMode.IN_USE))

@@ -10,8 +10,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A set of records. A record is known by its leader epoch and offset, because after an unclean election two different
- * records may have had the same offset.
+ * A set of records. A record is identified by its leader epoch and offset, because after an unclean election two
+ * different records may have had the same offset.
  */
 final class RecordSet {
 

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
 
-/** Finds what is wrong with the rows of one partition in themselves, whatever the brokers and the bucket say. */
+/** Finds the problems that a partition's rows show by themselves, without the brokers or the bucket. */
 final class RowRules {
 
     private RowRules() {}
@@ -40,8 +40,8 @@ final class RowRules {
     }
 
     /**
-     * Says what is impossible about a row's leader epochs. The first epoch may begin inside the segment, if records
-     * were deleted. An epoch that begins right after the end is empty.
+     * Describes what is wrong with a row's leader epochs, if anything. The first epoch may begin inside the segment, if
+     * records were deleted. An epoch that begins right after the end is empty.
      */
     static Optional<String> epochError(SegmentRecord row) {
         LeaderEpochs epochs = row.leaderEpochs();

@@ -20,12 +20,10 @@ final class SegmentCoverage {
     private final List<SegmentRecord> readable;
     private final List<SegmentRecord> intact;
 
-    /** Collected at the first use, which most partitions never see. */
+    /** Computed lazily, because most partitions never need it. */
     private final Supplier<Set<UUID>> ids;
 
     /**
-     * Creates the coverage of some segments.
-     *
      * @param readable the segments that brokers send consumers to
      * @param intact the readable segments whose objects have no known fault
      */

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Decides what becomes of each segment of one partition, from its row, its objects and the brokers' log. These rules,
+ * Runs the rules for one partition, which compare each segment's row, its objects and the brokers' log. These rules,
  * and all that they call, are pure functions of a snapshot.
  */
 final class SegmentRules {

@@ -8,7 +8,10 @@ import dev.shelfmark.tool.storage.bucket.StoredSegment;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** How the listed sizes of a segment's objects compare with its row. Only the segment's description proves damage. */
+/**
+ * How the listed sizes of a segment's objects compare with its row. A difference is only a hint, so we read the
+ * segment's description before we report any damage.
+ */
 enum SizeComparison {
     FITS,
     /** An object is empty, or together they do not have the stored size in the row's custom metadata. */

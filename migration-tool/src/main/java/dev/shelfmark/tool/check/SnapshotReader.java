@@ -29,8 +29,9 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the snapshots of the selected partitions for one run. Memory holds one large partition, and a set of small ones.
- * For a quick check, a snapshot has only an {@link Excerpt} of the rows wherever the store gives one.
+ * Reads the snapshots of the selected partitions for one run. At most one large partition and one set of small
+ * partitions are in memory at a time. For a quick check, a snapshot has only an {@link Excerpt} of the rows wherever
+ * the store gives one.
  */
 final class SnapshotReader {
 
@@ -64,7 +65,8 @@ final class SnapshotReader {
     }
 
     /**
-     * Passes on a snapshot of each selected partition that the catalogue, the brokers or the bucket know.
+     * Calls the action with a snapshot of each selected partition that is known to the catalogue, the brokers or the
+     * bucket.
      *
      * @param tiered gives {@link PartitionSnapshot#tiered}
      */
@@ -96,7 +98,9 @@ final class SnapshotReader {
                 key, topic, rows, log, tiered, null, objects, modeOf(key), checker.now(), checker.options());
     }
 
-    /** Passes on the partitions of which the store gives an excerpt, and returns the others. */
+    /**
+     * Calls the action for each partition for which the store can provide an excerpt, and returns the other partitions.
+     */
     private List<PartitionKey> readExcerpts(
             List<PartitionKey> keys,
             Function<PartitionKey, Excerpt.Request> ends,
@@ -151,7 +155,7 @@ final class SnapshotReader {
         return index.topicName(objects);
     }
 
-    /** Reads as much of a partition again as its snapshot has. */
+    /** Reads a partition again, as an excerpt if the snapshot was one. */
     PartitionRows readAgain(PartitionSnapshot snapshot) {
         PartitionKey key = snapshot.key();
         Optional<Excerpt> excerpt = snapshot.rows().isExcerpt()
@@ -179,7 +183,7 @@ final class SnapshotReader {
         return rows;
     }
 
-    /** Adds to a snapshot's objects what the rules need to know of them beyond the listing. */
+    /** Completes a snapshot with the details about its objects that the listing does not provide. */
     void readObjects(PartitionSnapshot snapshot) {
         if (index == null) {
             return;

@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.check;
 
-/** Whether a topic exists and is this cluster's. */
+/** Whether a topic exists, and whether it belongs to this cluster. */
 enum TopicExistence {
     /** The brokers have the topic. */
     PRESENT,

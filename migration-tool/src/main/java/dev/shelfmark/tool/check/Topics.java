@@ -43,7 +43,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/** What the catalogue and the brokers say about the topics and partitions of one cluster, at one time. */
+/** A snapshot of a cluster's topics and partitions, which combines what the catalogue and the brokers know. */
 public final class Topics {
 
     /**
@@ -75,16 +75,33 @@ public final class Topics {
     private final Map<UUID, Boolean> deletedSince = new HashMap<>();
     private final List<Finding> unreadable = new ArrayList<>();
 
-    /**
-     * Reads the catalogue's partitions, and asks the brokers afterwards: a new topic must not pass for a deleted one.
-     *
-     * @param inBucket the partitions that have objects; none if no bucket is compared
-     */
-    Topics(ConsistencyChecker.Sources sources, CheckOptions options, Set<PartitionKey> inBucket, Instant now) {
+    private Topics(ConsistencyChecker.Sources sources, QuarantineStatus quarantineStatus) {
         this.ownsAllTopics = sources.bucketOwnership() == BucketOwnership.ALL_TOPICS;
         this.sources = sources;
         this.brokers = sources.brokers();
-        this.quarantineStatus = QuarantineStatus.read(sources.administration(), sources.clusterId());
+        this.quarantineStatus = quarantineStatus;
+    }
+
+    /**
+     * Reads the topics from the catalogue, and then asks the brokers about them. The order matters: if we asked the
+     * brokers first, a topic that was created in between would look as if it had been deleted.
+     *
+     * @param inBucket the partitions that have objects; none if no bucket is compared
+     */
+    static Topics read(
+            ConsistencyChecker.Sources sources, CheckOptions options, Set<PartitionKey> inBucket, Instant now) {
+        Topics read = new Topics(sources, QuarantineStatus.read(sources.administration(), sources.clusterId()));
+        read.listPartitions();
+        Brokers brokers = sources.brokers();
+        if (brokers != null) {
+            read.askBrokers(brokers);
+            read.classifyDeletedTopics(inBucket, now.minus(options.age));
+        }
+        return read;
+    }
+
+    /** Lists this cluster's partitions, and notes which topics belong to the catalogue's other clusters. */
+    private void listPartitions() {
         CatalogueListing listing = sources.listing();
         for (ClusterRecord cluster : listing.clusters()) {
             String id = cluster.clusterId();
@@ -97,15 +114,16 @@ public final class Topics {
             }
         }
         partitions.forEach((key, partition) -> put(key.topicId(), partition.topicName(), TopicExistence.ASSUMED));
-        if (brokers != null) {
-            askBrokers(brokers);
-            deletedCompletely.addAll(findCompletelyDeleted(inBucket));
-            List<PartitionKey> ofDeletedTopics = partitions.keySet().stream()
-                    .filter(key -> isOfDeletedTopic(key) && !isDeletedCompletely(key))
-                    .toList();
-            new PartitionScan(listing, () -> {})
-                    .readSegments(ofDeletedTopics, partition -> markRecentIfChanged(partition, now.minus(options.age)));
-        }
+    }
+
+    /** Finds out which deleted topics have left nothing behind, and which were changed after {@code lately}. */
+    private void classifyDeletedTopics(Set<PartitionKey> inBucket, Instant lately) {
+        deletedCompletely.addAll(findCompletelyDeleted(inBucket));
+        List<PartitionKey> ofDeletedTopics = partitions.keySet().stream()
+                .filter(key -> isOfDeletedTopic(key) && !isDeletedCompletely(key))
+                .toList();
+        new PartitionScan(sources.listing(), () -> {})
+                .readSegments(ofDeletedTopics, partition -> markRecentIfChanged(partition, lately));
     }
 
     private void addUnreadable(String clusterId, CatalogueListing.Unreadable<?> row) {
@@ -177,8 +195,8 @@ public final class Topics {
     }
 
     /**
-     * Whether only summaries and records of deletions are left of a partition's topic. No broker will read them again, and
-     * there is nothing to repair or to delete, so no run reads them either.
+     * Whether nothing is left of a deleted topic except summaries and the rows of deleted segments. Runs skip such
+     * topics, because brokers will not read them again, and there is nothing to repair or to delete.
      */
     public boolean isDeletedCompletely(PartitionKey key) {
         return deletedCompletely.contains(key.topicId());
@@ -199,8 +217,8 @@ public final class Topics {
     }
 
     /**
-     * Returns a topic. Asked by id, the brokers answer alike for a hidden topic and a foreign topic. So if only the
-     * bucket has the topic, the brokers are asked by the name in its objects.
+     * Returns a topic. If only the bucket knows the topic, we ask the brokers for it by the name in its objects,
+     * because a query by id cannot distinguish a hidden topic from a foreign one.
      */
     Topic topic(UUID id, Supplier<Optional<String>> nameInBucket) {
         if (topics.containsKey(id)) {
@@ -209,7 +227,7 @@ public final class Topics {
         String name = nameInBucket.get().orElse(null);
         TopicExistence existence = ownsAllTopics ? TopicExistence.ASSUMED : TopicExistence.UNKNOWN;
         if (name == null) {
-            // Not cached: another of its partitions may have the name.
+            // Do not cache this, because another of the topic's partitions may reveal the name.
             return new Topic(TextualId.of(id), existence, null, Map.of(), ofOtherClusters.contains(id));
         }
         Uuid uuid = KafkaMapping.uuid(id);
@@ -237,7 +255,7 @@ public final class Topics {
         return partitions.containsKey(key) ? partitions.get(key).version() : 0;
     }
 
-    /** What brokers have said about failovers and quarantines, before the partitions were listed. */
+    /** The quarantines, as they were read just before the partitions were listed. */
     public QuarantineStatus quarantineStatus() {
         return quarantineStatus;
     }
@@ -269,7 +287,6 @@ public final class Topics {
         return topic == null ? "" : topic.name();
     }
 
-    /** Returns a partition as Kafka names it. */
     TopicIdPartition partition(PartitionKey key) {
         return new TopicIdPartition(KafkaMapping.uuid(key.topicId()), key.partition(), name(key));
     }
@@ -333,8 +350,8 @@ public final class Topics {
     }
 
     /**
-     * Asks the leaders where logs begin and end. Goes by topic ids, because a name may have been reused for another
-     * topic.
+     * Asks the leaders where logs begin and end. We identify the topics by id, because a name may have been reused for
+     * another topic.
      */
     Map<PartitionKey, LogRange> logs(Collection<PartitionKey> keys) {
         Map<TopicPartition, PartitionKey> led = new HashMap<>();

@@ -15,9 +15,9 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Recognises a bucket that is not the brokers' own: it has no segment of the cluster, or it lacks the catalogue's
- * newest segments, as an old copy does. A real loss looks different: a lifecycle rule or a deletion by hand leaves the
- * later uploads in place.
+ * Recognises that the operator has probably named the wrong bucket, before its missing objects are reported as losses.
+ * A wrong bucket has no segments of the cluster at all, and an old copy lacks the newest ones. A real loss looks
+ * different, because a lifecycle rule or a manual deletion leaves the later uploads in place.
  */
 final class WrongBucketCheck {
 
@@ -68,7 +68,10 @@ final class WrongBucketCheck {
                         .noneMatch(partition -> partition.liveSegments() > 0 && topics.isSelected(partition.key()));
     }
 
-    /** Compares times of rows and descriptions, because the objects of a copy have the time of the copying. */
+    /**
+     * Detects an old copy. We use the times in the rows and descriptions, because a copied object has the time at which
+     * it was copied.
+     */
     private Optional<String> whyOldCopy() {
         if (topics.listed().isEmpty()) {
             return Optional.empty();
@@ -114,7 +117,10 @@ final class WrongBucketCheck {
                 .toList();
     }
 
-    /** The last complete segment without a row, both by key and by time: only some layouts have the offset in their keys. */
+    /**
+     * The candidates for the newest complete segment without a row. We take the last by key and the last by time,
+     * because only some layouts have the offset in their keys.
+     */
     private static List<BucketIndex.Segment> newestWithoutRow(PartitionSnapshot snapshot) {
         List<BucketIndex.Segment> withoutRow = Objects.requireNonNull(snapshot.objects()).values().stream()
                 .filter(segment -> segment.complete() && snapshot.rows().find(segment.id()) == null)

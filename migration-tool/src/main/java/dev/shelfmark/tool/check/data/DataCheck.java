@@ -28,10 +28,12 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
-/** Reads the finished segments of partitions side by side, and reports those that are not intact. Changes nothing. */
+/** Reads the finished segments of partitions in parallel, and reports those that are not intact. Changes nothing. */
 public final class DataCheck implements AutoCloseable {
 
-    /** After this many segments in a row without an answer, the fault is the storage's or the plugin's. */
+    /**
+     * If this many segments in a row cannot be read, we give up, because the storage or the plugin must be at fault.
+     */
     private static final int MOST_FAILURES_IN_A_ROW = 25;
 
     /** Keeps the other readers busy while the oldest one has a large segment. */
@@ -168,7 +170,7 @@ public final class DataCheck implements AutoCloseable {
                 + Formats.count(intactSegments + openedSegments, "segment");
     }
 
-    /** Says for the operator what was proved so far. */
+    /** Tells the operator how much has been verified so far. */
     public String summary() {
         return "read in full and intact: " + Formats.count(intactSegments, "segment") + ", "
                 + Formats.bytes(intactBytes)

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares a segment's indexes with its batches while the batches are read. The offset and time indexes are sparse, and
- * Kafka's versions choose their entries differently. So each entry must be true, but none is required.
+ * Kafka's versions choose their entries differently. We therefore check that every entry is correct, but do not require
+ * any particular entry.
  */
 final class IndexComparison {
 
@@ -63,7 +64,7 @@ final class IndexComparison {
         this.aborts = new Cursor<>(indexes.aborts());
     }
 
-    /** Takes the next batch, which begins at this position in bytes. */
+    /** Checks the next batch, which begins at this position in bytes. */
     void add(RecordBatch batch, int position) {
         compareOffsets(batch, position);
         compareTimes(batch);

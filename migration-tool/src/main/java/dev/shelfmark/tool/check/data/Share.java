@@ -8,10 +8,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One of several parts of all segments. A segment's id decides its part, so the segment stays in that part while other
- * segments come and go.
+ * A share of all segments, such as part 3 of 30, so that a full read can be spread over several runs. The part depends
+ * only on a segment's id, so a segment stays in its part while others come and go.
  *
- * @param number from 1
+ * @param number the number of the part, starting at 1
  */
 record Share(int number, int parts) {
 

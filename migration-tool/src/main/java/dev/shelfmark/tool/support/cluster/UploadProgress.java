@@ -20,13 +20,24 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether the uploads of a partition are stalled, for {@code check} and {@code explain}.
  *
- * <p>Uploads that hang or fail leave rows, dated by the broker's clock. Uploads that never begin leave nothing, and no
- * client can see where a broker's segments end. So these count as stalled only if more data waits than the active
- * segment can hold.
+ * <p>We distinguish two situations, because they leave different evidence:
+ *
+ * <ul>
+ *   <li><b>An upload has begun</b>, so it has left a row with the broker's time. If the first such attempt is too old,
+ *       uploads are stalled. They are <em>failing</em> if there were recent further attempts, and <em>hanging</em> if
+ *       the last attempt is also old and its broker still leads the partition.
+ *   <li><b>No upload has begun.</b> That is normal while all untiered records are in the active segment, and a client
+ *       cannot see where that segment starts. So we report a stall only if a segment must have been closed, either
+ *       because more than twice {@code segment.bytes} is waiting, or because the waiting records span more than
+ *       {@code segment.ms}.
+ * </ul>
+ *
+ * <p>For example, with segments of 1 GiB, a partition that has 800 MiB waiting and no attempt is healthy, whereas one
+ * with 3 GiB waiting is stalled. In neither situation do we report a stall if an upload has finished recently.
  */
 public final class UploadProgress {
 
-    /** How long an upload may take. A segment of 1 GiB needs that long at 1.7 MiB a second. */
+    /** How long an upload may take. This is enough for a segment of 1 GiB at 1.7 MiB per second. */
     public static final Duration DEFAULT_STALLED_AFTER = Duration.ofMinutes(10);
 
     /** How uploads are stalled. */
@@ -58,13 +69,14 @@ public final class UploadProgress {
     /** The finished segments, without those beyond the end of the leader's log. */
     private final List<SegmentRecord> tiered = new ArrayList<>();
 
-    /** The attempts to upload the records that wait, the latest last. */
+    /** The unsuccessful attempts to upload the waiting records, oldest first. */
     private final List<SegmentRecord> attempts;
 
     /**
      * Evaluates a partition.
      *
-     * @param rows in any order, with the deleted ones, because Kafka deletes a failed upload
+     * @param rows the partition's rows, in any order. Include the deleted ones, because Kafka deletes the row of a
+     *     failed upload
      * @param log null if the brokers were not asked
      */
     public UploadProgress(PartitionSummary summary, Collection<SegmentRecord> rows, @Nullable PartitionLog log) {
@@ -102,23 +114,24 @@ public final class UploadProgress {
         return log == null ? 0 : log.start();
     }
 
-    /** Returns the first offset that waits for an upload. */
+    /** Returns the first offset that has not been uploaded yet. */
     private long nextOffset() {
         Map.Entry<Integer, Long> highest = summary.highestOffsets().lastEntry();
         if (highest == null) {
             return Math.max(max(tiered, SegmentRecord::endOffset) + 1, logStart());
         }
         if (log != null && isBeyondLogEnd(highest.getValue())) {
-            // An unclean election has cut the log below what was tiered. No client sees where, so any local record may
-            // wait.
+            // An unclean election has truncated the log below the tiered offsets. A client cannot see where, so we
+            // assume that all local records are waiting.
             return Math.max(log.localStart(), logStart());
         }
         return Math.max(highest.getValue() + 1, logStart());
     }
 
     /**
-     * Returns whether a row is an attempt to upload records that still wait, and not the remains of a replaced upload.
-     * It compares within the row's leader epoch, because a leader that was elected uncleanly uses offsets again.
+     * Whether a row is an attempt to upload records that are still waiting, rather than a leftover of an upload that
+     * has since been repeated successfully. We compare offsets within the row's leader epoch, because offsets are
+     * reused after an unclean election.
      */
     public boolean isPendingAttempt(SegmentRecord row) {
         if (row.finishedVersion() != 0
@@ -136,7 +149,7 @@ public final class UploadProgress {
     /**
      * Returns how the uploads are stalled, if they have been for longer than {@code stalledAfter}.
      *
-     * @param brokers asked for timestamps, and only if more may wait than the active segment can hold
+     * @param brokers the brokers, which we ask for timestamps only if a closed segment may be waiting
      */
     public Optional<Stall> stall(Instant now, Duration stalledAfter, @Nullable Brokers brokers) {
         long dueMs = now.minus(stalledAfter).toEpochMilli();
@@ -153,6 +166,7 @@ public final class UploadProgress {
         return stallOfBacklog(log, brokers, now, dueMs);
     }
 
+    /** Handles the situation in which no upload has begun, by looking for proof that a closed segment is waiting. */
     private Optional<Stall> stallOfBacklog(PartitionLog log, Brokers brokers, Instant now, long dueMs) {
         // Twice the size, because one segment may have closed a moment ago.
         if (log.topic().copyLagMs() == 0 && waitingBytes() > 2 * log.topic().segmentBytes()) {
@@ -180,6 +194,7 @@ public final class UploadProgress {
         return timestampMs > now.plus(Duration.ofMinutes(1)).toEpochMilli();
     }
 
+    /** Handles the situation in which uploads have begun. Anything that happened before {@code dueMs} is overdue. */
     private Optional<Stall> stallOfAttempts(SegmentRecord last, long dueMs) {
         long firstAttemptMs = attempts.stream()
                 .mapToLong(SegmentRecord::eventTimestampMs)
@@ -237,9 +252,9 @@ public final class UploadProgress {
     }
 
     /**
-     * Returns whether an open transaction holds up the next upload. Transactional producers have a transaction open
-     * most of the time. So a transaction does not count if a whole segment of waiting records, estimated by their
-     * average size, comes before it.
+     * Whether an open transaction is holding up the next upload. Transactional producers nearly always have one open,
+     * so we blame a transaction only if at most one segment's worth of waiting records comes before it, estimated from
+     * their average size.
      */
     public boolean waitsForTransaction() {
         if (log == null || log.stable() < 0 || log.stable() >= log.end() || !recordsWait() || !attempts.isEmpty()) {
@@ -254,7 +269,10 @@ public final class UploadProgress {
         return log != null && closedByTimeMs(log, brokers) >= 0;
     }
 
-    /** Kafka closes a segment at the first record that is more than {@code segment.ms} newer than the segment's first. */
+    /**
+     * Returns when {@code segment.ms} closed the first waiting segment, or -1 if it has not. Kafka closes a segment at
+     * the first record that is more than {@code segment.ms} newer than the segment's first record.
+     */
     private long closedByTimeMs(PartitionLog log, Brokers brokers) {
         long newestTieredMs = max(tiered, SegmentRecord::maxTimestampMs);
         long segmentMs = log.topic().segmentMs();
