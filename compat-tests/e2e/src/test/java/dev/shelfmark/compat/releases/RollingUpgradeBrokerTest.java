@@ -43,9 +43,6 @@ final class RollingUpgradeBrokerTest {
             try (Traffic traffic = new Traffic(topic, true)) {
                 awaitMoreTiered(topic);
                 for (Broker broker : cluster.brokers()) {
-                    assertThat(shelfmark.ask("upgrade-schema").exits(1).output())
-                            .as("an upgrade of the schema that comes too early")
-                            .contains("still run release 0.4", "broker " + broker.id());
                     broker.configure(CLASS_PATH, catalogue.pluginDirectory() + "/*");
                     cluster.restart(broker);
                     topic.awaitInSync(0, Set.of(1, 2));

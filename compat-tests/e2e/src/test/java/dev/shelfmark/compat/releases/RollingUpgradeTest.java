@@ -9,7 +9,6 @@ import static org.awaitility.Awaitility.await;
 import dev.shelfmark.CatalogueRemoteLogMetadataManager;
 import dev.shelfmark.compat.broker.ShelfmarkCommand;
 import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
-import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.StoreAdministration;
@@ -98,17 +97,11 @@ class RollingUpgradeTest {
 
         restart(2, THIS_BUILD, catalogue);
         awaitOldBrokers(administration, 1);
-        // A downgrade, which is allowed until the schema is upgraded.
+        // A downgrade, which is allowed as long as the schema's version is the same.
         restart(2, old, catalogue);
         awaitOldBrokers(administration, 2);
         restart(2, THIS_BUILD, catalogue);
         awaitOldBrokers(administration, 1);
-
-        if (catalogue instanceof JdbcCatalogue) {
-            assertThat(shelfmark("upgrade-schema").exits(1).output())
-                    .contains("still run release 0.4: broker 1 of cluster " + CLUSTER + ".");
-            assertThat(administration.schema().current()).isEqualTo(3);
-        }
 
         restart(1, THIS_BUILD, catalogue);
         awaitOldBrokers(administration, 0);
@@ -150,9 +143,9 @@ class RollingUpgradeTest {
                 .containsExactly(1L, 1L));
     }
 
-    /** The command only warns of a broker that has shut down, so the broker itself must notice the new schema. */
+    /** This release keeps the schema's version, so a broker that was down during the upgrade can still work. */
     @Test
-    void aBrokerOfThePreviousReleaseThatReturnsAfterTheUpgradeIsRefused() throws Exception {
+    void aBrokerOfThePreviousReleaseThatReturnsAfterTheUpgradeStillWorks() throws Exception {
         URLClassLoader release = closeLater(PreviousRelease.load("jdbc"));
         Callable<RemoteLogMetadataManager> old = () -> PreviousRelease.plugin(release);
         CatalogueServer catalogue = releasedCatalogue("jdbc");
@@ -161,15 +154,15 @@ class RollingUpgradeTest {
             UpgradeTest.upload(broker, orders, 0, COPY_SEGMENT_FINISHED);
             SOON.until(() -> !administration.heartbeats(CLUSTER).isEmpty());
         }
-        assertThat(shelfmark("upgrade-schema").exits(0).output())
-                .contains("cannot use the new schema", "broker 1 of cluster " + CLUSTER);
+        shelfmark("upgrade-schema").exits(0);
 
-        try (RemoteLogMetadataManager returned = start(old, catalogue, 1)) {
-            awaitRefused(returned, orders, "use the newer Shelfmark");
+        try (RemoteLogMetadataManager returned = ready(start(old, catalogue, 1))) {
+            UpgradeTest.upload(returned, orders, 1, COPY_SEGMENT_FINISHED);
         }
 
-        assertThat(ready(start(THIS_BUILD, catalogue, 1)).remoteLogSegmentMetadata(orders, 0, 0))
-                .isPresent();
+        RemoteLogMetadataManager upgraded = ready(start(THIS_BUILD, catalogue, 1));
+        assertThat(upgraded.remoteLogSegmentMetadata(orders, 0, 0)).isPresent();
+        assertThat(upgraded.remoteLogSegmentMetadata(orders, 1, 100)).isPresent();
     }
 
     /** Broker 1 runs the previous release, and broker 2 has been upgraded. */
