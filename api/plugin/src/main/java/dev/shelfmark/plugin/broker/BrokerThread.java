@@ -5,13 +5,14 @@ import dev.shelfmark.retry.Backoff;
 import java.time.Duration;
 
 /**
- * The kind of broker thread that calls the plugin. Kafka's interface does not say, and different threads call the same
- * method: a lookup comes from remote-log-reader threads, which may wait, and from replica fetchers, which must not.
- * Only the thread's name tells them apart. A thread with an unknown name gets the most careful treatment: it must
- * not wait long, and it is protected as if it were copying and deleting a partition. Only the protection of retention needs a
- * known name.
+ * The kind of broker thread that calls the plugin. Kafka's interface does not tell us why a method is called, and
+ * different tasks call the same method. For example, a lookup can come from remote-log-reader threads, which may wait,
+ * and from replica fetchers, which must not. Only the thread's name tells them apart. A thread with an unknown name
+ * gets the most careful treatment. It must not wait long, and we assume that it may be copying and deleting a
+ * partition. Only the protection of retention needs a known name.
  *
- * <p>Other packages do not learn the kind. They ask what follows from it, for example {@link #mayStartAReplica}.
+ * <p>Other packages do not look at the kind, but ask about its consequences, for example with
+ * {@link #mayStartAReplica}.
  */
 public enum BrokerThread {
 
@@ -56,12 +57,12 @@ public enum BrokerThread {
      */
     public static final Duration STATE_WAIT = Duration.ofMillis(300);
 
-    /** As long as Kafka's own manager waits for a partition that is not ready. */
+    /** The same delay with which Kafka's own manager fails a call for a partition that is not ready. */
     static final Duration FAILURE_DELAY = Duration.ofMillis(100);
 
     /**
-     * Returns a failure, on a {@link #REMOTE_READER} after a delay. A consumer fetches again at once after an error, so
-     * errors without a delay would flood the broker with fetches and log lines.
+     * Returns the failure, but first sleeps briefly if the caller is a {@link #REMOTE_READER}. A consumer fetches again
+     * at once after an error, so errors without a delay would flood the broker with fetches and log lines.
      */
     public static RuntimeException delayed(RuntimeException failure) {
         if (current() == REMOTE_READER) {
@@ -111,8 +112,8 @@ public enum BrokerThread {
     }
 
     /**
-     * Returns how long such a thread may wait for the store. Kafka's tasks always ask it: a thread whose reads fail at
-     * once would fail the tasks of thousands of partitions after one slow read.
+     * Returns how long such a thread may wait for the store. Kafka's background tasks bypass the circuit breaker,
+     * because one slow read would otherwise fail the tasks of thousands of partitions.
      */
     ReadPolicy readPolicy() {
         return switch (this) {

@@ -9,12 +9,10 @@ public record EpochOffset(int epoch, long offset) {
     /** Stands for no offset, and is below every real one. */
     public static final EpochOffset NONE = new EpochOffset(-1, -1);
 
-    /** Whether this comes later than the other. */
     public boolean isAbove(EpochOffset other) {
         return epoch == other.epoch ? offset > other.offset : epoch > other.epoch;
     }
 
-    /** Returns the later of the two. */
     public EpochOffset max(EpochOffset other) {
         return other.isAbove(this) ? other : this;
     }

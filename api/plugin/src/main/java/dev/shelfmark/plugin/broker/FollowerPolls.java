@@ -29,7 +29,6 @@ public final class FollowerPolls {
 
     private record Poll(Map<Integer, Long> offsets, int lastEpoch, Deadline end) {}
 
-    /** Creates an instance without polls. */
     public FollowerPolls(Ticker ticker) {
         this.ticker = ticker;
     }

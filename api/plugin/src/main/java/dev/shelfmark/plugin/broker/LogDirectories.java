@@ -31,18 +31,18 @@ public final class LogDirectories implements LocalLogs {
     private final Path first;
     private final int brokerId;
 
-    /** What the MBeans say; empty until they have named a directory. */
+    /** The log directories that the MBeans name, or an empty list if they have not named any yet. */
     private volatile List<Path> named = List.of();
 
-    /** Reads nothing yet. */
     public LogDirectories(Path first, int brokerId) {
         this.first = first;
         this.brokerId = brokerId;
     }
 
     /**
-     * Returns the log directory that has a path below it, if any. The path need not exist. Kafka takes every folder in a
-     * log directory for a partition, and does not start if it finds one with another name.
+     * Returns the log directory that contains a path, if there is one. The path need not exist. This matters because
+     * Kafka treats every folder in a log directory as a partition, and refuses to start if a folder's name does not
+     * fit.
      */
     public Optional<Path> containing(Path path) {
         if (path.equals(first)) {
@@ -53,7 +53,8 @@ public final class LogDirectories implements LocalLogs {
         if (upFrom(absolute.normalize()).skip(1).anyMatch(first.toAbsolutePath().normalize()::equals)) {
             return Optional.of(first);
         }
-        // Unlike the MBeans, this file cannot be hidden. Unlike meta.properties, it is not in metadata.log.dir.
+        // We recognise a log directory by this file, because the MBeans can be hidden, and meta.properties also exists
+        // in metadata.log.dir.
         return upFrom(withoutLinks(absolute))
                 .skip(1)
                 .filter(parent -> Files.exists(parent.resolve("recovery-point-offset-checkpoint")))
@@ -132,7 +133,10 @@ public final class LogDirectories implements LocalLogs {
         return Optional.empty();
     }
 
-    /** Kafka writes the topic id a moment after it has created the folder. */
+    /**
+     * Whether a folder holds this partition. We accept a folder without a topic id, because Kafka writes the id a
+     * moment after creating the folder.
+     */
     private static boolean isLogOf(PartitionKey key, Path log) throws IOException {
         return Files.isDirectory(log)
                 && linesIfPresent(log.resolve("partition.metadata")).stream()
@@ -228,7 +232,7 @@ public final class LogDirectories implements LocalLogs {
             return Files.readAllLines(directory.resolve(META_PROPERTIES)).stream()
                     .anyMatch(line -> line.matches("(node|broker)\\.id=\\d+") && !line.endsWith("=" + brokerId));
         } catch (IOException offline) {
-            // A failed disk may come back, and until then no folder is found on it.
+            // Keep the directory, because a failed disk may come back. Until then, we simply find no partitions on it.
             return false;
         }
     }

@@ -5,9 +5,10 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recognises the deletion of a whole partition, which Kafka's interface does not distinguish from retention. Kafka deletes on its
- * metadata thread, which also announces leaderships, so that thread is recognised even if Kafka renames it. This matters because
- * only such a deletion withdraws the highest offsets, so that a leader uploads its local records again. Thread-safe.
+ * Recognises the deletion of a whole partition, which Kafka's interface does not distinguish from retention. The
+ * difference matters because only such a deletion withdraws the highest offsets, which makes a leader upload its local
+ * records again. Kafka deletes partitions on its metadata thread. That thread also announces leaderships, so we can
+ * recognise it even if Kafka renames it. Thread-safe.
  */
 public final class MetadataThread {
 
@@ -18,14 +19,16 @@ public final class MetadataThread {
         announcer = Thread.currentThread();
     }
 
-    /** Whether the metadata thread is calling. Its only business with segments is to delete whole partitions. */
+    /** Whether the metadata thread is calling. That thread touches segments only to delete whole partitions. */
     public boolean isCalling() {
         BrokerThread kind = BrokerThread.current();
         return kind == BrokerThread.METADATA
                 || (kind == BrokerThread.OTHER && Thread.currentThread().equals(announcer));
     }
 
-    /** Returns why the calling thread deletes a segment; null if that is not known, or the new state is no deletion. */
+    /**
+     * Returns why the calling thread deletes a segment; null if that is not known, or if the update is not a deletion.
+     */
     public @Nullable StateChangeReason reasonFor(RemoteLogSegmentState newState) {
         if (newState == RemoteLogSegmentState.COPY_SEGMENT_FINISHED) {
             return null;

@@ -1,6 +1,6 @@
 /**
- * What the plugin assumes about the insides of Kafka's broker, beyond its interface. For each new version of Kafka, read its
- * {@code RemoteLogManager} beside this package, and add the version to {@code KafkaVersionsBrokerTest} and to
+ * What the plugin assumes about the internals of Kafka's broker, beyond its interface. For each new version of Kafka,
+ * read its {@code RemoteLogManager} beside this package, and add the version to {@code KafkaVersionsBrokerTest} and to
  * {@code KafkaVersion}. The tests below run on real brokers.
  *
  * <p>Only this package looks at the names of threads, and outside this package and the bridge the plugin uses only classes that

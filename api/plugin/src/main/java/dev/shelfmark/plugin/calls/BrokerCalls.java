@@ -23,9 +23,9 @@ import org.apache.kafka.server.log.remote.storage.RemotePartitionDeleteMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 
 /**
- * Where every call of Kafka's begins. Each method states one of Kafka's calls for both sources of truth, and the {@link Bridge} chooses
- * between them. On their way, the calls pass the workarounds for Kafka's own arithmetic, {@link RetentionCycles} and
- * {@link LogStartProtection}. Thread-safe.
+ * The entry point for all of Kafka's calls. Each method implements one call for both sources of truth, and the
+ * {@link Bridge} chooses between them. On their way, the calls pass the workarounds for Kafka's own arithmetic,
+ * {@link RetentionCycles} and {@link LogStartProtection}. Thread-safe.
  */
 public final class BrokerCalls {
 
@@ -36,7 +36,6 @@ public final class BrokerCalls {
     private final DeletionWrites deletions;
     private final RetentionCycles retention;
 
-    /** Creates the entry to a plugin's parts. */
     public BrokerCalls(
             Bridge bridge,
             CatalogueReads reads,
@@ -99,7 +98,7 @@ public final class BrokerCalls {
                 Read.HIGHEST_OFFSET,
                 () -> reads.highestOffset(partition, epoch),
                 topic -> topic.highestOffsetForEpoch(partition, epoch));
-        // An answer from the topic counts too: Kafka does not ask again after a cutover.
+        // We also record an answer from the topic, because Kafka does not ask again after a cutover.
         highest.ifPresent(offset -> retention.onHighestOffsetAnswered(partition, offset));
         return highest;
     }

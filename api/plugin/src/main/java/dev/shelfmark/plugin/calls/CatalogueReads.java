@@ -33,8 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes Kafka's reads through the gate to the catalogue, measures them, and gives the answers in Kafka's types. A read that
- * cannot be answered now throws {@link ReplicaNotAvailableException}, which Kafka retries. Thread-safe.
+ * The path of a read from the catalogue. It checks each call with the gate, converts the answer to Kafka's types, and
+ * records metrics. A read that cannot be answered now throws {@link ReplicaNotAvailableException}, which Kafka retries.
+ * Thread-safe.
  */
 public final class CatalogueReads {
 
@@ -49,7 +50,6 @@ public final class CatalogueReads {
     private final FollowerPolls followerPolls;
     private final LogThrottle failures = new LogThrottle(Duration.ofMinutes(1));
 
-    /** Creates the path of a read. */
     public CatalogueReads(
             CallGate gate,
             SegmentCatalogue catalogue,
@@ -70,7 +70,8 @@ public final class CatalogueReads {
             throws RemoteStorageException {
         return answer(Read.LOOKUP, partition, key -> {
             Optional<SegmentRecord> found = catalogue.lookup(key, epoch, offset, Function.identity());
-            // A consumer's lookup drops no local data, so it need not wait for the disk.
+            // Only a replica discards local data because of a lookup, so a consumer's lookup need not wait for the
+            // journal.
             if (found.isPresent() && BrokerThread.mayStartAReplica()) {
                 failover.syncBeforeAnswering(key, found.get());
             }
@@ -145,7 +146,10 @@ public final class CatalogueReads {
         }
     }
 
-    /** Returns the failure's message. There may be thousands of failures, and Kafka retries them without a line in its log. */
+    /**
+     * Counts and logs a failure, and returns its message. Kafka retries such failures without logging them, so we log
+     * them, but throttled, because there may be thousands.
+     */
     private String recordFailure(Read read, RuntimeException failure) {
         metrics.recordFailure(read.label);
         String reason = String.valueOf(failure.getMessage());

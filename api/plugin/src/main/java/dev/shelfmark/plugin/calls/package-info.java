@@ -1,6 +1,5 @@
 /**
- * Kafka's calls, one method each: what each asks of the catalogue and of Kafka's own manager, and what retention must
- * learn from it.
+ * Implements each of Kafka's calls, both for the catalogue and for Kafka's own manager.
  *
  * <p>The class that a broker names delegates to {@link dev.shelfmark.plugin.calls.BrokerCalls}.
  */

@@ -22,7 +22,7 @@ final class Assignments {
         led.addAll(leaders.keySet());
         followers.keySet().forEach(led::remove);
         hasBegun = true;
-        // The thread that announces is the one that deletes, so it has finished.
+        // Deletions run on the same thread as announcements, so any deletion has ended by now.
         beingDeleted.clear();
     }
 
@@ -40,7 +40,10 @@ final class Assignments {
         topicNames.remove(key);
     }
 
-    /** Whether Kafka has announced any partition, which it does only to a process that it has registered. */
+    /**
+     * Whether Kafka has announced any partition, which shows that the controller has accepted this process as the
+     * broker.
+     */
     boolean hasBegun() {
         return hasBegun;
     }
@@ -58,7 +61,7 @@ final class Assignments {
         return led.contains(key);
     }
 
-    /** Returns the topic's name, or an empty text if the partition is not assigned. */
+    /** Returns the topic's name, or an empty string if the partition is not assigned. */
     String topicNameOf(PartitionKey key) {
         return topicNames.getOrDefault(key, "");
     }

@@ -31,7 +31,10 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The journal, its guard and its replay, assembled for one broker. Thread-safe, except where a method says otherwise. */
+/**
+ * The entry point to this package, which connects a broker's journal, the guard that detects lost commits, and their
+ * replay. Thread-safe, except where a method says otherwise.
+ */
 public final class Failover {
 
     /** Stands for the catalogue's id while Kafka's metadata topic is the source of truth. */
@@ -61,7 +64,7 @@ public final class Failover {
     private Deadline nextUpkeep;
 
     /**
-     * Assembles the parts. Reads no file yet. The caller must {@link #attach} the catalogue before the first poll.
+     * No file is read yet. The caller must {@link #attach} the catalogue before the first poll.
      *
      * @param mayWrite whether the database is trusted, and no other process can be working as this broker
      */
@@ -107,7 +110,7 @@ public final class Failover {
         return guard;
     }
 
-    /** Names the guarded catalogue. The journal takes rows from its cache, and a replay invalidates that cache. */
+    /** Sets the catalogue to guard. The journal takes rows from its cache, and a replay invalidates that cache. */
     public void attach(SegmentCatalogue guarded) {
         catalogue = guarded;
     }
@@ -127,7 +130,6 @@ public final class Failover {
         catalogue().invalidate(key);
     }
 
-    /** Returns where the journal is. */
     public Path journalPath() {
         return journal.file().path();
     }
@@ -137,7 +139,10 @@ public final class Failover {
         return journal.file().failure();
     }
 
-    /** Makes sure that a partition's watermark covers what Kafka has dropped. Only the first call reads files. */
+    /**
+     * Makes sure that a partition's watermark covers the records that Kafka has deleted from the disk. Only the first
+     * call reads files.
+     */
     public void compareWithLocalLog(PartitionKey key, String topic) {
         logComparison.compareOnce(key, topic);
     }
@@ -157,7 +162,7 @@ public final class Failover {
         scheduler.clear();
     }
 
-    /** Takes in a poll that allows this broker to use the database, before the broker does so. Only the polling thread calls it. */
+    /** Called after a poll has accepted the database, and before any call uses it. Only the polling thread calls it. */
     public void onPoll(ClusterState state, RepairLock repairLock) {
         boolean beginsRollback = state == ClusterState.DRAINING_TO_BRIDGED && state != clusterState;
         clusterState = state;
@@ -168,8 +173,8 @@ public final class Failover {
     }
 
     /**
-     * Returns what a rollback to Kafka's topic must wait for; empty for nothing. The topic would get no row that the catalogue
-     * has lost, and Kafka's own manager would not notice.
+     * Returns what a rollback to Kafka's topic has to wait for, if anything. Rows that the catalogue has lost would
+     * also be missing from the topic, and Kafka's own manager would not notice.
      */
     public Optional<String> obstacleToRollback() {
         if (!scheduler.isIdle()) {
@@ -201,13 +206,13 @@ public final class Failover {
             nextUpkeep = Deadline.in(UPKEEP_INTERVAL, ticker);
             journal.expire(assignments::isUnassigned);
             logComparison.retryFailures();
-            // No read of Kafka's would show that a deletion is lost.
+            // Kafka does not read a deleted partition again, so we have to look for lost deletions ourselves.
             scheduler.examineSoon(journal.partitionsWith(Kind.DELETIONS));
         }
         scheduler.onPoll();
     }
 
-    /** Drops what was read before the database may have failed over. Only the polling thread calls it. */
+    /** Empties the cache, because the database may have failed over. Only the polling thread calls this. */
     public void onServerChanged() {
         catalogue().invalidateCache();
         nextUpkeep = Deadline.in(Duration.ZERO, ticker);
@@ -216,7 +221,7 @@ public final class Failover {
     /**
      * Writes an epoch's highest offset to the journal, and waits until it is on disk.
      *
-     * @throws StoreException if its rows cannot be read; Kafka must not learn the offset then
+     * @throws StoreException if its rows cannot be read, in which case Kafka must not be told the offset
      */
     public void syncBeforeAnswering(PartitionKey key, int epoch, long highestOffset) {
         writer.beforeAnswering(key, epoch, highestOffset);
@@ -225,7 +230,7 @@ public final class Failover {
     /**
      * Does the same for the segment after which a follower starts its log. A leader's log never starts in that way.
      *
-     * @throws StoreException if the rows cannot be read; Kafka must not learn of the segment then
+     * @throws StoreException if the rows cannot be read, in which case Kafka must not be told about the segment
      */
     public void syncBeforeAnswering(PartitionKey key, SegmentRecord segment) {
         if (!assignments.isLed(key)) {
@@ -254,7 +259,10 @@ public final class Failover {
         }
     }
 
-    /** Whether Kafka has announced any partition, which it does only to a process that it has registered. */
+    /**
+     * Whether Kafka has announced any partition, which shows that the controller has accepted this process as the
+     * broker.
+     */
     public boolean hasAssignments() {
         return assignments.hasBegun();
     }

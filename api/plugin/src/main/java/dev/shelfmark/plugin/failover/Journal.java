@@ -22,18 +22,25 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A broker's watermarks, and the recent entries that have led to them. All of it is in memory, and in a {@link JournalFile}
- * for the next start. Reading never touches the disk. Thread-safe.
+ * A broker's own record of what it has acknowledged to Kafka, from which lost commits are detected and replayed. It
+ * holds each partition's watermark, and the recent entries that have led to it. Everything is kept in memory, so reads
+ * never touch the disk, and a {@link JournalFile} preserves it for the next start. Thread-safe.
  */
 final class Journal {
 
-    /** How long an entry is kept. Below the default age at which {@code clean} deletes objects that no row names. */
+    /**
+     * How long an entry is kept. This is shorter than the default age at which {@code clean} deletes orphans, so a
+     * replayed row still has its objects.
+     */
     static final Duration HORIZON = Duration.ofHours(4);
 
-    /** How many bytes the entries may take. An upload takes about 180, and a third more for each byte of custom metadata. */
+    /** How many bytes the entries may take. An upload takes about 180 bytes, plus its custom metadata in base64. */
     static final long MAX_BYTES = 16 << 20;
 
-    /** How long a partition is kept that Kafka does not announce. It was deleted or moved, or its log directory is offline. */
+    /**
+     * How long we keep a partition that Kafka no longer announces. It may have been deleted or moved, but its log
+     * directory may also just be offline.
+     */
     private static final Duration UNASSIGNED_RETENTION = Duration.ofDays(30);
 
     /** How long the file may keep expired entries, which a restart would bring back. */
@@ -49,7 +56,7 @@ final class Journal {
 
     private long bytes;
 
-    /** When the first entry has expired that the file still has; 0 if it has none. */
+    /** When the file first contained an expired entry, or 0 if it contains none. */
     private long expiredAtMs;
 
     private static final class Partition {
@@ -59,8 +66,9 @@ final class Journal {
         private volatile Watermark watermark = Watermark.NONE;
 
         /**
-         * The highest offset that the watermark has ever had. It outlasts a stop, because Kafka also stops a partition whose tiering
-         * is turned off, and its files may then still show offsets that were deleted on purpose.
+         * The highest offset that the watermark has ever had. It is kept when the partition is stopped, because Kafka
+         * also stops a partition whose tiering is turned off, and its files may then still show offsets that were
+         * deleted on purpose.
          */
         private EpochOffset highestRecorded = EpochOffset.NONE;
 
@@ -94,8 +102,8 @@ final class Journal {
     }
 
     /**
-     * Makes this the journal of a catalogue. The first call reads the file. The watermarks and entries of another
-     * catalogue are dropped.
+     * Binds the journal to a catalogue. The first call reads the file. The watermarks and entries of another catalogue
+     * are dropped.
      *
      * @throws IOException if the file cannot be read, or is another broker's
      */
@@ -119,7 +127,10 @@ final class Journal {
         catalogueId = saved.catalogueId();
     }
 
-    /** The highest recorded offset stays, because the repair that has begun the new catalogue may have accepted a loss. */
+    /**
+     * Forgets a partition's entries when the catalogue is replaced. We keep the highest recorded offset, because the
+     * recovery that created the new catalogue may have accepted a loss.
+     */
     private void leaveCatalogue(Partition partition) {
         removeLines(partition, line -> true);
         partition.watermark = Watermark.NONE;
@@ -127,10 +138,12 @@ final class Journal {
     }
 
     /**
-     * Raises a partition's watermark to the last offset that Kafka has dropped, if the journal has missed that offset.
+     * Raises a partition's watermark to the last offset that Kafka has deleted from the disk, if the journal has missed
+     * that offset.
      *
-     * <p>An offset that the journal has once had is not missed, even if the watermark is lower now. For example, if a
-     * repair has accepted the loss of offsets 50 to 99, Kafka's files still say 99, and the catalogue is right to say 49.
+     * <p>An offset that the journal has recorded before does not count as missed, even if the watermark is lower now.
+     * For example, if a repair has accepted the loss of offsets 50 to 99, Kafka's files still say 99, and the catalogue
+     * is right to say 49.
      */
     synchronized void raiseToLocalLog(PartitionKey key, EpochOffset lastRemote) {
         Partition partition = partitions.get(key);
@@ -156,7 +169,7 @@ final class Journal {
         return partition == null ? Watermark.NONE : partition.watermark;
     }
 
-    /** Adds an entry. Never blocks: it is on disk after {@link #awaitSync}. */
+    /** Adds an entry. This never blocks, so call {@link #awaitSync} to be sure that the entry is on disk. */
     synchronized void append(PartitionKey key, JournalEntry entry) {
         if (!partitions.containsKey(key)) {
             // Without this line, the next start would take the highest recorded offset to be unknown.
@@ -218,7 +231,10 @@ final class Journal {
         }
     }
 
-    /** Deletions stay, and the generation that they have begun: tiering may be turned on again in a catalogue that lacks them. */
+    /**
+     * Forgets a stopped partition's uploads. We keep its deletions and their generation, because the database may lose
+     * them, and tiering may then be turned on again.
+     */
     private void stop(Partition partition) {
         removeLines(partition, line -> line.kind() == Kind.UPLOADS);
         partition.watermark =
@@ -226,7 +242,7 @@ final class Journal {
         partition.hasLostCommits = false;
     }
 
-    /** Drops a tenth at once, because finding the oldest lines visits all. */
+    /** Frees a tenth of the space at once, because finding the oldest lines means visiting all of them. */
     private void dropOldestLines() {
         List<JournalLine> all = new ArrayList<>();
         partitions.values().forEach(partition -> all.addAll(partition.lines));
@@ -274,8 +290,9 @@ final class Journal {
     }
 
     /**
-     * Drops the entries that the catalogue was seen to have at an age beyond the {@link #HORIZON}, and the partitions that are
-     * gone. So no entry expires during an outage, or before a lost commit has been replayed.
+     * Drops old entries, and partitions that have been gone for long. An entry expires only when we have seen it in the
+     * catalogue at least {@link #HORIZON} after it was made. So entries never expire during an outage, or before a lost
+     * commit has been replayed.
      */
     synchronized void expire(Predicate<PartitionKey> isUnassigned) {
         long now = clock.millis();

@@ -11,13 +11,14 @@ import java.util.UUID;
 /** One record of a broker's {@link Journal}, about one partition. */
 sealed interface JournalEntry {
 
-    /** Returns the watermark that the partition has at least from this entry on. */
+    /** Returns the partition's minimum watermark from this entry on. */
     Watermark watermark();
 
     /**
-     * A move of the watermark, with the rows that it has passed.
+     * A rise of the watermark, together with the rows between its old and its new position.
      *
-     * @param from by epoch, the offsets just below these rows. A catalogue that has reached them takes the rows without a hole
+     * @param from for each epoch, the offset just below these rows. The rows can be replayed without leaving a gap only
+     *     if the catalogue has reached these offsets
      * @param segments the finished segments between {@code from} and the watermark, by ascending offset. Those that
      *     retention had deleted already are missing
      */
@@ -27,7 +28,8 @@ sealed interface JournalEntry {
     /**
      * One commit of a whole partition's deletion: its topic was deleted, or its tiering was turned off.
      *
-     * @param watermark the generation that the deletion mark, or the deletion of the last segment, has begun; else {@link Watermark#NONE}
+     * @param watermark the generation that the deletion mark, or the deletion of the last segment, has begun, or
+     *     {@link Watermark#NONE} for any other commit
      * @param generation the generation in which the segments were deleted
      * @param firstOffset the lowest start offset of these segments
      * @param states the state that each segment has reached, by its id

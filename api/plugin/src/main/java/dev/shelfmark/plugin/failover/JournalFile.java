@@ -20,11 +20,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The journal's file: a header that says whose it is, and then one {@link JournalLine} after the other. One thread writes
- * it, and syncs all lines that have come meanwhile together.
+ * The journal's file: a header that names its owner, followed by {@link JournalLine}s. A single thread writes the file,
+ * and syncs all waiting lines together (group commit).
  *
- * <p>If the file cannot be written, tiering goes on from memory. Stopping would fill Kafka's disks, whereas an outdated
- * journal costs at most a repair ({@link LogComparison}). There are two ways to get there:
+ * <p>If the file cannot be written, tiering continues with the journal in memory. Stopping would fill Kafka's disks,
+ * whereas an outdated journal costs at most a repair ({@link LogComparison}). The file can fall behind in two ways:
  *
  * <ul>
  *   <li>A sync is slow. Callers stop waiting, but their lines are still queued, and are written as soon as the disk answers.
@@ -46,7 +46,7 @@ final class JournalFile {
 
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
 
-    /** The file is rewritten when the appended lines exceed its last size, and this. */
+    /** The file is compacted when the appended lines exceed both its size after the last rewrite and this minimum. */
     private static final long MIN_APPENDED_BYTES = 1 << 20;
 
     private static final Future<?> DONE = CompletableFuture.completedFuture(true);
@@ -74,8 +74,8 @@ final class JournalFile {
      * What a journal's file holds.
      *
      * @param catalogueId the catalogue that the lines are about
-     * @param isDamaged whether a line other than the last could not be read. The last one may be torn: its sync has never
-     *     ended, so it was never acknowledged
+     * @param isDamaged whether a line other than the last could not be read. A torn last line is harmless, because its
+     *     sync never finished, so it was never acknowledged
      */
     record Content(String catalogueId, List<JournalLine> lines, boolean isDamaged) {}
 
@@ -152,7 +152,8 @@ final class JournalFile {
         bytesUntilRewrite -= line.size();
         Batch batch = next == null ? new Batch() : next;
         batch.rewritesFile |= bytesUntilRewrite < 0;
-        // A rewrite takes its lines from memory, so a disk that hangs for long does not fill the heap.
+        // A rewrite reads the journal in memory, so we need not queue the line. This keeps a hung disk from filling the
+        // heap.
         if (!batch.rewritesFile) {
             batch.lines.add(line.text());
         }
@@ -192,7 +193,9 @@ final class JournalFile {
         }
     }
 
-    /** Closes a batch. Returns false if it has queued behind a write that has failed since. */
+    /**
+     * Stops adding lines to a batch. Returns false if an earlier write has failed, so that the batch must be skipped.
+     */
     private synchronized boolean begin(Batch batch) {
         next = null;
         if (batch.rewritesFile) {
@@ -236,7 +239,10 @@ final class JournalFile {
         }
     }
 
-    /** Only the end of a batch clears the failure, so none is reported if the last batch has ended just now. */
+    /**
+     * Reports a slow sync, unless the last batch has just finished. Only a finishing batch clears the failure, so it
+     * would otherwise stay reported.
+     */
     private synchronized void onSlowSync() {
         if (unfinishedBatches > 0) {
             report("a sync has taken more than " + SYNC_LIMIT.toSeconds() + " s");

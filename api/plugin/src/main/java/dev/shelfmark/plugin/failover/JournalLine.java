@@ -24,7 +24,8 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
- * An entry as a line of text. It has this form in memory too, where it takes half the heap of its objects.
+ * A journal entry, encoded as a line of text. We also keep entries in this form in memory, because it needs half as
+ * much heap as objects would.
  *
  * <pre>
  * checksum kind      topic-id partition time-ms  min-version offsets raised-at (words of its kind)
@@ -33,9 +34,9 @@ import java.util.zip.CRC32C;
  * 91d4e6b0 POSITION  2Yx1o4nJ 7         17983…   0           4:199   17983…  highest-recorded
  * </pre>
  *
- * <p>A segment is its values, with commas between them. Each line stands by itself, so a damaged one costs no other.
- * The word {@code false} has no meaning any more, but the previous release expects it, and must be able to read the
- * file after a downgrade.
+ * <p>A segment is written as its values, separated by commas. Each line has its own checksum, so damage to one line
+ * does not affect the others. The word {@code false} has no meaning any more, but the previous release expects it, and
+ * must be able to read the file after a downgrade.
  *
  * @param timeMs when the entry was made, in milliseconds since 1970
  */
@@ -48,7 +49,7 @@ record JournalLine(Kind kind, long timeMs, String text) {
 
     private static final String ABSENT = "-";
 
-    /** The kinds of {@link JournalEntry}. The file keeps the names. */
+    /** The kinds of {@link JournalEntry}. The names appear in the file, so they must not change. */
     enum Kind {
         UPLOADS,
         DELETIONS,

@@ -45,12 +45,16 @@ import java.util.stream.Stream;
  * second upload is replayed. If the catalogue ends at offset 49, nothing is replayed, because the new rows would hide the fact
  * that offsets 50 to 99 are missing.
  *
- * <p>Every commit is conditional on the state that it was decided on, so a replay can be interrupted and repeated at any point.
- * Each method throws a {@link StoreException} if the store fails or another writer comes first. Not thread-safe, except for {@link #changesReplayed}.
+ * <p>Every commit is conditional on the state that it is based on, so a replay can be interrupted and repeated at any
+ * point. Each method throws a {@link StoreException} if the store fails or another writer comes first. Not thread-safe,
+ * except for {@link #changesReplayed}.
  */
 final class JournalReplay {
 
-    /** How much of a deletion mark is lifted before other partitions are served. On DynamoDB that takes about 20 s. */
+    /**
+     * How many commits we spend on lifting a deletion mark before we turn to other partitions. On DynamoDB this takes
+     * about 20 s.
+     */
     private static final int COMMITS_AT_ONCE = 20;
 
     private final CatalogueStore store;
@@ -87,7 +91,10 @@ final class JournalReplay {
         return trust.read(() -> store.read(key, selection, row -> into.put(row.segmentId(), row)));
     }
 
-    /** Replays uploads until the catalogue has reached the watermark, or no entry helps. Returns the summary afterwards. */
+    /**
+     * Replays uploads until the catalogue has reached the watermark, or no further entry can be applied. Returns the
+     * summary afterwards.
+     */
     PartitionSummary replayUploads(PartitionKey key, Watermark watermark, PartitionSummary start) {
         List<JournalEntry.Uploads> entries = journal.uploads(key);
         PartitionSummary summary = start;
@@ -109,8 +116,9 @@ final class JournalReplay {
     private record Batch(List<SegmentRecord> segments, Map<Integer, Long> highestOffsets) {}
 
     /**
-     * An entry is taken only if the catalogue has reached its start, so no hole is covered up. A row is taken only if the
-     * catalogue has not passed it, so nothing comes back that was deleted since.
+     * Selects the rows for the next commit. We use an entry only if the catalogue has reached its start, so that we
+     * never cover up a gap. We skip rows that the catalogue has already passed, so that we never bring back a segment
+     * that was deleted since.
      */
     private Batch nextBatch(List<JournalEntry.Uploads> entries, PartitionSummary summary) {
         Batch batch = new Batch(new ArrayList<>(), new TreeMap<>(summary.storedOffsets()));
@@ -157,7 +165,8 @@ final class JournalReplay {
                         new MetadataEvent.AddSegment(
                                 segment.toBuilder().state(COPY_SEGMENT_STARTED).build()));
             }
-            // This is refused for a segment that retention has deleted meanwhile. Its offsets count all the same.
+            // This is refused for a segment that retention has deleted meanwhile. We still raise the highest offsets
+            // below.
             update.apply(topic, event(segment, COPY_SEGMENT_FINISHED, segment.eventTimestampMs()));
         }
         update.raiseHighestOffsets(topic, batch.highestOffsets());
@@ -176,10 +185,11 @@ final class JournalReplay {
     }
 
     /**
-     * Deletes again what this broker has deleted with a whole partition. Returns the summary afterwards.
+     * Replays this broker's deletion of a whole partition, and returns the resulting summary.
      *
-     * <p>It names the segments, because tiering may be on again and another leader may have uploaded since. In that case the
-     * partition stays below the generation that the deletion had begun.
+     * <p>We delete only the segments that the journal names, because tiering may have been turned on again, and another
+     * leader may have uploaded since. In that case the partition stays below the generation that the deletion had
+     * begun.
      */
     PartitionSummary replayDeletions(PartitionKey key, PartitionSummary start) {
         if (start.version() == 0 && !assignments.isAssigned(key)) {
@@ -291,7 +301,6 @@ final class JournalReplay {
         return summary;
     }
 
-    /** Returns the summary after the commit. */
     private PartitionSummary commit(PartitionKey key, PartitionUpdate update) {
         Optional<PartitionCommit> change = update.commit();
         if (change.isEmpty()) {

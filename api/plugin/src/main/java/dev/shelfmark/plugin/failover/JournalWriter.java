@@ -30,10 +30,16 @@ import java.util.function.Supplier;
  */
 final class JournalWriter {
 
-    /** How many rows are taken at the first sight of a partition. A new replica may lead at once, and must replay then. */
+    /**
+     * How many recent rows we journal when we first see a partition. A new replica needs some, because it may become
+     * the leader at once and have to replay them.
+     */
     private static final int ROWS_AT_FIRST_SIGHT = 50;
 
-    /** How many rows one entry takes at most, so that a replica that was away for long does not evict other partitions' entries. */
+    /**
+     * The maximum number of rows in one entry, so that a replica that was away for long does not evict other
+     * partitions' entries.
+     */
     private static final int MAX_ROWS = 1_000;
 
     private final Journal journal;
@@ -78,7 +84,7 @@ final class JournalWriter {
         journal.awaitSync(key);
     }
 
-    /** A leader's upload continues its watermark, as a rule, and then no other row lies between. */
+    /** Usually an upload starts right at the watermark, so we can journal it without reading any other rows. */
     private void journalUpload(PartitionKey key, SegmentRecord upload, PartitionSummary summary) {
         int epoch = lastEpochOf(upload);
         Map<Integer, Long> from = watermarkUpTo(epoch, journal.watermark(key));
@@ -98,8 +104,9 @@ final class JournalWriter {
     }
 
     /**
-     * Returns the offset of the watermark from which an epoch continues. Empty if there is none, and if a new epoch follows
-     * several: an unclean election may have cut one of them off, and the watermark does not say which.
+     * Returns the watermark's offset from which an epoch continues, or an empty map if there is none. The map is also
+     * empty if a new epoch follows several earlier ones, because an unclean election may have truncated one of them,
+     * and we cannot tell which.
      */
     private static Map<Integer, Long> watermarkUpTo(int epoch, Watermark watermark) {
         Long inSameEpoch = watermark.offsets().get(epoch);
@@ -114,7 +121,10 @@ final class JournalWriter {
         return previous.values().stream().findAny().orElse(-1L);
     }
 
-    /** Returns where the rows begin that the journal needs if Kafka learns the offset of a summary's latest epoch; empty for none. */
+    /**
+     * Returns the offset from which the journal will need rows once Kafka is told the summary's latest offset, or empty
+     * if it needs none.
+     */
     Optional<Long> firstOffsetToJournal(PartitionKey key, PartitionSummary summary) {
         Watermark current = journal.watermark(key);
         return Optional.ofNullable(summary.highestOffsets().lastEntry())
@@ -123,12 +133,18 @@ final class JournalWriter {
                         offsetBeforeRows(watermarkUpTo(latest.getKey(), current), latest.getValue(), () -> summary));
     }
 
-    /** After an unclean election the log continues below the watermark, and that is like a first sight. */
+    /**
+     * Whether an offset extends the watermark. After an unclean election it may be lower, and we then start over as for
+     * a new partition.
+     */
     private static boolean continues(Map<Integer, Long> previous, long offset) {
         return !previous.isEmpty() && offsetOf(previous) < offset;
     }
 
-    /** Returns the offset after which the rows of an entry begin: the watermark's, or at a first sight a recent one. */
+    /**
+     * Returns the offset after which an entry's rows begin. That is the watermark, or a recent offset if we are seeing
+     * the partition for the first time.
+     */
     private static long offsetBeforeRows(Map<Integer, Long> previous, long offset, Supplier<PartitionSummary> summary) {
         if (continues(previous, offset)) {
             return offsetOf(previous);
@@ -179,7 +195,7 @@ final class JournalWriter {
         Map<Integer, Long> from = epochsAt(boundary, rows);
         return new JournalEntry.Uploads(
                 next,
-                // Without a row at the boundary, retention has deleted all up to there.
+                // If no row holds the boundary, retention has deleted everything up to it.
                 from.isEmpty() && continues ? previous : from,
                 rows.stream()
                         .filter(row -> row.endOffset() > boundary)

@@ -14,8 +14,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compares the journal with Kafka's own files, once for each partition after a start. A journal may be missing or
- * outdated, but Kafka's files always show which records a replica has dropped. So such a journal can cost a repair, and
- * never a record. {@link Journal#raiseToLocalLog} has the rule.
+ * outdated, but Kafka's files always show which records a replica has deleted from its disk. Thanks to this comparison,
+ * losing the journal can make a repair necessary, but cannot lose records. {@link Journal#raiseToLocalLog} contains the
+ * rule.
  *
  * <p>The first call for a partition reads that partition's folder on the caller's thread, so that no partition waits for
  * the folders of others. Thread-safe.
@@ -39,7 +40,10 @@ final class LogComparison {
         this.assignments = assignments;
     }
 
-    /** Returns once the partition's watermark covers its local log. If the log cannot be read, the journal decides alone. */
+    /**
+     * Returns once the partition's watermark covers its local log. If the log cannot be read, we rely on the journal
+     * alone.
+     */
     void compareOnce(PartitionKey key, String topic) {
         if (tried.contains(key)) {
             return;
@@ -65,7 +69,7 @@ final class LogComparison {
         failures.put(key, failure);
     }
 
-    /** Makes the next call for each partition whose folder could not be read try again. */
+    /** Allows another attempt for the partitions whose folders could not be read. */
     void retryFailures() {
         failures.keySet().forEach(tried::remove);
         failures.keySet().removeIf(assignments::isUnassigned);

@@ -16,7 +16,7 @@ final class RepairLocks {
     /** Locks that a killed repair has left behind although it had finished their partitions. */
     private final Map<PartitionKey, Quarantine> ended = new ConcurrentHashMap<>();
 
-    /** Takes the locks that a poll has read. */
+    /** Replaces the locks with those that a poll has read. */
     void adopt(RepairLock repairLock) {
         Map<PartitionKey, Quarantine> next = new HashMap<>();
         repairLock.partitions().forEach(partition -> next.put(partition.key(), partition.quarantine()));
@@ -30,7 +30,7 @@ final class RepairLocks {
         return lock != null && !lock.equals(ended.get(key));
     }
 
-    /** Whether a partition is locked at a summary that was just read. */
+    /** Whether a partition is still locked, given its current summary. */
     boolean isLockedAt(PartitionKey key, PartitionSummary summary) {
         Quarantine lock = locks.get(key);
         if (lock == null) {

@@ -71,7 +71,10 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
     private final AtomicBoolean isReviewDue = new AtomicBoolean();
     private volatile boolean isExamining;
 
-    /** The quarantined and locked partitions that this turn of reviews has not reached yet. Only the thread uses it. */
+    /**
+     * The quarantined and locked partitions that the current review has not reached yet. Only the replay thread uses
+     * this.
+     */
     private final Deque<PartitionKey> unreviewed = new ArrayDeque<>();
 
     /** What the polls allow. */
@@ -130,7 +133,7 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
         return assignments.isLed(key) || (assignments.isAssigned(key) && summary.version() < watermark.minVersion());
     }
 
-    /** Compares these partitions with the catalogue, without waiting for a read of Kafka's. */
+    /** Compares these partitions with the catalogue, without waiting for Kafka to read them. */
     void examineSoon(Collection<PartitionKey> partitions) {
         due.addAll(partitions);
         schedule();
@@ -138,7 +141,7 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
 
     /** Whether every partition that was due has been examined. */
     boolean isIdle() {
-        // Asked twice, because a partition leaves the set while it is examined, and may then return.
+        // We check the set twice, because a partition leaves it while being examined, and may be put back.
         return due.isEmpty() && !isExamining && due.isEmpty();
     }
 
@@ -172,7 +175,7 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
     /** Examines a partition that is due. If that fails, the next poll tries again. */
     private void examineDue(PartitionKey key) {
         isExamining = true;
-        // Removed first: a read that finds lost commits from now on may have seen a later loss.
+        // Remove it first, so that a loss that a read finds during our examination queues the partition again.
         due.remove(key);
         boolean isDone = false;
         try {
@@ -228,7 +231,8 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
 
     /** Lifts a part of a deletion mark. The rest comes after the other partitions that are due, because it may take hours. */
     private void liftMark(PartitionKey key, PartitionSummary marked) {
-        // Kafka's thread would lose each race with these commits, and it does not repeat a failed deletion.
+        // Wait until Kafka has finished deleting. Our commits would make its updates fail, and it does not retry a
+        // deletion.
         if (!assignments.isBeingDeleted(key)) {
             replay.liftMark(key, marked);
             onReplayed.accept(key);
@@ -252,8 +256,8 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
                     key.partition(),
                     key);
         }
-        // A broker without tiered partitions gets no announcement, so a removed summary must not count as a loss
-        // either.
+        // The summary of a deleted topic may have been removed, which is not a loss. isUnassigned misses this case on a
+        // broker without tiered partitions, because such a broker gets no announcement.
         boolean isRemoved = summary.version() == 0 && watermark.offsets().isEmpty() && !assignments.isAssigned(key);
         if (watermark.isReachedBy(summary) || assignments.isUnassigned(key) || isRemoved) {
             journal.onReached(key);
@@ -291,7 +295,9 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
         return Collections.unmodifiableMap(quarantines);
     }
 
-    /** Ends the quarantine of a partition whose role has changed. Its next read decides again. */
+    /**
+     * Ends the quarantine of a partition whose role has changed. The next read will quarantine it again if necessary.
+     */
     void onRoleChanged(PartitionKey key) {
         quarantines.remove(key);
     }

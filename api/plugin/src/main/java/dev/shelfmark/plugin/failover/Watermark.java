@@ -31,7 +31,7 @@ record Watermark(long minVersion, NavigableMap<Integer, Long> offsets, long rais
         offsets = Collections.unmodifiableNavigableMap(new TreeMap<>(offsets));
     }
 
-    /** Returns a watermark that asks for a version, and for no offset. */
+    /** Returns a watermark that requires only a version. */
     static Watermark atVersion(long minVersion) {
         return new Watermark(minVersion, Collections.emptyNavigableMap(), 0);
     }
@@ -68,7 +68,7 @@ record Watermark(long minVersion, NavigableMap<Integer, Long> offsets, long rais
     }
 
     /**
-     * Returns the higher of two watermarks. A later epoch replaces the earlier epochs: the catalogue has no hole
+     * Returns the higher of two watermarks. A later epoch replaces the earlier epochs, because the catalogue has no gap
      * below it, and after an unclean election an earlier epoch may never reach its old offset again.
      */
     Watermark raisedTo(Watermark other) {
@@ -89,8 +89,9 @@ record Watermark(long minVersion, NavigableMap<Integer, Long> offsets, long rais
     }
 
     /**
-     * Whether a repair, or the end of the topic's tiering, has begun a generation since the watermark was raised. Both may lower offsets
-     * on purpose. A generation that began earlier does not count: this broker may have gone on uploading through a second primary.
+     * Whether a repair, or the end of the topic's tiering, has begun a generation since the watermark was raised. Both
+     * may lower offsets on purpose. A generation that began earlier does not count, because this broker may have kept
+     * uploading to a second primary that never saw it.
      */
     boolean isVoidAt(long version) {
         return version >= voidingVersion();

@@ -25,12 +25,12 @@ final class WatermarkGuard implements PartitionGuard {
     private final RepairLocks locks;
     private final Listener listener;
 
-    /** Learns of partitions that are refused. */
+    /** Is told about the partitions that the guard refuses. */
     interface Listener {
         /** Returns whether a replay follows, so that waiting helps. Never blocks. */
         boolean onLostCommits(PartitionKey key, Watermark watermark, PartitionSummary summary);
 
-        /** Learns of a partition with the deletion mark. Never blocks. */
+        /** Called for a partition that has the deletion mark. Never blocks. */
         void onDeletionMark(PartitionKey key);
     }
 
@@ -43,7 +43,7 @@ final class WatermarkGuard implements PartitionGuard {
 
     @Override
     public Check beforeRead(PartitionKey key) {
-        // Taken now: a commit during the read may raise the watermark above what the read finds.
+        // Get the watermark before the read, because a commit during the read may raise it above what the read finds.
         Watermark watermark = journal.watermark(key);
         return new Check() {
             @Override

@@ -1,8 +1,9 @@
 /**
- * What a broker does about a database that loses commits.
+ * Protects a broker against a database that loses commits, as in a failover to an asynchronous standby.
  *
- * <p>Before a broker lets Kafka drop local data, it has on its own disk the rows that say where that data went. If the
- * catalogue lacks them, the broker refuses the partition, and replays them when it leads.
+ * <p>Before the plugin lets Kafka delete local data, it saves the rows that describe the remote copy on the broker's
+ * own disk. If the catalogue later lacks these rows, the broker refuses the partition, and replays the rows once it is
+ * the leader.
  *
  * <ul>
  *   <li>{@code Watermark}: the highest tiered offset that was acknowledged to Kafka, which reveals lost commits.
@@ -14,7 +15,7 @@
  *   <li>{@code Journal}: the entries and their bounds. {@code JournalFile} and {@code JournalLine} keep them on disk.
  * </ul>
  *
- * <p>The plugin uses them through {@code Failover}. docs/design/failovers.md has the argument.
+ * <p>The plugin uses them through {@code Failover}. docs/design/failovers.md explains why this is safe.
  */
 @NullMarked
 package dev.shelfmark.plugin.failover;
