@@ -92,7 +92,7 @@ final class SetReader {
     /** Receives one partition's share of a set. */
     interface Receiver {
 
-        /** @param beganNanos when the read began */
+        /** Takes the result of a read that began at {@code beganNanos}. */
         void accept(IndexEditor segments, PartitionSummary summary, long beganNanos);
     }
 
