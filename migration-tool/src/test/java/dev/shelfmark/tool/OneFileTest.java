@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.Shell.Result;
+import dev.shelfmark.tool.check.FindingType;
 import dev.shelfmark.tool.check.TieredCluster;
 import dev.shelfmark.tool.support.kafka.KafkaConnection;
 import java.io.IOException;
@@ -75,7 +76,7 @@ class OneFileTest extends TieredCluster {
 
         Result result = shell.run("check --bucket none --bootstrap-server other:1 --command-config " + client);
 
-        assertThat(result.exits(1).out()).doesNotContain("OUTDATED_ROWS");
+        assertThat(result.exits(1).out()).doesNotContain(FindingType.OUTDATED_ROWS.name());
         assertThat(lastConnection().bootstrapServers()).isEqualTo("other:1");
         assertThat(lastConnection().clientProperties()).isEqualTo(Map.of("client.id", "other"));
 

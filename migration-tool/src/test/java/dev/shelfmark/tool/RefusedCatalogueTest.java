@@ -7,6 +7,7 @@ import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.Refusal;
 import dev.shelfmark.tool.support.cli.ToolCommand;
+import dev.shelfmark.tool.support.cluster.StateMeaning;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -89,6 +90,6 @@ final class RefusedCatalogueTest {
 
         assertThat(result.exits(0).terminal())
                 .contains(WARNING, "tiered storage remains paused")
-                .doesNotContain("brokers use the catalogue");
+                .doesNotContain(StateMeaning.forBrokers(ClusterState.READY));
     }
 }

@@ -15,6 +15,7 @@ import dev.shelfmark.store.cluster.ProcessRefusal;
 import dev.shelfmark.store.cluster.Refusal;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.console.Json;
 import dev.shelfmark.tool.support.console.Keyboard;
 import dev.shelfmark.tool.support.kafka.KafkaConnection;
 import dev.shelfmark.tool.support.kafka.LogRange;
@@ -25,6 +26,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringReader;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -168,6 +170,31 @@ public final class Shell {
         public Result exits(int code) {
             assertThat(exit).as(err).isEqualTo(code);
             return this;
+        }
+
+        /** Returns every value of a field in the output of {@code --output json}. */
+        public List<String> values(String field) {
+            try {
+                return Json.MAPPER.readTree(out).findValuesAsText(field);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        public List<String> warnings() {
+            return linesLabelled("warning");
+        }
+
+        public List<String> notes() {
+            return linesLabelled("note");
+        }
+
+        public List<String> nextSteps() {
+            return linesLabelled("next");
+        }
+
+        private List<String> linesLabelled(String label) {
+            return terminal.lines().filter(line -> line.startsWith(label)).toList();
         }
     }
 

@@ -8,6 +8,7 @@ import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.audit.Statement.Situation;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
@@ -71,9 +72,8 @@ final class ExplainCommandTest {
         partition(1, 20);
         shell.brokers.timestamps.put(new TopicPartition("orders", 1), recent);
 
-        assertThat(explain(""))
-                .contains("partly in closed segments", "a transaction is open at offset 300")
-                .doesNotContain("has not rolled");
+        assertThat(explain("")).contains("partly in closed segments", "a transaction is open at offset 300");
+        assertThat(situations()).doesNotContain(Situation.ACTIVE_SEGMENT);
     }
 
     @Test
@@ -99,19 +99,18 @@ final class ExplainCommandTest {
                 .contains(
                         "SILENT: broker 1 has sent no heartbeat since",
                         "restart it with the plugin",
-                        "are due for deletion")
-                .doesNotContain("active segment");
+                        "are due for deletion");
+        assertThat(situations()).doesNotContain(Situation.ACTIVE_SEGMENT);
     }
 
     @Test
     void aPartitionThatLostRowsDoesNotLookHealthy() {
         partition(0, 20);
-        assertThat(explain("")).doesNotContain("DAMAGED");
+        assertThat(situations()).doesNotContain(Situation.DAMAGED);
 
         AuditFixture.of(shell.store(), "orders", 0).summaryOf(4, 99, Map.of());
-        assertThat(explain(""))
-                .contains("Partition 0: DAMAGED", "shelfmark check")
-                .doesNotContain("active segment");
+        assertThat(explain("")).contains("Partition 0: DAMAGED", "shelfmark check");
+        assertThat(situations()).doesNotContain(Situation.ACTIVE_SEGMENT);
     }
 
     @Test
@@ -127,13 +126,21 @@ final class ExplainCommandTest {
     void importedCopyIsAnnouncedFirstAndNotDiagnosed() {
         partition(0, 40);
         shell.registered(ClusterState.BRIDGED);
+        assertThat(situations())
+                .containsExactly(
+                        Situation.NOT_SOURCE_OF_TRUTH,
+                        Situation.IDENTITY,
+                        Situation.ENABLED,
+                        Situation.REMOTE_SIZE,
+                        Situation.LOCAL_SIZE,
+                        Situation.RETENTION_SETTINGS);
         assertThat(explain(""))
                 .startsWith("source Kafka's metadata topic is the source of truth")
-                .doesNotContain("CLOSED", "due for deletion", "not tiered");
+                .contains("local 65.0 MiB on the leaders' disks. retention");
         assertThat(explain("--retention 7d --output csv")).contains(",false,", "source of truth");
         assertThat(shell.runConfigured("explain newer").exits(1).err())
                 .contains("source of truth")
-                .doesNotContain("ever uploaded");
+                .endsWith("There are no segments of topic 'newer'; add --bootstrap-server to find out why\n");
     }
 
     @Test
@@ -150,15 +157,14 @@ final class ExplainCommandTest {
     void aLocalRecordFromTheFutureIsTheCauseAndNoRollByTimeIsPromised() {
         newestMs = NOW + 365 * DAY;
         partition(0, 20);
-        assertThat(explain(""))
-                .contains("2027-05-03 10:15:30 UTC, which is in the future")
-                .doesNotContain("also roll after", "Set segment.ms");
+        assertThat(explain("")).contains("2027-05-03 10:15:30 UTC, which is in the future");
+        assertThat(situations()).contains(Situation.LOCAL_FUTURE_TIMESTAMP).doesNotContain(Situation.ACTIVE_SEGMENT);
     }
 
     @Test
     void uncleanElectionsAreNoted() {
         partition(0, 20);
-        assertThat(explain("")).doesNotContain("unclean");
+        assertThat(situations()).doesNotContain(Situation.UNCLEAN_ELECTION_ENABLED);
         setting = "unclean.leader.election.enable=true";
         shell.brokers.logs.clear();
         partition(1, 20);
@@ -168,7 +174,7 @@ final class ExplainCommandTest {
     @Test
     void recordsThatTheLeaderWronglyCountsAsTieredAreNamedWhileTheyExist() {
         partition(0, 20);
-        assertThat(explain("")).doesNotContain("AT RISK", "UNREADABLE");
+        assertThat(situations()).doesNotContain(Situation.ONLY_LOCAL, Situation.NOT_COVERED);
 
         shell.brokers.latestTiered.put(new TopicPartition("orders", 0), 305L);
 
@@ -190,6 +196,16 @@ final class ExplainCommandTest {
                 .out()
                 .replaceAll("\\s+", " ")
                 .strip();
+    }
+
+    private List<Situation> situations() {
+        return shell
+                .runConfigured("explain orders --bootstrap-server b:1 --output json")
+                .exits(0)
+                .values("situation")
+                .stream()
+                .map(Situation::valueOf)
+                .toList();
     }
 
     private void heartbeat(Instant at) {

@@ -7,12 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
+import dev.shelfmark.tool.audit.Statement.Situation;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -45,13 +47,19 @@ final class ExplainWithoutStoreTest {
     void withoutALocalRetentionTheDiskKeepsEverything() {
         log(0, 129 * MIB, "retention.ms=" + 48 * HOUR);
 
+        assertThat(situations())
+                .as("without a catalogue, no broker is silent or paused")
+                .doesNotContain(
+                        Situation.LEADER_UNAVAILABLE,
+                        Situation.REFUSED,
+                        Situation.CUTTING_OVER,
+                        Situation.ROLLING_BACK);
         assertThat(explain())
                 .startsWith("source Read from __remote_log_metadata")
                 .contains(
                         "128.0 MiB in 2 segments",
                         "will be deleted from disk in 18 h",
-                        "Tiering does not free any disk space")
-                .doesNotContain("SILENT", "CLOSED");
+                        "Tiering does not free any disk space");
     }
 
     @Test
@@ -101,13 +109,16 @@ final class ExplainWithoutStoreTest {
     void aSegmentThatIsTieredDuringTheImportIsNotMissing() {
         log(200, 65 * MIB);
         shell.brokers.latestTiered.put(ORDERS.topicPartition(), 299L);
-        assertThat(explain()).contains("AT RISK");
+        assertThat(situations()).contains(Situation.ONLY_LOCAL);
 
         shell.brokers.onDescribed = () -> {
             shell.brokers.onDescribed = () -> {};
             upload(200, 0, COPY_SEGMENT_FINISHED);
         };
-        assertThat(explain()).contains("in 3 segments").doesNotContain("AT RISK");
+        Result duringUpload = runAsJson();
+
+        assertThat(duringUpload.out()).contains("in 3 segments");
+        assertThat(duringUpload.values("situation")).doesNotContain(Situation.ONLY_LOCAL.name());
     }
 
     @Test
@@ -134,6 +145,14 @@ final class ExplainWithoutStoreTest {
 
     private Result run() {
         return shell.run("explain orders --bootstrap-server b:1");
+    }
+
+    private Result runAsJson() {
+        return shell.run("explain orders --bootstrap-server b:1 --output json").exits(0);
+    }
+
+    private List<Situation> situations() {
+        return runAsJson().values("situation").stream().map(Situation::valueOf).toList();
     }
 
     private String explain() {

@@ -250,7 +250,7 @@ final class InspectionCommandsTest {
     @ParameterizedTest
     @ValueSource(strings = {"topics", "segments", "history"})
     void aCopyOfTheMetadataTopicIsAnnouncedFirstWithItsAge(String command) {
-        assertThat(shell.runConfigured(command).terminal()).doesNotContain("source of truth");
+        assertThat(shell.runConfigured(command).notes()).isEmpty();
         long revision = 1;
         for (ClusterState state : List.of(ClusterState.IMPORTING, ClusterState.BRIDGED)) {
             shell.cluster(new ClusterRecord(Shell.CLUSTER, state, ++revision, Shell.NOW.minus(HOUR), "bob", ""));

@@ -241,7 +241,7 @@ final class CheckCommandTest {
                         .exits(1)
                         .err())
                 .contains("x NOT_EXAMINED", "warning: a partition of lost has no leader")
-                .doesNotContain("no findings");
+                .endsWith("\nchecked 1 partition, 1 segment\n");
         shell.brokers.leader = leader;
         assertThat(check("--bootstrap-server", "here:1", "--topic", "or*")
                         .out()
@@ -257,9 +257,9 @@ final class CheckCommandTest {
         check("--bootstrap-server", "here:1").exits(1);
 
         shell.brokers.hidden.add("secret");
-        assertThat(check("--bootstrap-server", "here:1").exits(1).err())
-                .contains("1 x NOT_EXAMINED", "hide topics from this login (secret)", "Describe")
-                .doesNotContain("DELETED_TOPIC");
+        Result result = check("--bootstrap-server", "here:1").exits(1);
+        assertThat(result.err()).contains("1 x NOT_EXAMINED", "hide topics from this login (secret)", "Describe");
+        assertThat(result.out()).doesNotContain(FindingCause.DELETED_TOPIC.name());
         check("--bootstrap-server", "here:1", "--topic", "visible").exits(0);
     }
 
@@ -341,7 +341,7 @@ final class CheckCommandTest {
         assertThat(file)
                 .content()
                 .contains("shelfmark_check_findings{scope=\"full\"} 0\n")
-                .doesNotContain("shelfmark_findings{");
+                .doesNotContain("shelfmark_findings" + cluster);
     }
 
     @Test

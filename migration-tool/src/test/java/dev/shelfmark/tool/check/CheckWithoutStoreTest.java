@@ -100,18 +100,29 @@ final class CheckWithoutStoreTest extends TieredCluster {
                 .containsExactly("ORPHAN 1", "STALLED_UPLOAD 1");
         assertThat(result.terminal())
                 .contains("has failed at least 10 times", "your storage's own tools")
-                .doesNotContain("shelfmark clean");
+                .doesNotContain(FindingCause.ORPHAN.command());
     }
 
     @Test
     void noAdviceNeedsACatalogue() {
-        Set<FindingType> ofSegments = EnumSet.range(FindingType.DAMAGED_ROW, FindingType.OBJECT_OF_UNKNOWN_TOPIC);
-        Advice advice = Advice.WITHOUT_CATALOGUE;
+        List<String> terms = List.of("catalogue", "retire", "shelfmark repair", "shelfmark clean");
+        String restoreCommand = "shelfmark restore";
 
-        assertThat(List.of(FindingCause.values()))
-                .filteredOn(cause -> ofSegments.contains(cause.kind()))
+        assertThat(adviceAboutSegments(Advice.WITH_CATALOGUE))
+                .as("the terms are still in use")
+                .contains(terms);
+        assertThat(adviceAboutSegments(Advice.WITHOUT_CATALOGUE))
+                .doesNotContain(terms)
+                .doesNotContain(restoreCommand);
+    }
+
+    private static String adviceAboutSegments(Advice advice) {
+        Set<FindingType> ofSegments = EnumSet.range(FindingType.DAMAGED_ROW, FindingType.OBJECT_OF_UNKNOWN_TOPIC);
+        return Stream.of(FindingCause.values())
+                .filter(cause -> ofSegments.contains(cause.kind()))
                 .map(cause -> advice.meaning(cause.kind()) + advice.nextStep(cause.kind()) + advice.command(cause))
-                .noneMatch(text -> text.matches(".*(catalogue|retire|shelfmark (repair|clean|restore)).*"));
+                .toList()
+                .toString();
     }
 
     @Test
@@ -210,9 +221,11 @@ final class CheckWithoutStoreTest extends TieredCluster {
         assertThat(shell.run("topics" + BROKERS).exits(1).err()).contains(lost);
         assertThat(shell.run("explain orders" + BROKERS).out().replaceAll("\\s+", " "))
                 .contains(lost);
-        assertThat(shell.run("assess --output json" + BROKERS).exits(1).out())
-                .contains(lost, "a migration can recover the segments")
-                .doesNotContain("--accept-missing-offsets", "shelfmark repair");
+        Result assessment = shell.run("assess --output json" + BROKERS).exits(1);
+        assertThat(assessment.out()).contains(lost);
+        assertThat(assessment.values("cure"))
+                .containsExactly(
+                        "Do not delete the objects of these offsets, because a migration can recover the segments from the bucket (docs/guides/migration.md#metadata-is-missing)");
 
         // As after a rollback, the deleted records describe nothing that is still needed.
         shell.logStart(TOPIC, 7, 100, 2);

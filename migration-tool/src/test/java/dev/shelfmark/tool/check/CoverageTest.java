@@ -11,13 +11,13 @@ import dev.shelfmark.tool.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Offsets that the leader counts as tiered and no segment holds: when they are found, and when consumers may skip them. */
 final class CoverageTest extends TieredCluster {
-    private static final String SKIP = "--reset-offsets";
 
     CoverageTest(@TempDir Path directory) throws IOException {
         super(directory);
@@ -85,7 +85,9 @@ final class CoverageTest extends TieredCluster {
         latestTiered(399);
 
         assertThat(causes()).containsExactly("ONLY_LOCAL", "GAP");
-        assertThat(check("").terminal()).contains("--to-offset 200").doesNotContain("--to-offset 300");
+        Shell.Result result = check("");
+        assertThat(List.of(result.out(), result.err()))
+                .allSatisfy(advice -> assertThat(advice).containsOnlyOnce(SKIP).contains(SKIP + " --to-offset 200"));
     }
 
     @Test

@@ -107,6 +107,6 @@ final class ForeignBucketTest extends TieredCluster {
 
         assertThat(offline(WITHOUT_BROKERS).exits(0).terminal())
                 .contains("2 x DAMAGED_SEGMENT", "prod/orders-")
-                .doesNotContain("ORPHAN");
+                .doesNotContain(FindingType.ORPHAN.name());
     }
 }

@@ -107,8 +107,8 @@ final class ReleasedFindingsTest extends TieredCluster {
 
         assertThat(offline("check --wide" + BROKERS).exits(1).terminal())
                 .contains("1 x INCOMPLETE_ROW", "unfinished upload")
-                .doesNotContain("DANGLING_COPY");
-        assertThat(report).content().contains("INCOMPLETE_ROW").doesNotContain("DANGLING_COPY");
+                .doesNotContain(FindingCause.DANGLING_COPY.name());
+        assertThat(report).content().contains("INCOMPLETE_ROW").doesNotContain(FindingCause.DANGLING_COPY.name());
     }
 
     @Test

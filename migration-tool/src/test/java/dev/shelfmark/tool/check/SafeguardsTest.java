@@ -215,14 +215,16 @@ final class SafeguardsTest extends TieredCluster {
 
     @Test
     void checkNamesThePartsThatWereNotConfigured() {
-        assertThat(check().exits(0).err()).doesNotContain("note");
+        assertThat(check().exits(0).notes()).isEmpty();
         assertThat(shell.runConfigured("check" + BROKERS).exits(0).err()).contains("no bucket is configured");
         assertThat(offline("check").exits(0).err()).contains("no brokers are configured");
         assertThat(shell.runConfigured("check --bucket none --bootstrap-server none")
                         .exits(0)
-                        .err())
-                .contains("the bucket is set to 'none'", "the brokers are set to 'none'")
-                .doesNotContain("configured");
+                        .notes())
+                .satisfiesExactly(
+                        note -> assertThat(note).contains("the cutover marker was not examined"),
+                        note -> assertThat(note).endsWith("the bucket is set to 'none' (--bucket)"),
+                        note -> assertThat(note).endsWith("the brokers are set to 'none' (--bootstrap-server)"));
     }
 
     @Test
@@ -356,7 +358,9 @@ final class SafeguardsTest extends TieredCluster {
 
     private void assertNeitherShows(String words) {
         assertThat(check().exits(0).err()).doesNotContain(words);
-        assertThat(warningsOfState()).doesNotContain(words, "warning");
+        Shell.Result state = shell.runConfigured("state" + brokers).exits(0);
+        assertThat(state.err()).doesNotContain(words);
+        assertThat(state.warnings()).isEmpty();
     }
 
     private String warningsOfState() {

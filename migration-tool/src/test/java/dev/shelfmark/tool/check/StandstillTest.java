@@ -216,8 +216,10 @@ final class StandstillTest extends TieredCluster {
         assertThat(shell.runConfigured("state").err())
                 .hasLineCount(2)
                 .containsOnlyOnce(REASON)
-                .contains("brokers 1, 2, 3 report", "run 'shelfmark repair'")
-                .doesNotContain("migrate");
+                .contains("brokers 1, 2, 3 report")
+                .endsWith(
+                        Shell.CLUSTER
+                                + ": make sure that this is the right database, and then run 'shelfmark repair' with the brokers and the bucket\n");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.check;
 
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.SegmentRecord;
@@ -11,7 +12,9 @@ import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.cluster.Refusal;
+import dev.shelfmark.store.cluster.RepairLock;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
@@ -27,8 +30,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +43,10 @@ public abstract class TieredCluster {
     protected static final String TOPIC = "orders";
     protected static final String BROKERS = " --bootstrap-server broker:9092";
     protected static final String LOSE = " --yes-lose-history-of " + Shell.CLUSTER;
+
+    /** The option of kafka-consumer-groups.sh that moves consumers past a gap. */
+    protected static final String SKIP = "--reset-offsets";
+
     protected static final Instant MONTH_AGO = Shell.NOW.minus(Duration.ofDays(30));
 
     protected final Path directory;
@@ -140,6 +149,28 @@ public abstract class TieredCluster {
 
     protected Result clean(String more) {
         return offline("clean --plan " + directory.resolve("plan") + BROKERS + more);
+    }
+
+    /**
+     * Runs a command, and fails if it paused tiered storage even for a moment. Pausing the cluster raises the revision
+     * of its record, and locking a partition raises the revision of the repair lock.
+     */
+    protected Result withoutPausing(Supplier<Result> command) {
+        Optional<ClusterRecord> cluster = shell.store().cluster(Shell.CLUSTER);
+        RepairLock lock = repairLock();
+
+        Result result = command.get();
+
+        assertThat(shell.store().cluster(Shell.CLUSTER)).as(result.err()).isEqualTo(cluster);
+        assertThat(repairLock()).as(result.err()).isEqualTo(lock);
+        return result;
+    }
+
+    private RepairLock repairLock() {
+        return shell.store()
+                .coordination(Shell.CLUSTER)
+                .map(CoordinationState::repairLock)
+                .orElse(RepairLock.NONE);
     }
 
     /** The cause of each row that {@code check} prints. */

@@ -113,11 +113,13 @@ class AssessCommandTest extends MigratingCluster {
         shell.brokers.topics.put(
                 Uuid.randomUuid(),
                 MemoryBrokers.tiered("local", "retention.bytes=1000", "remote.storage.enable=false"));
-        assertThat(assess().exits(0).out()).doesNotContain("Risk");
+        assertThat(json(0).get("topicsWithRetentionBytes").asLong()).isZero();
+        long linesWithoutRisk = assess().exits(0).out().lines().count();
 
         shell.brokers.topics.put(ORDERS.topicId(), MemoryBrokers.tiered("orders", "retention.bytes=1000000"));
         assertThat(assess().exits(0).out())
-                .contains("Kafka's default is sufficient", "Risk: retention.bytes is set on 1 tiered topic");
+                .contains("Kafka's default is sufficient", "Risk: retention.bytes is set on 1 tiered topic")
+                .satisfies(report -> assertThat(report.lines().count()).isGreaterThan(linesWithoutRisk));
         assertThat(json(0).get("topicsWithRetentionBytes").asLong()).isEqualTo(1);
     }
 

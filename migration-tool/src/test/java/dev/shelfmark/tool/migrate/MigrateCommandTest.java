@@ -174,9 +174,7 @@ class MigrateCommandTest extends MigratingCluster {
         brokers.deaf.add(3);
         shell.brokers.onRegistered = () -> shell.brokers.registered.put(3, now().state() == ClusterState.IMPORTING);
 
-        assertThat(migrate().exits(0).err())
-                .contains("uploads were paused for")
-                .doesNotContainPattern("paused for [0-2]\\.");
+        assertThat(migrate().exits(0).err()).containsPattern("uploads were paused for ([3-9]|\\d\\d+)\\.");
     }
 
     @Test
@@ -265,7 +263,7 @@ class MigrateCommandTest extends MigratingCluster {
         shell.brokers.registered.put(3, false);
 
         assertThat(migrate("--absent", "3").exits(0).err())
-                .doesNotContain("may still write")
+                .containsOnlyOnce("broker 3 is down")
                 .contains("broker 3 is down or frozen, so it could not confirm");
     }
 
@@ -434,7 +432,10 @@ class MigrateCommandTest extends MigratingCluster {
 
         shell.typed = "no\n";
         assertThat(rollback().exits(1).err()).contains("Type 'yes' to roll back");
-        assertThat(rollback("--prepare-only").exits(0).err()).doesNotContain("remove the plugin");
+        assertThat(rollback("--prepare-only").exits(0).nextSteps())
+                .singleElement()
+                .asString()
+                .endsWith("run 'shelfmark rollback --yes'");
         assertThat(now().state()).isEqualTo(ClusterState.READY);
         long records = shell.brokers.size();
         migrate().exits(0);
@@ -442,7 +443,8 @@ class MigrateCommandTest extends MigratingCluster {
                 .as("the fence is still at each partition's end")
                 .isEqualTo(records);
 
-        assertThat(rollback("--yes").exits(0).err()).doesNotContain("Type 'yes'");
+        // A question would be answered with "no".
+        rollback("--yes").exits(0);
         assertThat(now().state()).isEqualTo(ClusterState.BRIDGED);
     }
 

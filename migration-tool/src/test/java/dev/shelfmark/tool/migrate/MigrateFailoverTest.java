@@ -50,8 +50,7 @@ final class MigrateFailoverTest extends MigratingCluster {
         whileDraining(() -> shell.provider.database.setBack(importing));
 
         assertThat(migrate().exits(1).err())
-                .contains("the cluster is importing again", "the database has lost")
-                .doesNotContain("deadline passed");
+                .contains("gave up, and the cluster is importing again: the database has lost");
         assertUntouched();
 
         history.write(20);

@@ -77,11 +77,10 @@ class MigrateImportTest extends MigratingCluster {
 
         assertThat(migrate().exits(1).err())
                 .contains(
-                        "first 5 records",
-                        "orders-0 (offsets 0 to 103)",
-                        "shelfmark repair --bucket",
-                        "--accept-missing-offsets 104")
-                .doesNotContain("lost");
+                        "the first 5 records of the topic were deleted.",
+                        "error: no segment is known for 104 tiered offsets: orders-0 (offsets 0 to 103). Do not restart",
+                        "shelfmark repair --bucket")
+                .endsWith("To continue without these offsets, add --accept-missing-offsets 104\n");
         migrate("--accept-missing-offsets", "103").exits(1);
         assertUntouched();
         assertThat(migrate("--accept-missing-offsets", "104").exits(0).err()).contains("104 tiered offsets");

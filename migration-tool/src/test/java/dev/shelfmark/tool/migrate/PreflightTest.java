@@ -89,7 +89,10 @@ class PreflightTest extends MigratingCluster {
     void aTieredTopicThatAnAclHidesIsNamed() {
         String topic = history.partitions().get(0).topic();
         String warning = "an ACL hides tiered topics from this login: " + topic + ".";
-        assertThat(migrate("--dry-run").exits(0).terminal()).doesNotContain("hides");
+        assertThat(migrate("--dry-run").exits(0).warnings())
+                .singleElement()
+                .asString()
+                .contains("own manager was not tested");
         shell.brokers.hidden.add(topic);
 
         assertThat(migrate("--dry-run").exits(0).terminal()).contains(warning);

@@ -74,7 +74,7 @@ class RollbackCommandTest extends MigratingCluster {
 
         assertThat(rollback().exits(0).err())
                 .contains("4 partitions changed during the export", "verified: 4 partitions match")
-                .doesNotContain("0 partitions");
+                .containsOnlyOnce("partitions match");
     }
 
     @Test
@@ -269,7 +269,10 @@ class RollbackCommandTest extends MigratingCluster {
         deadline = "2";
 
         assertThat(rollback().exits(1).err()).contains("is bridged", "broker 2 has started", "is still reading");
-        assertThat(rollback().exits(1).err()).contains("is still reading").doesNotContain("remove the plugin");
+        assertThat(rollback().exits(1).err())
+                .contains("is still reading")
+                .hasLineCount(1)
+                .endsWith("Then run 'shelfmark rollback' again\n");
 
         brokers.topicManagers.clear();
         rollback().exits(0);
@@ -338,7 +341,12 @@ class RollbackCommandTest extends MigratingCluster {
         shell.brokers.registered.put(3, false);
         minutes = "0";
 
-        assertThat(rollback().exits(1).err()).contains("--absent 3").doesNotContain("pause");
+        List<ClusterState> states = new ArrayList<>();
+        shell.provider.beforeRecord = next -> states.add(next.state());
+
+        assertThat(rollback().exits(1).err()).contains("--absent 3");
+
+        assertThat(states).doesNotContain(ClusterState.DRAINING_TO_BRIDGED);
     }
 
     @Test
@@ -374,9 +382,8 @@ class RollbackCommandTest extends MigratingCluster {
         assertThat(rollback().exits(1).err().lines().filter(line -> line.startsWith("shelfmark: error")))
                 .singleElement()
                 .asString()
-                .containsOnlyOnce("the database has gone back to an earlier state")
-                .contains("shelfmark repair")
-                .doesNotContain("has not acknowledged");
+                .isEqualTo(
+                        "shelfmark: error: gave up, and the cluster is ready again: tiered storage is paused on all brokers, because brokers 1, 2, 3 report: the database has gone back to an earlier state. Next, make sure that this is the right database, and then run 'shelfmark repair' with the brokers and the bucket");
     }
 
     @Test

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class RollingRestartTest {
 
     private static final String GO_ON = "next     all replicas are in sync, so restart the next broker";
+    private static final String WAIT = "next     wait for broker 2 before you restart another broker";
     private static final Map<Integer, String> TWO_ARE_LEFT = Map.of(2, "objection to 2", 3, "objection to 3");
 
     private final Shell shell;
@@ -55,18 +56,18 @@ final class RollingRestartTest {
         assertThat(show(TWO_ARE_LEFT)).contains("restarted: 1; not yet restarted: 2, 3", GO_ON);
 
         shell.brokers.registered.put(2, false);
-        assertThat(show(TWO_ARE_LEFT)).contains("wait for broker 2").doesNotContain(GO_ON);
+        assertThat(show(TWO_ARE_LEFT)).endsWith(WAIT);
 
         shell.brokers.registered.put(2, true);
         Map<Integer, String> oneIsLeft = Map.of(3, "objection to 3");
         heartbeat(2, TopicManagerStatus.LOADING);
-        assertThat(show(oneIsLeft)).contains("broker 2 is still reading").doesNotContain(GO_ON);
+        assertThat(show(oneIsLeft)).contains("broker 2 is still reading").endsWith(WAIT);
 
         heartbeat(2, TopicManagerStatus.RUNNING);
         shell.brokers.outOfSync.add(2);
         assertThat(show(oneIsLeft))
                 .contains("broker 2 has replicas that are not in the ISR")
-                .doesNotContain(GO_ON);
+                .endsWith(WAIT);
 
         shell.brokers.outOfSync.clear();
         assertThat(show(oneIsLeft)).contains("restarted: 1, 2; not yet restarted: 3", GO_ON);
@@ -81,7 +82,7 @@ final class RollingRestartTest {
         for (int look = 0; look < 3; look++) {
             assertThat(show(objections))
                     .contains("broker 2 is still starting", "wait for brokers 2, 3")
-                    .doesNotContain("cannot start");
+                    .doesNotContain(objections.values());
         }
 
         assertThat(show(objections)).contains("cannot start", "until you have fixed broker 2");
@@ -92,23 +93,18 @@ final class RollingRestartTest {
         runs(2, BrokerInstructions.PLUGIN_CLASS);
 
         assertThat(show(TWO_ARE_LEFT))
-                .contains("wait for broker 2", "Unless it is still starting")
-                .doesNotContain("trouble");
+                .contains("not yet restarted: 3; waiting: 2\n", "Unless it is still starting")
+                .endsWith(WAIT);
         assertThat(show(TWO_ARE_LEFT))
-                .contains(
-                        "not yet restarted: 3; trouble: 2",
-                        "has not reached the catalogue",
-                        "do not restart another broker until you have fixed broker 2")
-                .doesNotContain(GO_ON);
+                .contains("not yet restarted: 3; trouble: 2", "has not reached the catalogue")
+                .endsWith("next     do not restart another broker until you have fixed broker 2");
     }
 
     @Test
     void withoutTheAclNoBrokerIsCalledUntouched() {
         shell.brokers.settings.clear();
 
-        assertThat(show(TWO_ARE_LEFT))
-                .contains("unknown: 2, 3", "DescribeConfigs on the cluster")
-                .doesNotContain(GO_ON);
+        assertThat(show(TWO_ARE_LEFT)).contains("unknown: 2, 3").endsWith("DescribeConfigs on the cluster");
     }
 
     private String show(Map<Integer, String> objections) {

@@ -245,8 +245,9 @@ final class WrongSetUpsTest {
 
         Result refused = setUp.migrate("--yes --wait 0s --broker-config " + setUp.brokerFile())
                 .exits(1);
-        assertThat(refused.err()).contains("do not restart any broker with").doesNotContain("next ");
-        assertThat(refused.out()).doesNotContain("Add to the file");
+        assertThat(refused.err()).contains("do not restart any broker with");
+        assertThat(refused.nextSteps()).isEmpty();
+        assertThat(refused.out()).isEmpty();
         new SetUp().check(0);
     }
 

@@ -275,9 +275,9 @@ final class CleanCommandTest extends TieredCluster {
     void cleanReportsTheDeletedObjects() {
         assertThat(clean(" --output csv").out()).contains(",planned,");
 
-        assertThat(clean(" --output csv --yes").exits(0).terminal())
-                .contains(",deleted,")
-                .doesNotContain("planned", FindingCause.ORPHAN.kind().advice());
+        Shell.Result result = clean(" --output json --yes").exits(0);
+        assertThat(result.values("result")).containsExactly("deleted");
+        assertThat(result.err()).doesNotContain(FindingCause.ORPHAN.kind().advice());
     }
 
     @Test
@@ -442,7 +442,8 @@ final class CleanCommandTest extends TieredCluster {
 
         assertThat(clean(" --yes").exits(1).err())
                 .contains("OUTDATED_ROWS", "stopped after deleting at least 3 objects")
-                .doesNotContain("nothing is deleted");
+                .endsWith(
+                        "so no object may be deleted. Make sure that the brokers use this catalogue, and run 'shelfmark check' to see the next step\n");
         assertThat(exists(orphan)).isFalse();
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.check.TieredCluster;
 import java.io.IOException;
@@ -33,7 +34,7 @@ class DeletionMarkTest extends TieredCluster {
                         .exits(0)
                         .out())
                 .contains("DELETE_SEGMENT_STARTED")
-                .doesNotContain("COPY_SEGMENT_FINISHED");
+                .doesNotContain(SegmentState.COPY_SEGMENT_FINISHED.name());
         assertThat(shell.runConfigured("segments --topic orders --partition 7 --offset 150")
                         .err())
                 .contains("no segment matches");

@@ -23,6 +23,7 @@ import dev.shelfmark.store.cluster.RepairLock;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
+import dev.shelfmark.tool.check.CheckRun;
 import dev.shelfmark.tool.check.TieredCluster;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
@@ -139,7 +140,7 @@ final class PartitionRepairTest extends TieredCluster {
         assertThat(shell.store().cluster(Shell.CLUSTER).orElseThrow().revision())
                 .isEqualTo(1);
         check("").exits(0);
-        assertThat(shell.runConfigured("state").err()).doesNotContain("quarantined");
+        assertThat(shell.runConfigured("state").err()).isEmpty();
     }
 
     @Test
@@ -152,10 +153,9 @@ final class PartitionRepairTest extends TieredCluster {
 
         assertThat(repair(" --yes").exits(1).err())
                 .contains(
-                        "scratch-0 stays quarantined: the partition has no leader",
+                        "scratch-0 stays quarantined: " + CheckRun.NO_LEADER + "\n",
                         "gapped-0 stays quarantined: records",
-                        LOSE)
-                .doesNotContain("TLS");
+                        LOSE);
         assertThat(Stream.of(scratch, gapped, orders).map(each -> BEHIND.endsAt(version(each.key()))))
                 .containsExactly(false, false, true);
 
@@ -237,7 +237,7 @@ final class PartitionRepairTest extends TieredCluster {
         shell.store().putRegistration(Shell.CLUSTER, 2, BrokerRegistration.running("2@dead", ""));
         shell.brokers.registered.put(2, false);
 
-        assertThat(repair(" --yes").exits(0).err()).doesNotContain("have not acknowledged");
+        assertThat(repair(" --yes").exits(0).warnings()).isEmpty();
         assertThat(Generations.of(version(orders.key())))
                 .as("a generation is numbered by the clock")
                 .isEqualTo(Shell.NOW.getEpochSecond());
@@ -266,7 +266,10 @@ final class PartitionRepairTest extends TieredCluster {
         quarantine(deleted, BEHIND);
         quarantine(orders, BEHIND);
 
-        assertThat(repair(" --yes").exits(0).err()).doesNotContain("old copy", "--retire");
+        assertThat(repair(" --yes").exits(0).err().lines())
+                .map(line -> line.split("[:;]", -1)[0])
+                .containsExactly(
+                        "locked 2 partitions for repair", "2 x QUARANTINED", "repaired 0", "verified 2 partitions");
 
         check("").exits(0);
     }
@@ -368,13 +371,14 @@ final class PartitionRepairTest extends TieredCluster {
         shell.brokers.logs.put(
                 new TopicIdPartition(KafkaMapping.uuid(orders.key().topicId()), partition),
                 new PartitionLog(partition, MemoryBrokers.tiered(TOPIC), 1, 0, 200, 210, 210, 100, 0));
-        assertThat(shell.runConfigured("explain orders" + BROKERS).out()).contains("UNREADABLE");
+        String explain = "explain orders --output json" + BROKERS;
+        assertThat(shell.runConfigured(explain).values("situation")).contains("NOT_COVERED");
 
         quarantine(orders, BEHIND);
 
-        assertThat(shell.runConfigured("explain orders --output csv" + BROKERS).out())
-                .contains("Rows may be missing", "shelfmark repair")
-                .doesNotContain("UNREADABLE");
+        Shell.Result quarantined = shell.runConfigured(explain);
+        assertThat(quarantined.out()).contains("Rows may be missing", "shelfmark repair");
+        assertThat(quarantined.values("situation")).doesNotContain("NOT_COVERED");
     }
 
     @Test

@@ -19,6 +19,8 @@ import dev.shelfmark.store.cluster.DatabaseServer;
 import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.check.CheckRun;
+import dev.shelfmark.tool.check.FindingCause;
 import dev.shelfmark.tool.check.TieredCluster;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
 import dev.shelfmark.tool.support.cluster.QuarantineStatus;
@@ -220,7 +222,9 @@ final class RecoveryTest extends TieredCluster {
                 .containsExactly(
                         first.toBuilder().version(2).finishedVersion(2).build(),
                         second.toBuilder().version(4).finishedVersion(4).build());
-        assertThat(repair(" --yes").exits(0).err()).contains("repaired 0").doesNotContain("closed", "original");
+        Shell.Result again = withoutPausing(() -> repair(" --yes")).exits(0);
+        assertThat(again.err()).contains("repaired 0");
+        assertThat(again.warnings()).isEmpty();
         assertThat(rows()).isEqualTo(rows);
     }
 
@@ -286,7 +290,7 @@ final class RecoveryTest extends TieredCluster {
         assertThat(object(orders, withoutRow, "log")).exists();
         assertThat(causes()).as("also while the catalogue is open").contains("ONLY_LOCAL");
         shell.logStart(TOPIC, 7, 120, 3);
-        assertThat(causes()).as("the log no longer has that epoch").doesNotContain("ONLY_LOCAL");
+        assertThat(causes()).as("the log no longer has that epoch").doesNotContain(FindingCause.ONLY_LOCAL.name());
     }
 
     @Test
@@ -309,7 +313,7 @@ final class RecoveryTest extends TieredCluster {
 
         assertThat(repair(" --yes").exits(1).err())
                 .contains("3 x DAMAGED_SEGMENT", "1 x GAP", LOSE)
-                .doesNotContain("--to-offset");
+                .doesNotContain(SKIP);
         assertThat(rows()).map(SegmentRecord::startOffset).containsExactly(0L, 400L);
         assertThat(state()).isEqualTo(ClusterState.RESTORING);
 
@@ -401,9 +405,8 @@ final class RecoveryTest extends TieredCluster {
         assertThat(repair(" --yes").exits(0).err()).contains("warning: the added rows have no custom metadata");
 
         String fields = " --aiven-custom-metadata REMOTE_SIZE,OBJECT_KEY";
-        assertThat(repair(" --yes" + fields).exits(0).err())
-                .contains("1 x INCOMPLETE_ROW")
-                .doesNotContain("closed");
+        assertThat(withoutPausing(() -> repair(" --yes" + fields)).exits(0).err())
+                .contains("1 x INCOMPLETE_ROW");
         check(fields + " --compare").exits(0);
 
         upload(segment(100, 199));
@@ -515,7 +518,7 @@ final class RecoveryTest extends TieredCluster {
                 assertThat(isQuarantined(scratch)).as("before brokers can open").isTrue();
             }
         };
-        assertThat(repair("").exits(1).err()).contains("scratch-0", "no leader").doesNotContain("remain paused");
+        assertThat(repair("").exits(1).err()).endsWith("scratch-0 stays quarantined: " + CheckRun.NO_LEADER + "\n");
 
         assertThat(repair(" --yes").exits(1).err()).contains("is ready", "scratch-0", "no leader");
         assertThat(state()).isEqualTo(ClusterState.READY);

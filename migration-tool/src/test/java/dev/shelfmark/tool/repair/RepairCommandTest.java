@@ -18,6 +18,7 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.check.FindingCause;
+import dev.shelfmark.tool.check.FindingType;
 import dev.shelfmark.tool.check.PartitionRows;
 import dev.shelfmark.tool.check.TieredCluster;
 import dev.shelfmark.tool.support.cluster.CutoverMarker;
@@ -57,9 +58,9 @@ final class RepairCommandTest extends TieredCluster {
         assertThat(state()).as("it could not have been opened").isEqualTo(ClusterState.READY);
         shell.brokers.onRegistered = () -> heartbeat(1, 2);
 
-        assertThat(repair(" --yes --topic orders").exits(0).err())
-                .contains("is paused in cluster", "is ready")
-                .doesNotContain("not every broker");
+        Shell.Result result = repair(" --yes --topic orders").exits(0);
+        assertThat(result.err()).contains("is paused in cluster", "is ready");
+        assertThat(result.warnings()).singleElement().asString().contains("no custom metadata");
 
         assertThat(orders.summary().liveSegments()).isEqualTo(3);
         check("").exits(0);
@@ -125,7 +126,7 @@ final class RepairCommandTest extends TieredCluster {
         assertThat(offline("check").exits(2).err()).contains("several clusters");
         assertThat(offline("check --cluster other").exits(1).terminal())
                 .contains("does not contain any segments of cluster other", "the wrong bucket")
-                .doesNotContain("MISSING_OBJECT");
+                .doesNotContain(FindingType.MISSING_OBJECT.name());
     }
 
     @Test
@@ -223,7 +224,7 @@ final class RepairCommandTest extends TieredCluster {
     void aHighestOffsetIsRaisedWhileBrokersWork() {
         orders.summaryOf(1, 99, Map.of(2, 50L));
 
-        assertThat(shell.runConfigured("repair --yes").exits(0).err()).doesNotContain("closed");
+        withoutPausing(() -> shell.runConfigured("repair --yes")).exits(0);
         assertThat(orders.summary().highestOffsets()).containsEntry(2, 99L);
     }
 
@@ -246,7 +247,7 @@ final class RepairCommandTest extends TieredCluster {
 
         assertThat(check("").exits(1).terminal())
                 .contains("1 x MISSING_OBJECT")
-                .doesNotContain("repair --retire", "--reset-offsets");
+                .doesNotContain(FindingCause.ROW_WITHOUT_OBJECT.command().replace("TOPIC", TOPIC), SKIP);
     }
 
     @Test
@@ -260,9 +261,10 @@ final class RepairCommandTest extends TieredCluster {
         assertThat(check("").exits(1).err()).contains("3 x LEFTOVER_SEGMENT");
 
         assertThat(repair(" --yes").exits(1).err()).contains("add --retire orders");
-        assertThat(repair(" --yes --retire orders").exits(0).err())
-                .contains("repaired 3")
-                .doesNotContain("closed");
+        assertThat(withoutPausing(() -> repair(" --yes --retire orders"))
+                        .exits(0)
+                        .err())
+                .contains("repaired 3");
         clean("").exits(0);
         assertThat(clean(" --yes").exits(0).err()).contains("deleted 9 objects");
 
@@ -374,7 +376,7 @@ final class RepairCommandTest extends TieredCluster {
         // Only the first answer is from before retention has deleted the second attempt.
         shell.brokers.onLogRanges = () -> shell.brokers.onLogRanges = () -> shell.logStart(TOPIC, 7, 200, 2);
 
-        assertThat(repair(" --yes").exits(0).err()).doesNotContain("closed");
+        withoutPausing(() -> repair(" --yes")).exits(0);
     }
 
     @Test
@@ -382,7 +384,7 @@ final class RepairCommandTest extends TieredCluster {
         SegmentRecord late = row(at(Shell.NOW, segment(100, 199)));
         shell.brokers.onRegistered = () -> upload(late);
 
-        assertThat(repair(" --yes").exits(0).err()).doesNotContain("lacks");
+        assertThat(repair(" --yes").exits(0).err()).isEqualTo("repaired 0\n");
     }
 
     @Test

@@ -69,7 +69,10 @@ final class StaleLogStartTest extends TieredCluster {
         assertThat(causes()).containsExactly("CLOSED");
         repair(" --yes").exits(0);
         check("").exits(0);
-        assertThat(shell.runConfigured("explain orders" + BROKERS).terminal()).doesNotContain("shelfmark check");
+        assertThat(shell.runConfigured("explain orders --output json" + BROKERS).values("next"))
+                .as("the only advice is about a deletion that is due")
+                .filteredOn(next -> !next.isEmpty())
+                .allMatch(next -> next.contains("RLMExpirationTask"));
     }
 
     @Test

@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,24 +53,24 @@ class SummaryRemovalTest extends TieredCluster {
     void anIdleTopicKeepsItsSummary() {
         shell.topic(gone.key().topicId(), "gone", -1);
 
-        assertSummaryStays(repair(" --yes"));
+        assertSummaryStays(() -> repair(" --yes"));
     }
 
     @Test
     void nothingIsRemovedWithoutTheBrokers() {
-        assertSummaryStays(offline("repair --yes"));
+        assertSummaryStays(() -> offline("repair --yes"));
     }
 
     @Test
     void anotherTopicsRepairRemovesNothing() {
-        assertSummaryStays(repair(" --yes --topic orders").exits(0));
+        assertSummaryStays(() -> repair(" --yes --topic orders").exits(0));
     }
 
     @Test
     void aRowThatIsNotPurgedKeepsAllSummariesOfItsTopic() {
         neighbour.put(in(DELETE_SEGMENT_FINISHED, segment(0, 99)));
 
-        assertSummaryStays(repair(" --yes").exits(0));
+        assertSummaryStays(() -> repair(" --yes").exits(0));
     }
 
     @Test
@@ -80,21 +81,21 @@ class SummaryRemovalTest extends TieredCluster {
                 new PartitionSummary(1, "gone", 0, 0, PartitionDeletion.DELETE_PARTITION_MARKED, new TreeMap<>());
         shell.store().commit(neighbour.key(), new PartitionCommit(0, summary, List.of(), List.of(change)));
 
-        assertSummaryStays(repair(" --yes").exits(0));
+        assertSummaryStays(() -> repair(" --yes").exits(0));
     }
 
     @Test
     void aDeletionThatAJournalMayStillHaveKeepsTheSummaries() {
         beginGeneration(neighbour, Shell.NOW.minus(Duration.ofHours(5)));
 
-        assertSummaryStays(repair(" --yes").exits(0));
+        assertSummaryStays(() -> repair(" --yes").exits(0));
     }
 
     @Test
     void anObjectKeepsTheSummaries() {
         upload(gone, segment(0, 99));
 
-        assertSummaryStays(repair(" --yes"));
+        assertSummaryStays(() -> repair(" --yes"));
     }
 
     private static void beginGeneration(AuditFixture partition, Instant when) {
@@ -102,11 +103,11 @@ class SummaryRemovalTest extends TieredCluster {
                 Generations.begin(0, when), partition.topic(), 0, 0, PartitionDeletion.NONE, new TreeMap<>()));
     }
 
-    private void assertSummaryStays(Shell.Result ofRepair) {
-        assertThat(ofRepair.err())
-                .as("the repair has run to its end")
-                .contains("repaired ")
-                .doesNotContain("removed");
+    private void assertSummaryStays(Supplier<Shell.Result> repair) {
+        PartitionSummary ofNeighbour = neighbour.summary();
+
+        assertThat(repair.get().err()).as("the repair has run to its end").contains("repaired ");
         assertThat(gone.summary().highestOffsets()).containsEntry(2, 99L);
+        assertThat(neighbour.summary()).isEqualTo(ofNeighbour);
     }
 }

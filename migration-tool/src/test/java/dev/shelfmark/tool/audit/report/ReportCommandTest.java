@@ -42,6 +42,9 @@ import org.openqa.selenium.logging.LogType;
 @Timeout(180)
 final class ReportCommandTest {
 
+    private static final List<String> EXTERNAL_RESOURCES = List.of("src=", "@import", "url(", "https:");
+    private static final String HEALTHY = "<p class=\"well\">";
+
     private static final int PARTITIONS = 1_000;
     private static final int SEGMENTS = 30;
 
@@ -102,7 +105,8 @@ final class ReportCommandTest {
                 .contains("<dt>partitions</dt><dd>1,001</dd>", "<dt>segments</dt><dd>30,001</dd>", "1.8 TiB")
                 .contains("<b>GAP</b>", "<b>STALLED_UPLOAD</b>", "no readable segment holds offsets 21000 to 25999")
                 .contains("&lt;b&gt;odd &amp; &quot;named&quot;&lt;/b&gt;&lt;/script&gt;/*partitions*/<small")
-                .doesNotContain("<b>odd", "src=", "@import", "url(", "https:", "{{");
+                .doesNotContain("<b>odd", "{{")
+                .doesNotContain(EXTERNAL_RESOURCES);
     }
 
     @Test
@@ -138,11 +142,14 @@ final class ReportCommandTest {
 
     @Test
     void aCopyOfTheMetadataTopicIsNotCalledHealthy() throws IOException {
+        write();
+        assertThat(Files.readString(report)).contains(HEALTHY);
+
         shell.registered(ClusterState.IMPORTING);
         write();
         assertThat(Files.readString(report))
                 .contains("metadata topic is the source of truth")
-                .doesNotContain("No findings.");
+                .doesNotContain(HEALTHY);
     }
 
     @Test

@@ -44,7 +44,7 @@ class StateCommandTest {
             brokers.beat();
             assertThat(shell.runConfigured("state --brokers").exits(0).out())
                     .contains("version: 1.0")
-                    .doesNotContain("waiting for:");
+                    .doesNotContainPattern("(?m):( {2}| ?$)");
         }
     }
 

@@ -157,9 +157,9 @@ final class BucketOptionsTest {
         try (Bucket bucket = open("--bucket " + file)) {
             assertThatThrownBy(bucket::anySegment)
                     .message()
-                    .contains("found no AWS credentials", "keys in a broker's file are not used")
-                    .doesNotContain("region", "addressing", "of-no-worth")
-                    .hasSizeLessThan(400);
+                    .isEqualTo(
+                            "cannot list in bucket tiered: found no AWS credentials (--debug shows where the SDK has looked)"
+                                    + StorageErrors.CREDENTIALS);
         } finally {
             System.clearProperty("aws.disableEc2Metadata");
         }

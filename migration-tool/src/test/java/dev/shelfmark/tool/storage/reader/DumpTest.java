@@ -193,7 +193,7 @@ final class DumpTest {
         Shell.Result result = dump("--bootstrap-server broker:9092").exits(0);
 
         assertThat(offsets(result)).containsExactly(3, 4, 5);
-        assertThat(result.err()).doesNotContain("note");
+        assertThat(result.notes()).isEmpty();
     }
 
     @Test
@@ -236,7 +236,10 @@ final class DumpTest {
 
         assertThat(offsets(result)).containsExactly(0, 1);
         assertThat(result.err()).contains("rows may be missing", "orders-1", "shelfmark repair");
-        assertThat(dump("--partition 0").exits(0).err()).doesNotContain("missing");
+        assertThat(dump("--partition 0").exits(0).err().lines())
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("the log start offset is unknown"),
+                        line -> assertThat(line).isEqualTo("printed 2 records"));
         assertThat(orders.shell.runConfigured("segments").exits(0).err()).contains("rows may be missing");
     }
 }

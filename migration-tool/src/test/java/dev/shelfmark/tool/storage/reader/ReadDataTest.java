@@ -243,7 +243,8 @@ final class ReadDataTest {
 
         assertThat(orders.run("check --verify-keys --readers 64").exits(6).err())
                 .contains("gave up after 25 segments in a row", "could not be read")
-                .doesNotContain("damaged");
+                .hasLineCount(1)
+                .endsWith("check the connection to the storage, the permissions and the plugin's keys\n");
     }
 
     @Test

@@ -99,13 +99,12 @@ final class UploadProgressTest {
         assertThat(stall(new PartitionLog(PARTITION, topic, 2, 0, 21, 25, 71, 3 * GIB, ago(60)))
                         .orElseThrow()
                         .advice())
-                .contains("kafka-transactions.sh")
-                .doesNotContain("restart");
+                .isEqualTo(
+                        "The producer has to commit or abort the transaction. If the transaction is hanging, you can find it with 'kafka-transactions.sh find-hanging'.");
         assertThat(stall(new PartitionLog(PARTITION, topic, 2, 0, 21, 70, 71, 3 * GIB, ago(60)))
                         .orElseThrow()
-                        .advice())
-                .contains("restart")
-                .doesNotContain("transaction");
+                        .cause())
+                .isEqualTo(UploadProgress.Cause.NOT_STARTED);
     }
 
     @Test

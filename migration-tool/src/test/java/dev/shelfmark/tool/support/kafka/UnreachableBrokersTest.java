@@ -139,8 +139,8 @@ class UnreachableBrokersTest {
             brokers.endBy(Deadline.in(Duration.ofSeconds(2)));
 
             assertThat(catchThrowableOfType(CommandException.class, brokers::clusterId))
-                    .hasMessageContainingAll(broker.address() + " answer", "advertise kafka-0.kafka.invalid:9092")
-                    .hasMessageNotContaining("no answer")
+                    .hasMessageStartingWith("the brokers at " + broker.address()
+                            + " answer, but they advertise kafka-0.kafka.invalid:9092")
                     .hasCauseInstanceOf(TimeoutException.class);
         }
     }
