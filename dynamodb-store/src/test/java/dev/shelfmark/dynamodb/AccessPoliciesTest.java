@@ -6,10 +6,15 @@ import dev.shelfmark.dynamodb.schema.AccessPolicy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The policies, and the page that shows them. */
 final class AccessPoliciesTest {
+
+    private static final List<String> VERBS_OF_CHANGES = List.of("Put", "Update", "Delete", "Write", "Create");
+    private static final List<String> ACTIONS_OF_THE_OWNER =
+            List.of("CreateTable", "UpdateTable", "DeleteItem", "Scan");
 
     private static final String TABLE = "arn:aws:dynamodb:eu-central-1:123456789012:table/shelfmark";
     private static final Path PAGE = Path.of("..", "docs", "guides", "dynamodb.md");
@@ -34,13 +39,13 @@ final class AccessPoliciesTest {
 
     @Test
     void anAuditorChangesNothing() {
-        assertThat(AccessPolicy.AUDITOR.json(TABLE)).doesNotContain("Put", "Update", "Delete", "Write", "Create");
+        assertThat(AccessPolicy.AUDITOR.json(TABLE)).doesNotContain(VERBS_OF_CHANGES);
     }
 
     @Test
     void aBrokerWritesOnlyInTransactionsAndCannotAlterTheTable() {
         String policy = AccessPolicy.BROKER.json(TABLE);
-        assertThat(policy).doesNotContain("CreateTable", "UpdateTable", "DeleteItem", "Scan");
+        assertThat(policy).doesNotContain(ACTIONS_OF_THE_OWNER);
         String write = policy.substring(policy.indexOf("dynamodb:PutItem"));
         assertThat(write).contains("EnclosingOperation", "TransactWriteItems");
         assertThat(policy.indexOf("dynamodb:PutItem")).isEqualTo(policy.lastIndexOf("dynamodb:PutItem"));

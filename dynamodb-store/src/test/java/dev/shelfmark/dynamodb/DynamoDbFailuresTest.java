@@ -136,8 +136,8 @@ final class DynamoDbFailuresTest {
 
         assertThatThrownBy(() -> version(store, key))
                 .isInstanceOf(StoreException.Unavailable.class)
-                .hasMessageContaining("InternalServerError")
-                .hasMessageNotContaining("network");
+                .hasMessageContaining(": failed (InternalServerError for the ")
+                .hasMessageEndingWith(") after 1 attempt");
     }
 
     /** AWS counts an item's copies in local indexes towards its 400 KB, and a finished segment has the most. */
@@ -266,7 +266,7 @@ final class DynamoDbFailuresTest {
         assertThatThrownBy(() -> version(store, key))
                 .isInstanceOf(StoreException.AccessDenied.class)
                 .hasMessageContaining(code)
-                .hasMessageNotContaining("a secret of no worth");
+                .hasMessageNotContaining(DynamoDbFixture.SECRET);
     }
 
     @Test
@@ -359,7 +359,7 @@ final class DynamoDbFailuresTest {
 
             assertThatThrownBy(store::verify)
                     .hasMessageContainingAll("Http400", address)
-                    .hasMessageNotContaining("try again");
+                    .hasMessageEndingWith(") after 1 attempt");
         } finally {
             System.clearProperty("aws.endpointUrl");
             other.stop(0);
@@ -373,9 +373,7 @@ final class DynamoDbFailuresTest {
 
         answers.fail("GetItem", 403, "BlockedByProxy");
         assertThatThrownBy(() -> version(store, key))
-                .hasMessageContaining("BlockedByProxy")
-                .message()
-                .doesNotContain("IAM policy", "credentials");
+                .hasMessageMatching(".*: refused \\(BlockedByProxy for the [^;]*\\)");
     }
 
     @Test

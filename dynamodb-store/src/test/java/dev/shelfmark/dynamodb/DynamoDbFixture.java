@@ -22,6 +22,8 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 /** A server and a table name for one test class. Closing it closes everything that it opened. */
 final class DynamoDbFixture implements AutoCloseable {
 
+    static final String SECRET = "a secret of no worth";
+
     private final DynamoDbServer server = DynamoDbServer.start();
     private final Deque<Runnable> opened = new ArrayDeque<>();
     private final String table = "shelfmark-" + UUID.randomUUID();
@@ -36,7 +38,7 @@ final class DynamoDbFixture implements AutoCloseable {
                 DynamoDbStoreConfig.TABLE, table,
                 DynamoDbStoreConfig.ENDPOINT, server.endpoint().toString(),
                 DynamoDbStoreConfig.ACCESS_KEY_ID, "AKIDTEST",
-                DynamoDbStoreConfig.SECRET_ACCESS_KEY, "a secret of no worth",
+                DynamoDbStoreConfig.SECRET_ACCESS_KEY, SECRET,
                 DynamoDbStoreConfig.REQUEST_TIMEOUT, "20000",
                 DynamoDbStoreConfig.CALL_TIMEOUT, "60000"));
         settings.putAll(more);

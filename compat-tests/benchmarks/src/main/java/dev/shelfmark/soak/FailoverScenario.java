@@ -237,7 +237,7 @@ final class FailoverScenario implements Scenario {
         probes.forEach(probe -> probe.ledger().verify());
         // The next move of the leader would hide a quarantine.
         assertThat(run.cluster().brokers())
-                .flatMap(broker -> broker.logLines("cannot replay"))
+                .flatMap(broker -> broker.quarantineWarnings())
                 .isEmpty();
         shelfmark(run, "check").exits(0);
         longestPauses.forEach((casualties, pause) -> run.note(Collections.frequency(rounds, casualties)

@@ -26,6 +26,7 @@ import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.tool.Shelfmark;
+import dev.shelfmark.tool.check.FindingType;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cluster.Actor;
 import java.io.IOException;
@@ -195,7 +196,7 @@ abstract class RepairContract extends StoreContract {
                         "repair CONFIG --unknown-topics --cluster=" + key.clusterId() + " --bucket "
                                 + directory.resolve("bucket")))
                 .contains("OUTDATED_ROWS", "but has no row")
-                .doesNotContain("DAMAGED_ROW");
+                .doesNotContain(FindingType.DAMAGED_ROW.name());
     }
 
     /** For stores whose harness can remove a row. */
@@ -241,7 +242,11 @@ abstract class RepairContract extends StoreContract {
         upload(segment(100));
         row(upload(segment(200)));
         ((CorruptibleHarness) harness()).corruptSummary(key);
-        assertThat(repair(1)).contains("3 x DAMAGED_ROW", "--rewrite").doesNotContain("is paused in cluster");
+        var cluster = store().cluster(key.clusterId());
+        assertThat(repair(1)).contains("3 x DAMAGED_ROW", "--rewrite");
+        assertThat(store().cluster(key.clusterId()))
+                .as("tiered storage was never paused")
+                .isEqualTo(cluster);
 
         repair(0, " --rewrite");
 

@@ -57,7 +57,7 @@ final class BrokerLoginTest {
         assertThatThrownBy(() -> start(database.settings("auditor")))
                 .message()
                 .contains("use the broker's role")
-                .doesNotContain("jdbc.grant");
+                .doesNotContain(JdbcStoreConfig.GRANT_BROKER, JdbcStoreConfig.GRANT_AUDITOR);
         try (CapturedLog log = new CapturedLog()) {
             start(database.settings("broker"));
             start(database.settings("owner"));

@@ -187,7 +187,7 @@ final class ConnectingTest {
                     .isInstanceOf(StoreException.class)
                     .hasMessageContaining("sslmode in jdbc.url")
                     .message()
-                    .doesNotContain("jdbc.pool.max.size");
+                    .doesNotContain(JdbcStoreConfig.POOL_MAX_SIZE);
         }
     }
 
@@ -284,8 +284,8 @@ final class ConnectingTest {
                         "1000")) {
             assertThatThrownBy(administration::clusters)
                     .isInstanceOf(StoreException.Unavailable.class)
-                    .hasMessageContaining("timed out")
-                    .hasMessageNotContaining("primary");
+                    .hasMessageMatching(
+                            "cannot connect to PostgreSQL at \\S+ as \\w+: Connection attempt timed out \\(SQLSTATE 08001\\)");
         }
     }
 

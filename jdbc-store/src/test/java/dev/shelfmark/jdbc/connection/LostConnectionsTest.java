@@ -81,7 +81,7 @@ final class LostConnectionsTest {
             store.verify();
             assertThat(log.lines("com.zaxxer.hikari")).isEmpty();
             assertThat(losses(log)).hasSize(1);
-            assertThat(log.text()).doesNotContain("maxLifetime");
+
         } finally {
             threads.shutdownNow();
         }

@@ -96,7 +96,7 @@ final class TlsTest {
                     .hasMessageStartingWith(begins)
                     .hasMessageContainingAll(parts)
                     .message()
-                    .doesNotContain("pool.max.size")
+                    .doesNotContain(JdbcStoreConfig.POOL_MAX_SIZE)
                     .satisfies(message -> assertThat(Files.readString(PAGE))
                             .contains(message.substring(begins.length())
                                     .replaceAll("\\(NotAfter: [^)]*\\)", "(NotAfter: DATE)")
@@ -149,7 +149,7 @@ final class TlsTest {
 
         assertThatThrownBy(() -> connect(settings("client", with)))
                 .hasMessageContainingAll("localhost:" + postgres.port(), "mounted.key", "permissions")
-                .hasMessageNotContaining("jdbc.url");
+                .hasMessageNotContaining(JdbcStoreConfig.URL);
     }
 
     @Test

@@ -212,7 +212,7 @@ class BulkLoaderTest {
                     .isInstanceOf(StoreException.Unavailable.class)
                     .hasMessageContaining("57014")
                     .hasMessageContaining("jdbc.migration.timeout.ms")
-                    .hasMessageNotContaining("jdbc.statement.timeout.ms");
+                    .hasMessageNotContaining(JdbcStoreConfig.STATEMENT_TIMEOUT);
             other.rollback();
         }
         assertThat(JdbcStoreConfig.definition().configKeys())

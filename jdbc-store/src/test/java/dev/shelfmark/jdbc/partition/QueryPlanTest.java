@@ -34,6 +34,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class QueryPlanTest {
 
+    private static final String SEQUENTIAL_SCAN = "Seq Scan";
+    private static final String COMPILATION = "JIT:";
+
     /** The parameters of {@link CommitDao#COMMIT} that have one element for each segment, besides its id. */
     private static final Set<String> ONE_A_SEGMENT = Set.of(
             "startOffset",
@@ -112,11 +115,15 @@ final class QueryPlanTest {
         Explained explained = Explained.of(database, sql, generic, withDefaults(more));
         assertThat(explained.toString())
                 .doesNotContain(
-                        "Seq Scan on segment",
-                        "Seq Scan on topic_partition",
-                        "Seq Scan on epoch_highest_offset",
-                        "Seq Scan on state_change");
+                        scanOf("segment"),
+                        scanOf("topic_partition"),
+                        scanOf("epoch_highest_offset"),
+                        scanOf("state_change"));
         return explained;
+    }
+
+    private static String scanOf(String table) {
+        return SEQUENTIAL_SCAN + " on " + table;
     }
 
     private static Map<String, String> withDefaults(String... more) {
@@ -388,7 +395,7 @@ final class QueryPlanTest {
             }
         });
         Explained explained = Explained.of(database, CommitDao.COMMIT, generic, values);
-        assertThat(explained.toString()).doesNotContain("Seq Scan on segment");
+        assertThat(explained.toString()).doesNotContain(scanOf("segment"));
         assertThat(explained.pages()).as(explained.toString()).isLessThan(20 * 500);
     }
 
@@ -423,7 +430,7 @@ final class QueryPlanTest {
                     statement.equals(CommitDao.COMMIT)));
             try (Connection connection = asBroker.getConnection()) {
                 assertThat(Explained.of(connection, statement, values).toString())
-                        .doesNotContain("Seq Scan", "JIT:")
+                        .doesNotContain(SEQUENTIAL_SCAN, COMPILATION)
                         .contains("Index");
             }
         }

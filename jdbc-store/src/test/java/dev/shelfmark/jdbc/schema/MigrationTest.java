@@ -330,9 +330,8 @@ final class MigrationTest {
             assertThatThrownBy(store::verify).hasMessageContaining("#a-table-was-dropped");
         }
         assertThatThrownBy(database::migrate)
-                .hasMessageContainingAll("has lost the tables [segment]", "#a-table-was-dropped")
-                .message()
-                .doesNotContain("upgrade-schema");
+                .hasMessage(
+                        "the schema shelfmark has lost the tables [segment], and no upgrade brings them back. Do not create them by hand: see docs/guides/troubleshooting.md#a-table-was-dropped");
     }
 
     @Test

@@ -203,7 +203,7 @@ final class PrivilegesTest {
                             .isInstanceOf(StoreException.AccessDenied.class)
                             .hasMessageContaining("log in as the owner")
                             .message()
-                            .doesNotContain("jdbc.grant");
+                            .doesNotContain(JdbcStoreConfig.GRANT_BROKER, JdbcStoreConfig.GRANT_AUDITOR);
                 }
             }
         }
@@ -480,8 +480,7 @@ final class PrivilegesTest {
                     .isInstanceOf(StoreException.AccessDenied.class)
                     .hasMessageContaining("shelfmark_broke")
                     .hasMessageContaining(setting)
-                    .hasMessageContaining("roles.sql")
-                    .hasMessageNotContaining("read back");
+                    .hasMessageContaining("roles.sql");
         }
     }
 

@@ -47,13 +47,16 @@ final class RolesTest {
             assertThatThrownBy(() -> administrator.createRoles(UnaryOperator.identity()))
                     .isInstanceOf(StoreException.AccessDenied.class)
                     .hasMessageContaining("alter schema shelfmark_audit owner to shelfmark_owner");
-            assertThat(administrator.pendingRoles()).contains("create the role shelfmark_broker");
+            List<String> steps = administrator.pendingRoles();
+            assertThat(steps).contains("create the role shelfmark_broker");
             assertThat(database.query(USUAL_ROLES)).isEmpty();
 
             database.execute("drop schema shelfmark_audit");
             assertThat(administrator.createRoles(UnaryOperator.identity()))
                     .contains("created the role shelfmark_broker");
-            assertThat(administrator.pendingRoles()).noneMatch(step -> step.startsWith("create the role"));
+            assertThat(administrator.pendingRoles())
+                    .as("all steps but the creation of the three roles")
+                    .isEqualTo(steps.subList(3, steps.size()));
             assertThat(administrator.createRoles(role -> "another"))
                     .contains("the role shelfmark_broker exists, and keeps its password");
             administrator.migrate();
@@ -73,7 +76,11 @@ final class RolesTest {
             assertThat(administrator.migrate())
                     .contains("privileges of a broker: broker")
                     .noneMatch(step -> step.contains("shelfmark_"));
-            assertThat(otherOwner.migrate()).isNotEmpty().noneMatch(step -> step.contains("privileges"));
+            assertThat(otherOwner.migrate()).isNotEmpty();
+            assertThat(
+                            database.query(
+                                    "select has_schema_privilege('shelfmark_broker', 'other', 'usage') or has_schema_privilege('shelfmark_auditor', 'other_audit', 'usage')"))
+                    .containsExactly("f");
         }
     }
 

@@ -139,8 +139,7 @@ class ManifestsTest {
         Files.writeString(release.manifests().resolve("broker.json"), pod.toString());
 
         assertThat(run("kubectl create -f broker.json -o jsonpath='{.spec.volumes[0].image.reference}'"))
-                .contains("/shelfmark-plugins:")
-                .doesNotContain("VERSION");
+                .containsPattern("/shelfmark-plugins:\\d");
     }
 
     @Test

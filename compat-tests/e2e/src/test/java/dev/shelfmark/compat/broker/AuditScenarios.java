@@ -7,6 +7,7 @@ import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.TextualId;
+import dev.shelfmark.tool.check.FindingCause;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.KafkaBrokers;
 import dev.shelfmark.tool.support.kafka.KafkaConnection;
@@ -170,7 +171,9 @@ abstract class AuditScenarios {
                     + " --bootstrap-server " + auditor.bootstrapServers()
                     + " --config " + directory.resolve(ShelfmarkCommand.CONFIG);
             Result result = ShelfmarkCommand.inProcess(Clock.systemUTC(), command.split(" ", -1));
-            assertThat(result.output()).doesNotContain("error:");
+            assertThat(result.output())
+                    .as("the check has run to its end")
+                    .containsPattern("(?m)^(checked|no findings:) ");
             return result.output()
                     .lines()
                     .filter(line -> line.matches("[A-Z_]+,.*") && !line.matches(ABANDONED_UPLOAD))
@@ -208,7 +211,9 @@ abstract class AuditScenarios {
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
-            assertThat(check("6h")).as("too young to judge").noneMatch(row -> row.startsWith("ORPHAN"));
+            assertThat(check("6h"))
+                    .as("too young to judge")
+                    .noneMatch(row -> row.startsWith(FindingCause.ORPHAN.name()));
             assertThat(check("0s"))
                     // Whether records are lost depends on what both leaders have uploaded.
                     .filteredOn(row -> !row.matches("(NOT_COVERED|GAP|MISSING_ROW),kept,.*"))

@@ -29,6 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class ExplainBrokerTest {
 
+    private static final List<String> SEVERITY_LABELS = List.of("warning:", "error:");
+
     @TempDir
     private Path directory;
 
@@ -116,7 +118,7 @@ final class ExplainBrokerTest {
                 .pollInterval(Duration.ofSeconds(1))
                 .until(() -> run(command), text -> Stream.of(words).allMatch(text.replaceAll("\\s+", " ")::contains));
         System.out.println("$ shelfmark " + command + "\n" + output);
-        assertThat(output).doesNotContain("warning:", "error:");
+        assertThat(output).doesNotContain(SEVERITY_LABELS);
     }
 
     private String run(String command) {

@@ -2,6 +2,7 @@ package dev.shelfmark.compat.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.plugin.cluster.ClusterGate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Collections;
@@ -57,16 +58,18 @@ abstract class LostRecordsScenarios {
             other.awaitTiered(0);
             assertThat(brokers.shelfmark("check", quarantined).exits(1).output())
                     .contains("1 x QUARANTINED");
-            List<String> pauses = brokers.broker(2).logLines("the catalogue is not ready");
+            List<String> pauses = brokers.broker(2).warningsOf(ClusterGate.class.getName());
 
             ledger.write(300);
             assertThat(brokers.shelfmark("repair --yes", quarantined).exits(0).output())
                     .contains("verified 1 partition")
-                    .doesNotContain("have not acknowledged");
+                    .as("no warning lists brokers that failed to acknowledge the lock")
+                    .doesNotContainPattern("\\[[12](, 2)?]");
 
             other.awaitTiered(0);
             assertThat(ledger.verify().records()).isEqualTo(600);
-            assertThat(brokers.broker(2).logLines("the catalogue is not ready")).isEqualTo(pauses);
+            assertThat(brokers.broker(2).warningsOf(ClusterGate.class.getName()))
+                    .isEqualTo(pauses);
             brokers.shelfmark("check", quarantined).exits(0);
         }
     }

@@ -24,6 +24,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Timeout(600)
 final class OnlyLocalBrokerTest {
+
+    /** The option of kafka-consumer-groups.sh that moves consumers past a gap. */
+    private static final String SKIP = "--reset-offsets";
+
     @TempDir
     private Path directory;
 
@@ -72,7 +76,9 @@ final class OnlyLocalBrokerTest {
                 () -> assertThat(run(topic, "check" + bucket(topic)).output()).contains("no findings"));
         TwoBrokers.eventually(
                 "the broker to open",
-                () -> assertThat(run(topic, "explain orders").output()).doesNotContain("Next:"));
+                () -> assertThat(run(topic, "explain orders --output json").output())
+                        .contains("\"next\" : \"\"")
+                        .doesNotContainPattern("\"next\" : \"[^\"]"));
     }
 
     private void close(TestCluster cluster) {
@@ -136,7 +142,7 @@ final class OnlyLocalBrokerTest {
                 "the finding",
                 () -> assertThat(run(topic, "check" + bucket(topic)).output())
                         .contains("x ONLY_LOCAL", "holds offsets 0 to ")
-                        .doesNotContain("--reset-offsets"));
+                        .doesNotContain(SKIP));
         assertThat(run(topic, "explain orders").exits(0).output()).contains("AT RISK");
     }
 

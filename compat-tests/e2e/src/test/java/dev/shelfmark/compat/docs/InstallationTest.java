@@ -3,6 +3,7 @@ package dev.shelfmark.compat.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.shelfmark.jdbc.schema.BrokerLogin;
 import dev.shelfmark.servers.LocalPostgres;
 import dev.shelfmark.servers.PgBouncer;
 import dev.shelfmark.servers.PostgresPrograms;
@@ -20,6 +21,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The installation and the SQL of docs/guides/postgresql.md need no superuser, on the oldest and the newest PostgreSQL. */
 final class InstallationTest {
 
+    /** How the command, psql and the loggers label a warning, in upper or lower case. */
+    private static final String WARNING_LABEL = "warn";
+
     private static final String ROLES = "psql -d %s -f sql/roles.sql";
 
     @ParameterizedTest
@@ -28,7 +32,7 @@ final class InstallationTest {
         try (Installation installation = new Installation(programs, directory)) {
             installation.server().execute("postgres", "alter role admin set log_statement = 'all'");
             String printed = installation.install();
-            assertThat(printed).contains(Installation.CLUSTER).doesNotContain("no role for brokers");
+            assertThat(printed).contains(Installation.CLUSTER).doesNotContain(BrokerLogin.ADVICE);
             thePrintedBlockIsThatOfThePage(printed, installation.server());
             onlyTheirFilesHoldThePasswords(installation, printed, directory);
             installation.shell("bin/shelfmark state --brokers --config owner.properties", "");
@@ -69,7 +73,7 @@ final class InstallationTest {
         PgBouncer.abortIfMissing();
         try (Installation installation = new Installation(PostgresPrograms.find(), directory);
                 PgBouncer pooler = installation.startPooler(mode)) {
-            assertThat(installation.install()).contains(Installation.CLUSTER).doesNotContainIgnoringCase("warn");
+            assertThat(installation.install()).contains(Installation.CLUSTER).doesNotContainIgnoringCase(WARNING_LABEL);
             assertThat(installation.shell("cat owner.properties", "")).contains(":" + pooler.port() + "/");
         }
     }

@@ -81,6 +81,7 @@ class DisturbedDatabaseTest {
     void cutConnectionsLogOneLineAndThePoolLogsNothing() {
         TieredTopic topic = tiered("cut", 1);
         Broker leader = topic.leader(0);
+        List<String> ofThePool = leader.warningsOf("com.zaxxer.hikari");
         int warned = leader.logLines("lost a connection to PostgreSQL").size();
         try (Ledger ledger = new Ledger(topic, 0)) {
             for (int i = 0; i < 20; i++) {
@@ -89,9 +90,7 @@ class DisturbedDatabaseTest {
             }
             topic.awaitTiered(0);
         }
-        assertThat(leader.logLines("Failed to validate connection")).isEmpty();
-        assertThat(leader.logLines("maxLifetime")).isEmpty();
-        assertThat(leader.logLines("Pool is empty")).isEmpty();
+        assertThat(leader.warningsOf("com.zaxxer.hikari")).isEqualTo(ofThePool);
         assertThat(leader.logLines("lost a connection to PostgreSQL").size() - warned)
                 .isLessThanOrEqualTo(1);
     }

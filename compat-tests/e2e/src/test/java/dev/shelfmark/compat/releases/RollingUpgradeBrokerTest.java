@@ -57,9 +57,7 @@ final class RollingUpgradeBrokerTest {
                 assertThat(traffic.readings()).isPositive();
                 shelfmark.ask("check").exits(0);
             }
-            assertThat(cluster.brokers())
-                    .flatMap(broker -> broker.logLines("quarantined"))
-                    .isEmpty();
+            assertThat(cluster.brokers()).flatMap(Broker::quarantineWarnings).isEmpty();
         }
     }
 
