@@ -32,6 +32,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -112,7 +113,7 @@ public abstract class ListingContract extends StoreContract {
                 List.of("a_b", "a_bc"),
                 "a\\",
                 List.of(),
-                TextualId.of(ids.get("axb")),
+                TextualId.of(Objects.requireNonNull(ids.get("axb"))),
                 List.of("axb"));
         List<ListedPartition> all = partitions(1000);
         namesByPattern.forEach((pattern, names) -> {
