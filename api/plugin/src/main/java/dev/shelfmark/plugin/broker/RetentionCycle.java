@@ -24,9 +24,9 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
  *   <li><b>Segments lie below the log start offset</b>, for example because their deletion has failed. They count towards the
  *       size, but Kafka does not subtract them when it selects them. With 20 segments and a limit of 16, a cycle gives up 4, and
  *       if their deletion fails, the next cycle gives up 4 more.
- *   <li><b>The broker does not know the highest tiered offset</b>, so segments that are both local and tiered count twice.
- *       Before Kafka 4.4 (KAFKA-20732), a restarted leader learns that offset only from its copy task. On every version, a
- *       former follower goes by its last poll until then.
+ *   <li><b>The broker does not know the highest tiered offset</b>, so segments that are both local and tiered count
+ *       twice. Before Kafka 4.4 (KAFKA-20732), a restarted leader learns that offset only from its copy task. On every
+ *       version, a former follower relies on its last poll until then.
  * </ul>
  *
  * <p>In both situations the cycle sees only the <i>leftovers</i>: the segments that Kafka deletes without moving the log start
@@ -58,7 +58,7 @@ final class RetentionCycle {
     private final Set<RemoteLogSegmentId> leftovers = new HashSet<>();
     private final Set<Integer> listedEpochs = new HashSet<>();
 
-    /** Inherited from the previous cycle, because newer versions show this only once in a leadership. */
+    /** Inherited from the previous cycle, because newer versions of Kafka reveal this only once per leadership. */
     private boolean addsUpSizes;
 
     private long highestEndOffset = -1;
@@ -67,7 +67,7 @@ final class RetentionCycle {
     private boolean hasFailed;
 
     /**
-     * Creates the cycle that stands for the time before a leader's first.
+     * Creates a placeholder that precedes a leader's first real cycle.
      *
      * @param expiresSegmentsInDeletion whether Kafka counts and expires a segment in DELETE_SEGMENT_STARTED like a finished one,
      *     as 3.9 does. Later versions finish its deletion without moving the log start offset

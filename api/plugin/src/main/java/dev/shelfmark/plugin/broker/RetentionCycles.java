@@ -21,9 +21,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Recognises the cycles of Kafka's retention among the broker's calls, and gathers what each {@link RetentionCycle} needs to know.
  *
- * <p>A cycle begins when a thread lists a partition, and belongs to that thread. Only a thread that is known by its name to run
- * retention gets shortened lists, because the copy task would take an empty list for an order to move the log start offset. A
- * thread with an unknown name therefore sees everything, as it would with Kafka's own manager. Thread-safe.
+ * <p>A cycle begins when a thread lists a partition, and belongs to that thread. Only a thread that is known by its
+ * name to run retention gets shortened lists, because the copy task would interpret an empty list as an order to move
+ * the log start offset. A thread with an unknown name therefore sees everything, as it would with Kafka's own manager.
+ * Thread-safe.
  */
 public final class RetentionCycles {
 
@@ -37,7 +38,9 @@ public final class RetentionCycles {
     private final boolean expiresSegmentsInDeletion;
     private final Map<TopicIdPartition, Leadership> led = new ConcurrentHashMap<>();
 
-    /** The highest tiered offset that the broker was last told of each partition, which it keeps when it is elected. */
+    /**
+     * For each partition, the highest tiered offset last given to the broker. Kafka keeps using it after an election.
+     */
     private final Map<TopicIdPartition, Long> lastAnswers = new ConcurrentHashMap<>();
 
     @SuppressWarnings("ThreadLocalUsage") // Not static, because a JVM may run several brokers.
@@ -49,7 +52,7 @@ public final class RetentionCycles {
     private record Task(
             TopicIdPartition partition, @Nullable RetentionCycle cycle) {}
 
-    /** The time for which this broker leads a partition. */
+    /** The state of one period in which this broker leads a partition. */
     private final class Leadership {
         private volatile RetentionCycle lastCycle = new RetentionCycle(expiresSegmentsInDeletion);
 

@@ -18,8 +18,8 @@ import java.util.List;
  *   <tr><td>any</td><td>the {@link #MARGIN} segments with the highest versions</td></tr>
  * </table>
  *
- * <p>For example, finished segments start at 0, 100, ..., 9900, and the request has the offsets 0 and 9000. The excerpt then
- * has those from 0 to 400 and from 8600 to 9900.
+ * <p>For example, finished segments start at 0, 100, ..., 9900, and the request has the offsets 0 and 9000. The excerpt
+ * then contains the segments from 0 to 400 and from 8600 to 9900.
  *
  * @param summary the summary with all highest offsets
  * @param segments each segment once, in any order

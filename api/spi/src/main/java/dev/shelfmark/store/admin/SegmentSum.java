@@ -3,7 +3,7 @@ package dev.shelfmark.store.admin;
 import dev.shelfmark.store.SegmentRecord;
 
 /**
- * What some segments add up to. Times are in milliseconds since 1970.
+ * The totals of some segments. Times are in milliseconds since 1970.
  *
  * @param segments the number of segments
  * @param bytes the size of their log segment files

@@ -10,11 +10,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one request of {@link CatalogueListing#totals} has added up of one partition.
+ * One partition's result from a single call of {@link CatalogueListing#totals}.
  *
  * @param sum the sum of the selected segments
- * @param rows how many rows the store has examined for it, which is what the request has cost
- * @param unreadable the rows that the sum lacks because they cannot be understood, whether or not they are selected
+ * @param rows how many rows the store has examined, as a measure of the request's cost
+ * @param unreadable the rows that are missing from the sum because they cannot be read, whether or not they meet the
+ *     criteria
  * @param next where to continue in this partition, in the store's own format; null if the partition is complete
  */
 public record Subtotal(

@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects topics by a text that is either a topic's id in Kafka's textual form, or its name. In a name, {@code *} stands
- * for any characters and {@code ?} for one. A text of 22 characters can be both, and then selects the topics of both.
+ * Selects topics by name, or by id in Kafka's textual form. In a name, {@code *} stands for any characters and
+ * {@code ?} for one. A text of 22 characters can be either, so it is tried as both.
  */
 public final class TopicPattern {
 

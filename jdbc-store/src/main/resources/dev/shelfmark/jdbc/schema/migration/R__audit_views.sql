@@ -1,11 +1,11 @@
--- For SQL users: views in a schema of their own, <this schema>_audit, which holds nothing else and may be granted by itself, and the functions
--- that they are made of, in this schema. They are plain views on the tables: each query sees one moment, and one that names cluster and topic
--- reads only what it asks for.
+-- Views for auditing with SQL. They live in a separate schema, <this schema>_audit, so that access to them can be granted on its own. Their
+-- helper functions stay in this schema. The views are not materialized: a query sees one consistent snapshot, and a query that names a
+-- cluster and a topic reads only that topic's rows.
 --
--- Flyway runs this file again whenever it has changed. Views are replaced, so that what was granted on them stays; PostgreSQL then only takes
--- new columns at the end.
+-- Flyway runs this file again whenever it changes. The views are replaced rather than dropped, which preserves their grants. The price is
+-- that PostgreSQL only accepts new columns at the end of a view.
 --
--- Each function has a search_path of its own: with its caller's, an operator that somebody planted in another schema could run as the caller.
+-- Each function sets its own search_path. Otherwise, an operator that somebody has planted in another schema could run with the caller's rights.
 
 create or replace function textual_id(id uuid) returns text
   language sql immutable strict parallel safe set search_path = pg_catalog, pg_temp
@@ -46,7 +46,7 @@ create or replace function epoch_ranges(leader_epochs integer[], epoch_start_off
   language sql immutable strict parallel safe set search_path = pg_catalog, pg_temp
   as $$ select e.leader_epoch, e.start_offset, coalesce(epoch_start_offsets[(e.n + 1)::int] - 1, segment_end_offset)
         from unnest(leader_epochs, epoch_start_offsets) with ordinality as e (leader_epoch, start_offset, n) $$;
--- As LeaderEpochs.endOffset has it.
+-- Must agree with LeaderEpochs.endOffset.
 comment on function epoch_ranges(integer[], bigint[], bigint) is 'The offsets of each leader epoch of a segment, both ends included; an empty epoch ends before it starts.';
 
 do $$
@@ -66,10 +66,10 @@ begin
 end
 $$;
 
--- What is created from here on, to the end of this transaction, is created in the audit's schema.
+-- The rest of this transaction creates its objects in the audit schema.
 select set_config('search_path', format('%I, %I', current_schema() || '_audit', current_schema()), true);
 
--- Under the deletion mark (deletion = 3) every live segment counts as DELETE_SEGMENT_STARTED, as DeletionMark has it.
+-- Under the deletion mark (deletion = 3) every live segment counts as DELETE_SEGMENT_STARTED; see DeletionMark.
 create or replace view segments as
 select p.cluster_id,
        p.topic_name as topic,
@@ -153,8 +153,9 @@ left join epoch_highest_offset h on h.partition_id = p.partition_id and h.leader
 where s.deleted_at is null;
 comment on view epoch_coverage is 'What each live segment holds of each leader epoch, and the highest offset of the epoch that was ever uploaded.';
 
--- Only plain facts of the rows, with the default ages of `shelfmark check`. Whatever takes a judgement, such as a gap, is left to the
--- command. The column finding has the command's kinds. The column kind has the names of its rules, and stays for queries written for 0.4.0.
+-- Reports only what the rows alone show, using the default age limits of `shelfmark check`. Anything that needs judgement, such as a gap, is
+-- left to that command. The column "finding" holds the kinds of findings that the command prints. The column "kind" holds the names of the
+-- command's rules, and remains for queries written for 0.4.0.
 create or replace view anomalies as
 with found (finding, kind, partition_id, segment_id, start_offset, end_offset, leader_epoch, since_ms, detail) as (
   select 'INCOMPLETE_ROW', case s.state when 0 then 'DANGLING_COPY' else 'DANGLING_DELETE' end, s.partition_id, s.segment_id, s.start_offset,
@@ -216,12 +217,12 @@ select f.kind,
        f.finding
 from found f
 join topic_partition p on p.partition_id = f.partition_id
--- The deletion mark withdraws the highest offsets before the rows follow.
+-- The deletion mark withdraws the highest offsets at once, while the segments' rows change later.
 where p.deletion is distinct from 3 or f.kind <> 'HIGHEST_OFFSET_TOO_LOW';
 comment on view anomalies is 'Rows that are wrong or overdue in themselves; `shelfmark check` finds more. Reads every live segment, so do not use it in a dashboard.';
 
--- The partition is looked up within each of the two: what a query asks of it gets no further than to where rows are put together, and all groups
--- would be read for one partition's.
+-- Each half of the union joins topic_partition itself. PostgreSQL would not push a join from outside into the union, so a query for one
+-- partition would read the groups of all partitions.
 create or replace view history as
 select c.cluster_id,
        c.topic_name as topic,
