@@ -2,7 +2,7 @@
 # Needs $root; defines $java, use_program, class_path, is_stale, build and fail.
 # shellcheck shell=bash disable=SC2034,SC2154
 
-modules="api/spi api/catalogue api/plugin jdbc-store dynamodb-store migration-tool"
+modules="api/spi api/catalogue api/audit api/plugin jdbc-store dynamodb-store migration-tool"
 build_needs_kib=$((1536 * 1024))
 
 fail() {

@@ -31,6 +31,10 @@
     </dependency>
     <dependency>
       <groupId>dev.shelfmark</groupId>
+      <artifactId>shelfmark-audit</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.shelfmark</groupId>
       <artifactId>shelfmark-catalogue</artifactId>
     </dependency>
     <dependency>

@@ -41,7 +41,14 @@ final class CheckoutCommandTest {
         root = directory.resolve("a checkout");
         commands = Files.createDirectories(directory.resolve("commands"));
         for (String module : List.of(
-                "api/spi", "api/catalogue", "api/plugin", "jdbc-store", "dynamodb-store", "migration-tool", "bin")) {
+                "api/spi",
+                "api/catalogue",
+                "api/audit",
+                "api/plugin",
+                "jdbc-store",
+                "dynamodb-store",
+                "migration-tool",
+                "bin")) {
             Files.createDirectories(root.resolve(module));
         }
         Files.createFile(root.resolve("pom.xml"));

@@ -2,6 +2,7 @@ package dev.shelfmark.architecture;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+import static com.tngtech.archunit.core.domain.JavaModifier.PUBLIC;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -11,6 +12,7 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
+import com.tngtech.archunit.core.domain.JavaType;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
@@ -52,10 +54,17 @@ final class ArchitectureTest {
     private static final String[] STORES = {"dev.shelfmark.jdbc..", "dev.shelfmark.dynamodb.."};
     private static final String[] PLUGIN = {"dev.shelfmark", "dev.shelfmark.plugin.."};
     private static final String TOOL = "dev.shelfmark.tool..";
+    private static final String AUDIT_API = "dev.shelfmark.audit";
+    private static final String AUDIT_MODULE = AUDIT_API + "..";
 
-    /** The SPI is one interface in three packages: a store's methods use their values, and those use its keys. */
+    /**
+     * The SPI is one interface in three packages: a store's methods use their values, and those use its keys. The audit API
+     * opens its own implementation.
+     */
     private static final Map<String, String> TAKEN_TOGETHER = Map.of(
-            "dev.shelfmark.store.admin", "dev.shelfmark.store", "dev.shelfmark.store.cluster", "dev.shelfmark.store");
+            "dev.shelfmark.store.admin", "dev.shelfmark.store",
+            "dev.shelfmark.store.cluster", "dev.shelfmark.store",
+            "dev.shelfmark.audit.internal", AUDIT_API);
 
     /** Every other method of these interfaces counts as a write, also one that is added later. */
     private static final Map<Class<?>, Set<String>> READING_METHODS = Map.of(
@@ -93,6 +102,7 @@ final class ArchitectureTest {
                         "dev.shelfmark",
                         "dev.shelfmark.plugin",
                         "dev.shelfmark.catalogue",
+                        AUDIT_API,
                         "dev.shelfmark.store",
                         "dev.shelfmark.jdbc",
                         "dev.shelfmark.dynamodb",
@@ -104,7 +114,8 @@ final class ArchitectureTest {
     void insideABrokerOnlyKafkasPublicClassesAreUsed() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages(TOOL, "dev.shelfmark.plugin.broker", "dev.shelfmark.plugin.bridge")
+                .resideOutsideOfPackages(
+                        TOOL, AUDIT_MODULE, "dev.shelfmark.plugin.broker", "dev.shelfmark.plugin.bridge")
                 .should()
                 .dependOnClassesThat(
                         DescribedPredicate.describe("are internal to Kafka", ArchitectureTest::isKafkaInternal))
@@ -182,6 +193,34 @@ final class ArchitectureTest {
                                 "dev.shelfmark.store.cluster",
                                 "dev.shelfmark.retry")))
                 .check(PRODUCT);
+    }
+
+    @Test
+    void onlyTheToolUsesTheAuditModule() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(TOOL, AUDIT_MODULE)
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage(AUDIT_MODULE)
+                .check(PRODUCT);
+    }
+
+    @Test
+    void theAuditApiHasOnlyItsOwnTypesAndTheJdksInItsSignatures() {
+        Stream<JavaType> exposed = PRODUCT.stream()
+                .filter(type -> type.getPackageName().equals(AUDIT_API)
+                        && type.getModifiers().contains(PUBLIC))
+                .flatMap(type -> type.getCodeUnits().stream())
+                .filter(method -> method.getModifiers().contains(PUBLIC))
+                .flatMap(method ->
+                        Stream.concat(Stream.of(method.getReturnType()), method.getParameterTypes().stream()));
+
+        assertThat(exposed.flatMap(type -> type.getAllInvolvedRawTypes().stream())
+                        .filter(type -> !type.isPrimitive()))
+                .isNotEmpty()
+                .allMatch(type -> type.getPackageName().equals(AUDIT_API)
+                        || type.getPackageName().startsWith("java."));
     }
 
     @Test
@@ -314,12 +353,13 @@ final class ArchitectureTest {
                 .extracting(method -> method.getOwner().getSimpleName() + "." + method.getName())
                 .contains("RepairExecutor.apply", "Cleanup.delete", "ClusterRecords.move");
         assertThat(writers)
-                .filteredOn(method -> resideInAnyPackage("dev.shelfmark.tool.check..", "dev.shelfmark.tool.audit..")
+                .filteredOn(method -> resideInAnyPackage(
+                                "dev.shelfmark.tool.check..", "dev.shelfmark.tool.audit..", AUDIT_MODULE)
                         .test(method.getOwner()))
                 .isEmpty();
     }
 
-    /** Returns the methods that change the store or the bucket, and those of the tool from which a call leads there. */
+    /** Returns the methods that change the store or the bucket, and those of the tool and the audit API from which a call leads there. */
     private static Set<JavaCodeUnit> writersAndTheirCallers() {
         Deque<JavaCodeUnit> pending = new ArrayDeque<>();
         READING_METHODS.forEach((type, reading) -> PRODUCT.get(type).getMethods().stream()
@@ -330,7 +370,7 @@ final class ArchitectureTest {
             JavaCodeUnit writer = pending.pop();
             if (writers.add(writer)) {
                 writer.getAccessesToSelf().stream()
-                        .filter(access -> resideInAnyPackage(TOOL).test(access.getOriginOwner()))
+                        .filter(access -> resideInAnyPackage(TOOL, AUDIT_MODULE).test(access.getOriginOwner()))
                         .forEach(access -> pending.add(access.getOrigin()));
             }
         }

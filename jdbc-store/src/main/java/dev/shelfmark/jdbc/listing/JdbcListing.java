@@ -212,7 +212,7 @@ public final class JdbcListing implements CatalogueListing {
             List<ListedPartition> partitions, SegmentCriteria criteria, long newSinceMs, @Nullable String after) {
         return database.run(
                 Request.read("list.totals", partitions.get(0).key().clusterId()),
-                session -> new PartitionTotals(session, criteria, newSinceMs).read(partitions, after));
+                session -> new TotalsQuery(session, criteria, newSinceMs).read(partitions, after));
     }
 
     @Override

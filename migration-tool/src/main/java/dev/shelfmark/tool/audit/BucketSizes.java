@@ -1,25 +1,24 @@
 package dev.shelfmark.tool.audit;
 
-import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.store.admin.ListedPartition;
+import dev.shelfmark.audit.Partition;
+import dev.shelfmark.audit.Segment;
+import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.storage.bucket.SpillFile;
 import dev.shelfmark.tool.storage.bucket.StoredSegment;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.UUID;
-import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The sizes in a bucket's listing. They are kept in a temporary file, so memory holds those of one partition. */
 final class BucketSizes implements StoredSizes, AutoCloseable {
 
     private record Folder(UUID topicId, int partition) {
 
-        static Folder of(PartitionKey key) {
-            return new Folder(key.topicId(), key.partition());
+        static Folder of(Partition partition) {
+            return new Folder(TextualId.parse(partition.topicId()), partition.number());
         }
     }
 
@@ -27,6 +26,8 @@ final class BucketSizes implements StoredSizes, AutoCloseable {
 
     private final SpillFile<Folder, Size> sizes;
     private final Map<Folder, Long> totals = new HashMap<>();
+    private final Map<UUID, Long> bySegment = new HashMap<>();
+    private @Nullable Partition loaded;
 
     BucketSizes(Path workDirectory) {
         this.sizes = new SpillFile<>(workDirectory, Size.class);
@@ -42,18 +43,19 @@ final class BucketSizes implements StoredSizes, AutoCloseable {
         return totals.isEmpty();
     }
 
-    /** Returns the bytes of all objects of these partitions, with or without a row. */
-    long totalOf(List<ListedPartition> partitions) {
-        return partitions.stream()
-                .mapToLong(partition -> totals.getOrDefault(Folder.of(partition.key()), 0L))
-                .sum();
+    /** Returns the bytes of all objects of a partition, with or without a row. */
+    long totalOf(Partition partition) {
+        return totals.getOrDefault(Folder.of(partition), 0L);
     }
 
     @Override
-    public Function<SegmentRecord, OptionalLong> of(PartitionKey key) {
-        Map<UUID, Long> bySegment = new HashMap<>();
-        sizes.get(Folder.of(key)).forEach(size -> bySegment.merge(size.segmentId(), size.bytes(), Long::sum));
-        return segment -> OptionalLong.of(bySegment.getOrDefault(segment.segmentId(), 0L));
+    public OptionalLong of(Segment segment) {
+        if (!segment.partition().equals(loaded)) {
+            loaded = segment.partition();
+            bySegment.clear();
+            sizes.get(Folder.of(loaded)).forEach(size -> bySegment.merge(size.segmentId(), size.bytes(), Long::sum));
+        }
+        return OptionalLong.of(bySegment.getOrDefault(TextualId.parse(segment.id()), 0L));
     }
 
     @Override

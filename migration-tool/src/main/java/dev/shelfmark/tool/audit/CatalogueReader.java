@@ -1,46 +1,32 @@
 package dev.shelfmark.tool.audit;
 
-import com.google.common.collect.Iterables;
+import dev.shelfmark.audit.Catalogue;
+import dev.shelfmark.audit.Filter;
+import dev.shelfmark.audit.UnreadableRow;
+import dev.shelfmark.audit.internal.CatalogueRows;
+import dev.shelfmark.audit.internal.ListingCatalogue;
+import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.store.SegmentState;
-import dev.shelfmark.store.Selection;
-import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.store.admin.ListedPartition;
-import dev.shelfmark.store.admin.Pages;
-import dev.shelfmark.store.admin.PartitionScan;
-import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.ToolContext;
-import dev.shelfmark.tool.support.cli.TopicCopy;
-import dev.shelfmark.tool.support.cluster.DeletionMarks;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.UUID;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
-/** Reads rows for a command: shows progress, fails when the command is stopped, and names and counts unreadable rows. */
+/** Reads the catalogue for a command: shows progress, fails when the command is stopped, and names and counts unreadable rows. */
 public final class CatalogueReader {
 
-    private static final Comparator<ListedPartition> ORDER = Comparator.comparing(ListedPartition::topicName)
-            .thenComparing(partition -> partition.key().clusterId())
-            .thenComparing(partition -> partition.key().topicId())
-            .thenComparingInt(partition -> partition.key().partition());
-
-    private final CatalogueListing listing;
+    private final CatalogueRows rows;
     private final ToolContext context;
     private final ProgressDisplay progress;
     private long requests;
@@ -48,19 +34,32 @@ public final class CatalogueReader {
 
     /** Creates a reader of a listing. */
     public CatalogueReader(CatalogueListing listing, ToolContext context, ProgressDisplay progress) {
-        this.listing = listing;
+        this.rows = new CatalogueRows(listing, this::countRequest, this::countUnreadable);
         this.context = context;
         this.progress = progress;
     }
 
     /** Returns the listing, for reads that must fail at an unreadable row. */
     public CatalogueListing listing() {
-        return listing;
+        return rows.listing();
+    }
+
+    /** Returns the audit API on top of this reader. The command closes the store, so the caller closes nothing. */
+    Catalogue catalogue(CatalogueStore store) {
+        return new ListingCatalogue(store, rows, context.clock());
     }
 
     /** Returns how many rows were left out so far because they cannot be read. */
     public long unreadableRows() {
         return unreadableRows;
+    }
+
+    /** Returns a selection as the API's filter, after checking that its cluster is registered. */
+    Filter filter(PartitionFilter selection) {
+        selection.clusters(listing());
+        Filter filter = Filter.all().partitions(selection.partitions());
+        filter = selection.cluster() == null ? filter : filter.cluster(selection.cluster());
+        return selection.topic() == null ? filter : filter.topic(selection.topic());
     }
 
     /**
@@ -69,89 +68,44 @@ public final class CatalogueReader {
      * @param others partitions to include if the catalogue does not list them
      * @throws CommandException if there are partitions, but none matches
      */
-    public List<ListedPartition> partitions(PartitionFilter filter, Collection<ListedPartition> others) {
-        Map<PartitionKey, ListedPartition> selected = new LinkedHashMap<>();
-        Set<String> names = new TreeSet<>();
-        for (String id : filter.clusters(listing)) {
-            for (ListedPartition partition :
-                    skipUnreadable(listing.partitions(id), "cluster " + id).beforeEachPage(this::countRequest)) {
-                names.add(partition.topicName());
-                if (filter.selects(partition.key(), partition.topicName())) {
-                    selected.put(partition.key(), partition);
-                }
-            }
-        }
+    public List<ListedPartition> partitions(PartitionFilter selection, Collection<ListedPartition> others) {
+        Map<PartitionKey, ListedPartition> selected = new HashMap<>();
+        rows.partitions(filter(selection)).forEach(partition -> selected.put(partition.key(), partition));
         others.stream()
-                .filter(partition -> filter.selects(partition.key(), partition.topicName()))
+                .filter(partition -> selection.selects(partition.key(), partition.topicName()))
                 .forEach(partition -> selected.putIfAbsent(partition.key(), partition));
-        if (selected.isEmpty() && !names.isEmpty() && unreadableRows == 0) {
-            throw filter.noMatch(names);
+        if (selected.isEmpty()) {
+            explainEmptyResult(selection);
         }
-        return selected.values().stream().sorted(ORDER).toList();
-    }
-
-    List<ListedPartition> partitions(PartitionFilter filter) {
-        return partitions(filter, List.of());
+        return selected.values().stream().sorted(CatalogueRows.ORDER).toList();
     }
 
     /**
-     * Passes on each partition, in the given order, with its segments in some states. Live segments come first, so that
-     * a segment that is deleted meanwhile is not missed.
+     * Fails if a result is empty because the selection matches none of the catalogue's partitions. Only then are all
+     * partitions listed, to suggest the topic that was meant.
      */
-    public void readSegments(
-            List<ListedPartition> partitions,
-            Set<SegmentState> states,
-            BiConsumer<ListedPartition, Iterable<SegmentRecord>> each) {
-        Iterator<ListedPartition> summaries = partitions.iterator();
-        List<PartitionKey> keys = partitions.stream().map(ListedPartition::key).toList();
-        PartitionScan scan = new PartitionScan(listing, this::countRequest);
-        boolean withDeleted = states.contains(SegmentState.DELETE_SEGMENT_FINISHED);
-        if (withDeleted && listing instanceof TopicCopy) {
-            throw CommandException.usage(
-                    "--state DELETE_SEGMENT_FINISHED needs a store, because only Shelfmark's catalogue keeps"
-                            + " deleted segments");
+    void explainEmptyResult(PartitionFilter selection) {
+        if (unreadableRows > 0 || !rows.partitions(filter(selection)).isEmpty()) {
+            return;
         }
-        Consumer<PartitionScan.Partition> cycle = partition -> {
-            ListedPartition summary = summaries.next();
-            Iterable<SegmentRecord> live = Iterables.transform(
-                    segments(partition, Kept.LIVE), segment -> DeletionMarks.applyTo(segment, summary));
-            Iterable<SegmentRecord> all =
-                    withDeleted ? Iterables.concat(live, segments(partition, Kept.DELETED)) : live;
-            each.accept(summary, Iterables.filter(all, segment -> states.contains(segment.state())));
-        };
-        if (withDeleted) {
-            scan.readSegments(keys, cycle);
-        } else {
-            scan.readLive(keys, cycle);
+        Set<String> names = rows.partitions(filter(new PartitionFilter(selection.cluster(), null, Set.of()))).stream()
+                .map(ListedPartition::topicName)
+                .collect(Collectors.toSet());
+        if (!names.isEmpty() && unreadableRows == 0) {
+            throw selection.noMatch(names);
         }
     }
 
-    private Iterable<SegmentRecord> segments(PartitionScan.Partition partition, Kept kept) {
-        return skipUnreadable(partition.segments(kept), partition.key());
+    /** Passes on each partition, in the given order, with its live segments, which can be iterated once. */
+    public void readLiveSegments(
+            List<ListedPartition> partitions, BiConsumer<ListedPartition, Iterable<SegmentRecord>> each) {
+        rows.segments(partitions, false)
+                .forEachRemaining(found -> each.accept(found.partition(), found.segments()::iterator));
     }
 
-    Pages<RecordedChange> history(PartitionKey key) {
-        return skipUnreadable(listing.history(key), key).beforeEachPage(this::countRequest);
-    }
-
-    /** Returns the segments that the store still has. After an unreadable row, other segments may be missing too. */
-    Map<UUID, SegmentRecord> segmentsById(PartitionKey key, Set<UUID> ids) {
-        Map<UUID, SegmentRecord> segments = new HashMap<>();
-        try {
-            listing.read(key, new Selection.ById(ids), segment -> segments.put(segment.segmentId(), segment));
-        } catch (StoreException.Corrupt e) {
-            countUnreadable("a row of " + key, String.valueOf(e.getMessage()));
-        }
-        return segments;
-    }
-
-    private <T> Pages<T> skipUnreadable(Pages<T> pages, Object place) {
-        return pages.onUnreadable(row -> countUnreadable("row " + row.id() + " of " + place, row.reason()));
-    }
-
-    private void countUnreadable(String row, String reason) {
+    private void countUnreadable(UnreadableRow row) {
         unreadableRows++;
-        progress.line("warning: " + row + " cannot be read: " + reason);
+        progress.line("warning: " + row);
     }
 
     private void countRequest() {

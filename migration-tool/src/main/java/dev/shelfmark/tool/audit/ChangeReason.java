@@ -1,11 +1,12 @@
 package dev.shelfmark.tool.audit;
 
-import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.store.SegmentState;
-import dev.shelfmark.store.StateChange.OfSegment;
-import dev.shelfmark.store.StateChangeReason;
+import dev.shelfmark.audit.Change;
+import dev.shelfmark.audit.Segment;
 import dev.shelfmark.tool.support.cluster.Actor;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Says why a segment changed, as far as Kafka lets a plugin know. */
@@ -14,36 +15,49 @@ final class ChangeReason {
     private ChangeReason() {}
 
     /**
-     * Returns the reason; null for an ordinary upload, and if it is not known.
+     * Returns the reason; null for an ordinary upload, for a change of a whole partition, and if it is not known.
      *
-     * @param segment null if its row is purged
      * @param topic null if the brokers were not asked, or do not have it
      */
-    static @Nullable String of(OfSegment change, @Nullable SegmentRecord segment, @Nullable TopicInfo topic) {
+    static @Nullable String of(Change change, @Nullable TopicInfo topic) {
+        if (change.segmentId().isEmpty()) {
+            return null;
+        }
         if (Actor.isRepair(change.brokerId())) {
             return "repair";
         }
-        if (change.reason() == StateChangeReason.WRITTEN_AGAIN) {
+        Change.Reason reason = change.reason().orElse(null);
+        if (reason == Change.Reason.WRITTEN_AGAIN) {
             return "replayed after a failover";
         }
-        if (change.to() == SegmentState.COPY_SEGMENT_STARTED || change.to() == SegmentState.COPY_SEGMENT_FINISHED) {
+        if (change.to() == Change.State.COPY_SEGMENT_STARTED || change.to() == Change.State.COPY_SEGMENT_FINISHED) {
             return null;
         }
-        if (change.reason() == StateChangeReason.TOPIC_DELETION) {
+        if (reason == Change.Reason.TOPIC_DELETION) {
             return topic == null ? "topic deletion" : "tiering turned off";
         }
-        if (change.from() == SegmentState.COPY_SEGMENT_STARTED || (segment != null && segment.finishedVersion() == 0)) {
-            return change.reason() == null ? "failed upload" : "replaced upload";
+        if (neverFinished(change)) {
+            return reason == null ? "failed upload" : "replaced upload";
         }
-        return change.reason() == null ? null : ofExpiration(change, segment, topic);
+        return reason == null ? null : ofExpiration(change, topic);
+    }
+
+    private static boolean neverFinished(Change change) {
+        return change.from().equals(Optional.of(Change.State.COPY_SEGMENT_STARTED))
+                || change.segment()
+                        .filter(segment -> segment.finishedVersion() == 0)
+                        .isPresent();
     }
 
     /** Kafka's expiration task also deletes segments whose leader epochs the leader has lost by an unclean election. */
-    private static String ofExpiration(OfSegment change, @Nullable SegmentRecord segment, @Nullable TopicInfo topic) {
-        if (segment == null || topic == null) {
+    private static String ofExpiration(Change change, @Nullable TopicInfo topic) {
+        if (change.segment().isEmpty() || topic == null) {
             return "retention, delete-records or an unclean election";
         }
-        if (topic.retentionMs() >= 0 && change.eventTimestampMs() - segment.maxTimestampMs() >= topic.retentionMs()) {
+        Duration age = Duration.between(
+                change.segment().flatMap(Segment::maxTimestamp).orElse(Instant.EPOCH),
+                change.changedAt().orElse(change.recordedAt()));
+        if (topic.retentionMs() >= 0 && age.compareTo(Duration.ofMillis(topic.retentionMs())) >= 0) {
             return "retention.ms";
         }
         if (topic.retentionBytes() >= 0) {

@@ -1,16 +1,9 @@
 package dev.shelfmark.tool.audit;
 
-import com.google.common.collect.Iterables;
-import dev.shelfmark.kafka.KafkaMapping;
-import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.store.SegmentState;
-import dev.shelfmark.store.StateChange;
-import dev.shelfmark.store.StateChange.OfPartition;
-import dev.shelfmark.store.StateChange.OfSegment;
+import dev.shelfmark.audit.Change;
+import dev.shelfmark.audit.Filter;
+import dev.shelfmark.audit.Segment;
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.store.admin.ListedPartition;
-import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cluster.Actor;
 import dev.shelfmark.tool.support.console.Column;
@@ -24,10 +17,8 @@ import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -54,33 +45,29 @@ import picocli.CommandLine.Option;
 public final class HistoryCommand extends InspectCommand {
 
     private static final List<Column<Row>> COLUMNS = List.of(
-            Column.of("cluster", row -> row.partition.key().clusterId(), Form.GROUP),
-            Column.of("topic", row -> row.partition.topicName(), Form.GROUP),
-            Column.of("topicId", row -> TextualId.of(row.partition.key().topicId()), Form.GROUP, Form.WIDE),
-            Column.of("partition", row -> row.partition.key().partition(), Form.GROUP),
+            Column.of("cluster", row -> row.change.partition().cluster(), Form.GROUP),
+            Column.of("topic", row -> row.change.partition().topic(), Form.GROUP),
+            Column.of("topicId", row -> row.change.partition().topicId(), Form.GROUP, Form.WIDE),
+            Column.of("partition", row -> row.change.partition().number(), Form.GROUP),
             Column.of("version", row -> row.change.version()),
-            Column.of("recordedAt", Row::recordedAt, Form.TIME),
-            Column.of("changedAt", row -> instant(row.change.eventTimestampMs()), Form.TIME, Form.WIDE),
+            Column.of("recordedAt", row -> row.change.recordedAt(), Form.TIME),
+            Column.of("changedAt", row -> row.change.changedAt().orElse(null), Form.TIME, Form.WIDE),
             Column.of("brokerId", row -> broker(row.change.brokerId())),
-            Column.of("segmentId", row -> row.change instanceof OfSegment of ? TextualId.of(of.segmentId()) : null),
-            Column.titled("startOffset", "START", row -> row.segment == null ? null : row.segment.startOffset()),
-            Column.titled("endOffset", "END", row -> row.segment == null ? null : row.segment.endOffset()),
-            Column.of("from", row -> from(row.change), Form.WIDE),
-            Column.of("to", row -> to(row.change)),
-            Column.of(
-                    "why",
-                    row -> row.change instanceof OfSegment of ? ChangeReason.of(of, row.segment, row.topic) : null,
-                    Form.NOTE));
+            Column.of("segmentId", row -> row.change.segmentId().orElse(null)),
+            Column.titled(
+                    "startOffset",
+                    "START",
+                    row -> row.change.segment().map(Segment::startOffset).orElse(null)),
+            Column.titled(
+                    "endOffset",
+                    "END",
+                    row -> row.change.segment().map(Segment::endOffset).orElse(null)),
+            Column.of("from", row -> row.change.from().orElse(null), Form.WIDE),
+            Column.of("to", row -> row.change.to()),
+            Column.of("why", row -> ChangeReason.of(row.change, row.topic), Form.NOTE),
+            Column.of("versionText", row -> versionText(row.change.version()), Form.FOR_SCRIPTS));
 
-    private record Row(
-            ListedPartition partition,
-            Instant recordedAt,
-            StateChange change,
-            @Nullable SegmentRecord segment,
-            @Nullable TopicInfo topic) {}
-
-    /** The number of changes whose segments are read in one request. */
-    private static final int BATCH_SIZE = 500;
+    private record Row(Change change, @Nullable TopicInfo topic) {}
 
     @Option(
             names = "--segment",
@@ -104,7 +91,7 @@ public final class HistoryCommand extends InspectCommand {
             paramLabel = "STATE",
             split = ",",
             description = "Show only changes to these states: ${COMPLETION-CANDIDATES}.")
-    private Set<SegmentState> states = EnumSet.noneOf(SegmentState.class);
+    private Set<Segment.State> states = EnumSet.noneOf(Segment.State.class);
 
     @Option(
             names = "--broker",
@@ -127,12 +114,14 @@ public final class HistoryCommand extends InspectCommand {
                 Table<Row> rows = output.table(COLUMNS, out())) {
             noteIfUnregistered(cluster);
             Map<Uuid, TopicInfo> topics = cluster == null ? Map.of() : cluster.topics();
-            for (ListedPartition partition : reader.partitions(filter())) {
-                TopicInfo topic = topics.get(KafkaMapping.uuid(partition.key().topicId()));
-                Iterable<RecordedChange> changes = Iterables.filter(reader.history(partition.key()), this::isSelected);
-                for (List<RecordedChange> batch : Iterables.partition(changes, BATCH_SIZE)) {
-                    print(rows, partition, batch, reader, topic);
-                }
+            catalogue(reader)
+                    .history(changes(reader))
+                    .filter(change -> broker == null || broker.equals(String.valueOf(broker(change.brokerId()))))
+                    .forEach(change -> rows.add(new Row(
+                            change,
+                            topics.get(Uuid.fromString(change.partition().topicId())))));
+            if (rows.rows() == 0) {
+                reader.explainEmptyResult(filter());
             }
             progress().end();
             if (rows.rows() == 0) {
@@ -143,33 +132,11 @@ public final class HistoryCommand extends InspectCommand {
         }
     }
 
-    private boolean isSelected(RecordedChange recorded) {
-        StateChange change = recorded.change();
-        return (segmentId == null || segmentId.equals(segmentId(recorded)))
-                && (states.isEmpty() || states.contains(to(change)))
-                && (broker == null || broker.equals(String.valueOf(broker(change.brokerId()))))
-                && (since == null || !recorded.recordedAt().isBefore(since))
-                && (until == null || recorded.recordedAt().isBefore(until));
-    }
-
-    private static void print(
-            Table<Row> rows,
-            ListedPartition partition,
-            List<RecordedChange> changes,
-            CatalogueReader reader,
-            @Nullable TopicInfo topic) {
-        Set<UUID> ids = changes.stream()
-                .map(HistoryCommand::segmentId)
-                .filter(Objects::nonNull)
-                .collect(Collectors.toSet());
-        Map<UUID, SegmentRecord> segments = reader.segmentsById(partition.key(), ids);
-        for (RecordedChange each : changes) {
-            rows.add(new Row(partition, each.recordedAt(), each.change(), segments.get(segmentId(each)), topic));
-        }
-    }
-
-    private static @Nullable UUID segmentId(RecordedChange recorded) {
-        return recorded.change() instanceof OfSegment change ? change.segmentId() : null;
+    private Filter changes(CatalogueReader reader) {
+        Filter changes = reader.filter(filter()).states(states);
+        changes = segmentId == null ? changes : changes.segment(TextualId.of(segmentId));
+        changes = since == null ? changes : changes.since(since);
+        return until == null ? changes : changes.until(until);
     }
 
     private static @Nullable Object broker(int id) {
@@ -177,16 +144,5 @@ public final class HistoryCommand extends InspectCommand {
             return "repair";
         }
         return id < 0 ? null : id;
-    }
-
-    private static @Nullable Object from(StateChange change) {
-        if (change instanceof OfPartition ofPartition) {
-            return ofPartition.from() == PartitionDeletion.NONE ? null : ofPartition.from();
-        }
-        return ((OfSegment) change).from();
-    }
-
-    private static Object to(StateChange change) {
-        return change instanceof OfPartition ofPartition ? ofPartition.to() : ((OfSegment) change).to();
     }
 }

@@ -1,5 +1,7 @@
 package dev.shelfmark.tool.audit;
 
+import dev.shelfmark.audit.Catalogue;
+import dev.shelfmark.store.ZeroPadded;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
@@ -12,7 +14,6 @@ import dev.shelfmark.tool.support.cluster.SourceOfTruthNotice;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
-import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -74,6 +75,11 @@ public abstract class InspectCommand extends ToolCommand {
     /** Does the work. If the reader meets unreadable rows, the command fails afterwards. */
     protected abstract void run(CatalogueReader reader);
 
+    /** Returns the audit API, which reads through this reader. */
+    final Catalogue catalogue(CatalogueReader reader) {
+        return reader.catalogue(target().store());
+    }
+
     /** Returns the filter that the options describe. */
     protected final PartitionFilter filter() {
         return selection.filter();
@@ -95,8 +101,11 @@ public abstract class InspectCommand extends ToolCommand {
         err().println("note: " + note);
     }
 
-    /** Converts a timestamp of Kafka, which is negative if it is not known. */
-    static @Nullable Instant instant(long ms) {
-        return ms < 0 ? null : Instant.ofEpochMilli(ms);
+    /**
+     * Returns a partition's version for scripts. JavaScript and jq 1.6 round numbers of this size, so it is a string, and its
+     * fixed length makes it sort like the number.
+     */
+    static String versionText(long version) {
+        return ZeroPadded.of(version, ZeroPadded.LONG);
     }
 }

@@ -1,8 +1,10 @@
 package dev.shelfmark.tool.audit;
 
-import com.google.common.collect.Iterables;
-import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.audit.Filter;
+import dev.shelfmark.audit.Segment;
+import dev.shelfmark.tool.support.cli.PartitionFilter;
+import dev.shelfmark.tool.support.cli.TopicCopy;
+import dev.shelfmark.tool.support.failure.CommandException;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.Set;
@@ -19,7 +21,7 @@ final class SegmentOptions {
             description = "Include only segments in these states: ${COMPLETION-CANDIDATES}. By default, 'topics'"
                     + " counts COPY_SEGMENT_FINISHED, and 'segments' shows every state except"
                     + " DELETE_SEGMENT_FINISHED.")
-    private Set<SegmentState> states = EnumSet.noneOf(SegmentState.class);
+    private Set<Segment.State> states = EnumSet.noneOf(Segment.State.class);
 
     @Option(
             names = "--since",
@@ -46,17 +48,16 @@ final class SegmentOptions {
         return !states.isEmpty() || since != null || until != null || olderThan != null;
     }
 
-    /** Returns the states that {@code --state} names, or else the command's default. */
-    Set<SegmentState> statesOr(Set<SegmentState> byDefault) {
-        return states.isEmpty() ? byDefault : states;
-    }
-
-    /** Returns the segments that the options about times select. */
-    Iterable<SegmentRecord> selectByTime(Iterable<SegmentRecord> segments) {
-        return Iterables.filter(
-                segments,
-                segment -> (since == null || segment.eventTimestampMs() >= since.toEpochMilli())
-                        && (until == null || segment.eventTimestampMs() < until.toEpochMilli())
-                        && (olderThan == null || segment.maxTimestampMs() < olderThan.toEpochMilli()));
+    /** Returns the filter that selects these segments of some partitions. */
+    Filter filter(CatalogueReader reader, PartitionFilter partitions) {
+        if (states.contains(Segment.State.DELETE_SEGMENT_FINISHED) && reader.listing() instanceof TopicCopy) {
+            throw CommandException.usage(
+                    "--state DELETE_SEGMENT_FINISHED needs a store, because only Shelfmark's catalogue keeps"
+                            + " deleted segments");
+        }
+        Filter filter = reader.filter(partitions).states(states);
+        filter = since == null ? filter : filter.since(since);
+        filter = until == null ? filter : filter.until(until);
+        return olderThan == null ? filter : filter.olderThan(olderThan);
     }
 }

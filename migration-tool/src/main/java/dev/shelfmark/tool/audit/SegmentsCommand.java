@@ -1,31 +1,24 @@
 package dev.shelfmark.tool.audit;
 
-import com.google.common.collect.Iterables;
-import dev.shelfmark.store.LeaderEpochs;
-import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.audit.Catalogue;
+import dev.shelfmark.audit.Lookup;
+import dev.shelfmark.audit.Lookup.Candidate;
+import dev.shelfmark.audit.Partition;
+import dev.shelfmark.audit.Segment;
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.CatalogueListing.Kept;
-import dev.shelfmark.store.admin.ListedPartition;
-import dev.shelfmark.tool.audit.OffsetLookup.Candidate;
 import dev.shelfmark.tool.storage.bucket.SegmentLayout;
 import dev.shelfmark.tool.storage.bucket.SegmentName;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
-import dev.shelfmark.tool.support.cluster.DeletionMarks;
 import dev.shelfmark.tool.support.console.Column;
 import dev.shelfmark.tool.support.console.Column.Form;
 import dev.shelfmark.tool.support.console.OutputOption;
 import dev.shelfmark.tool.support.console.Table;
 import dev.shelfmark.tool.support.failure.CommandException;
+import java.nio.ByteBuffer;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Base64;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -54,27 +47,29 @@ import picocli.CommandLine.Option;
 public final class SegmentsCommand extends InspectCommand {
 
     private static final List<Column<Row>> COLUMNS = List.of(
-            Column.of("cluster", row -> row.key.clusterId(), Form.GROUP),
-            Column.of("topic", Row::topic, Form.GROUP),
-            Column.of("topicId", row -> TextualId.of(row.key.topicId()), Form.GROUP, Form.WIDE),
-            Column.of("partition", row -> row.key.partition()),
-            Column.of("segmentId", row -> TextualId.of(row.segment.segmentId())),
+            Column.of("cluster", row -> row.segment.partition().cluster(), Form.GROUP),
+            Column.of("topic", row -> row.segment.partition().topic(), Form.GROUP),
+            Column.of("topicId", row -> row.segment.partition().topicId(), Form.GROUP, Form.WIDE),
+            Column.of("partition", row -> row.segment.partition().number()),
+            Column.of("segmentId", row -> row.segment.id()),
             Column.of("startOffset", row -> row.segment.startOffset()),
             Column.of("endOffset", row -> row.segment.endOffset()),
             Column.of("state", row -> row.segment.state()),
             Column.titled("sizeInBytes", "SIZE", row -> row.segment.sizeInBytes(), Form.BYTES),
-            Column.of("maxTimestamp", row -> instant(row.segment.maxTimestampMs()), Form.TIME, Form.WIDE),
+            Column.of("maxTimestamp", row -> row.segment.maxTimestamp().orElse(null), Form.TIME, Form.WIDE),
             Column.of("leaderEpochs", row -> epochs(row.segment), Form.WIDE),
             Column.of("txnIndexEmpty", row -> row.segment.txnIndexEmpty(), Form.WIDE),
             Column.of("customMetadataSize", Row::customMetadataSize, Form.BYTES, Form.WIDE),
             Column.of("customMetadata", Row::customMetadata, Form.WIDE),
             Column.of("brokerId", row -> row.segment.brokerId(), Form.WIDE),
-            Column.of("changedAt", row -> Instant.ofEpochMilli(row.segment.eventTimestampMs()), Form.TIME),
+            Column.of("changedAt", row -> row.segment.changedAt(), Form.TIME),
             Column.of("version", row -> row.segment.version(), Form.WIDE),
             Column.of("finishedVersion", row -> row.segment.finishedVersion(), Form.WIDE),
             Column.of("answer", row -> row.candidate == null ? null : row.candidate.answer(), Form.WIDE),
             Column.of("why", row -> row.candidate == null ? null : row.candidate.why(), Form.NOTE),
-            Column.of("objectKeys", Row::objectKeys, Form.NOTE));
+            Column.of("objectKeys", Row::objectKeys, Form.NOTE),
+            Column.of("versionText", row -> versionText(row.segment.version()), Form.FOR_SCRIPTS),
+            Column.of("finishedVersionText", row -> versionText(row.segment.finishedVersion()), Form.FOR_SCRIPTS));
 
     @Option(names = "--offset", paramLabel = "OFFSET", description = "Look up this offset in the same way as a broker.")
     private @Nullable Long offset;
@@ -153,88 +148,71 @@ public final class SegmentsCommand extends InspectCommand {
     }
 
     private void printSegments(CatalogueReader reader, Table<Row> rows) {
-        Set<SegmentState> states =
-                segments.statesOr(EnumSet.complementOf(EnumSet.of(SegmentState.DELETE_SEGMENT_FINISHED)));
-        reader.readSegments(
-                reader.partitions(filter()),
-                states,
-                (partition, found) ->
-                        segments.selectByTime(found).forEach(segment -> rows.add(row(partition, segment, null))));
-        progress().end();
-        rows.complete();
+        catalogue(reader).segments(segments.filter(reader, filter())).forEach(segment -> rows.add(row(segment, null)));
+        complete(reader, rows);
     }
 
     private void printLookup(CatalogueReader reader, Table<Row> rows) {
+        Catalogue catalogue = catalogue(reader);
         boolean answered = false;
-        for (ListedPartition partition : reader.partitions(filter())) {
-            for (Candidate found : lookUp(reader.listing(), partition)) {
-                rows.add(row(partition, found.segment(), found));
-                answered |= found.answer();
-            }
+        for (Partition partition : catalogue.partitions(reader.filter(filter()))) {
+            Lookup lookup = lookUp(catalogue, partition);
+            lookup.candidates().forEach(candidate -> rows.add(row(candidate.segment(), candidate)));
+            answered |= lookup.segment().isPresent();
         }
-        progress().end();
-        rows.complete();
+        complete(reader, rows);
         if (!answered && reader.unreadableRows() == 0) {
             throw CommandException.refused("no segment matches. Run 'shelfmark explain' to see what is tiered");
         }
     }
 
-    /** As for a broker, a deleted partition has no answer, and an unreadable row is an error. */
-    private List<Candidate> lookUp(CatalogueListing listing, ListedPartition partition) {
-        if (partition.deletion() == PartitionDeletion.DELETE_PARTITION_FINISHED) {
-            return List.of();
-        }
+    private Lookup lookUp(Catalogue catalogue, Partition partition) {
         long from = offset == null ? 0 : offset;
-        return timestamp == null
-                ? OffsetLookup.ofOffset(listing, partition.key(), from, epoch)
-                : OffsetLookup.ofTimestamp(
-                        Iterables.transform(
-                                listing.segments(partition.key(), Kept.LIVE),
-                                segment -> DeletionMarks.applyTo(segment, partition)),
-                        timestamp,
-                        from);
+        if (timestamp != null) {
+            return catalogue.lookUpTime(partition, timestamp, from);
+        }
+        return epoch == null ? catalogue.lookUp(partition, from) : catalogue.lookUp(partition, from, epoch);
+    }
+
+    private void complete(CatalogueReader reader, Table<Row> rows) {
+        if (rows.rows() == 0) {
+            reader.explainEmptyResult(filter());
+        }
+        progress().end();
+        rows.complete();
     }
 
     private record Row(
-            PartitionKey key,
-            String topic,
-            SegmentRecord segment,
+            Segment segment,
             @Nullable Candidate candidate,
             @Nullable String customMetadata,
             @Nullable List<String> objectKeys) {
 
         @Nullable
         Integer customMetadataSize() {
-            return segment.customMetadata() == null
-                    ? null
-                    : segment.customMetadata().size();
+            return segment.customMetadata().map(ByteBuffer::remaining).orElse(null);
         }
     }
 
-    private Row row(ListedPartition partition, SegmentRecord segment, @Nullable Candidate candidate) {
-        return new Row(
-                partition.key(),
-                partition.topicName(),
-                segment,
-                candidate,
-                customMetadata(segment),
-                objectKeys(partition, segment));
+    private Row row(Segment segment, @Nullable Candidate candidate) {
+        return new Row(segment, candidate, customMetadata(segment), objectKeys(segment));
     }
 
-    private @Nullable String customMetadata(SegmentRecord segment) {
-        if (!showCustomMetadata || segment.customMetadata() == null) {
-            return null;
-        }
-        return Base64.getEncoder().encodeToString(segment.customMetadata().bytes());
+    private @Nullable String customMetadata(Segment segment) {
+        return segment.customMetadata()
+                .filter(unused -> showCustomMetadata)
+                .map(bytes -> Base64.getEncoder().encodeToString(Utils.toArray(bytes)))
+                .orElse(null);
     }
 
-    private @Nullable List<String> objectKeys(ListedPartition partition, SegmentRecord segment) {
+    private @Nullable List<String> objectKeys(Segment segment) {
         if (layout == null) {
             return null;
         }
-        SegmentName name =
-                new SegmentName(partition.key().topicId(), partition.key().partition(), segment.segmentId());
-        String common = prefix + layout.segmentPrefix(partition.topicName(), name, segment.startOffset());
+        Partition partition = segment.partition();
+        SegmentName name = new SegmentName(
+                TextualId.parse(partition.topicId()), partition.number(), TextualId.parse(segment.id()));
+        String common = prefix + layout.segmentPrefix(partition.topic(), name, segment.startOffset());
         return layout.required().stream().map(common::concat).toList();
     }
 
@@ -246,13 +224,9 @@ public final class SegmentsCommand extends InspectCommand {
         }
     }
 
-    private static List<Epoch> epochs(SegmentRecord segment) {
-        LeaderEpochs epochs = segment.leaderEpochs();
-        List<Epoch> ranges = new ArrayList<>();
-        for (int i = 0; i < epochs.size(); i++) {
-            long end = epochs.endOffset(i, segment.endOffset());
-            ranges.add(new Epoch(epochs.epoch(i), epochs.startOffset(i), end < epochs.startOffset(i) ? null : end));
-        }
-        return ranges;
+    private static List<Epoch> epochs(Segment segment) {
+        return segment.leaderEpochs().stream()
+                .map(each -> new Epoch(each.epoch(), each.startOffset(), each.isEmpty() ? null : each.endOffset()))
+                .toList();
     }
 }

@@ -5,6 +5,7 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.ListedPartition;
+import dev.shelfmark.store.admin.TopicPattern;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cluster.SourceOfTruthNotice;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -81,15 +82,11 @@ record TopicLookup(
         PartitionFilter filter =
                 new PartitionFilter(brokers == null ? cluster : brokers.clusterId(), nameOrId, Set.of());
         List<ListedPartition> found = new ArrayList<>();
-        Set<String> names = new HashSet<>();
         Set<String> ids = new TreeSet<>();
         for (String clusterId : filter.clusters(listing)) {
-            for (ListedPartition partition : listing.partitions(clusterId)) {
-                names.add(partition.topicName());
-                if (filter.selects(partition.key(), partition.topicName())) {
-                    found.add(partition);
-                    ids.add(TextualId.of(partition.key().topicId()) + " --cluster " + clusterId);
-                }
+            for (ListedPartition partition : listing.partitions(clusterId, new TopicPattern(nameOrId))) {
+                found.add(partition);
+                ids.add(TextualId.of(partition.key().topicId()) + " --cluster " + clusterId);
             }
         }
         if (ids.size() > 1) {
@@ -103,12 +100,20 @@ record TopicLookup(
             List<String> sentences =
                     new ArrayList<>(SourceOfTruthNotice.ofAll(listing.clusters(), filter.cluster(), now));
             sentences.add("There are no segments of topic '" + nameOrId + "'" + hint
-                    + CommandException.didYouMean(nameOrId, names, ""));
+                    + CommandException.didYouMean(nameOrId, allNames(filter), ""));
             throw CommandException.refused(String.join(" ", sentences));
         }
         return new Topic(
                 found.get(0).topicName(),
                 found.stream().map(ListedPartition::key).toList(),
                 Map.of());
+    }
+
+    private Set<String> allNames(PartitionFilter filter) {
+        Set<String> names = new HashSet<>();
+        for (String clusterId : filter.clusters(listing)) {
+            listing.partitions(clusterId).forEach(partition -> names.add(partition.topicName()));
+        }
+        return names;
     }
 }

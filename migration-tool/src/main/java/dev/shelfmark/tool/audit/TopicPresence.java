@@ -1,8 +1,6 @@
 package dev.shelfmark.tool.audit;
 
-import dev.shelfmark.kafka.KafkaMapping;
-import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.admin.ListedPartition;
+import dev.shelfmark.audit.Partition;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.TopicStatus;
 import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
@@ -25,26 +23,26 @@ public final class TopicPresence {
     }
 
     /** Asks the brokers, if there are any, about the topics of these partitions. */
-    public static TopicPresence ask(@Nullable Brokers brokers, List<ListedPartition> partitions) {
+    public static TopicPresence ask(@Nullable Brokers brokers, List<Partition> partitions) {
         if (brokers == null) {
             return new TopicPresence("", Map.of());
         }
         String clusterId = brokers.clusterId();
         Map<Uuid, String> names = new HashMap<>();
-        for (ListedPartition partition : partitions) {
-            if (partition.key().clusterId().equals(clusterId)) {
-                names.put(KafkaMapping.uuid(partition.key().topicId()), partition.topicName());
+        for (Partition partition : partitions) {
+            if (partition.cluster().equals(clusterId)) {
+                names.put(Uuid.fromString(partition.topicId()), partition.topic());
             }
         }
         return new TopicPresence(clusterId, brokers.topicStatuses(names));
     }
 
     /** Returns what the brokers have said of a partition's topic; empty if its cluster was not asked. */
-    public Optional<Presence> of(PartitionKey key) {
-        if (!key.clusterId().equals(clusterId)) {
+    public Optional<Presence> of(Partition partition) {
+        if (!partition.cluster().equals(clusterId)) {
             return Optional.empty();
         }
-        return Optional.ofNullable(statuses.get(KafkaMapping.uuid(key.topicId())))
+        return Optional.ofNullable(statuses.get(Uuid.fromString(partition.topicId())))
                 .map(TopicStatus::presence);
     }
 }

@@ -1,9 +1,10 @@
 package dev.shelfmark.tool.audit;
 
-import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.store.TextualId;
-import dev.shelfmark.store.admin.ListedPartition;
+import dev.shelfmark.audit.Filter;
+import dev.shelfmark.audit.Partition;
+import dev.shelfmark.audit.PartitionTotals;
+import dev.shelfmark.audit.Topic;
+import dev.shelfmark.audit.Totals;
 import dev.shelfmark.tool.storage.bucket.Bucket;
 import dev.shelfmark.tool.storage.bucket.BucketOptions;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
@@ -17,13 +18,14 @@ import dev.shelfmark.tool.support.kafka.TopicStatus;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -52,19 +54,21 @@ public final class TopicsCommand extends InspectCommand {
     private static final double GIB = 1024.0 * 1024 * 1024;
 
     private static final List<Column<Row>> COLUMNS = List.of(
-            Column.of("cluster", row -> row.key.clusterId()),
-            Column.of("topic", row -> row.topic),
-            Column.of("topicId", row -> TextualId.of(row.key.topicId()), Form.WIDE),
-            Column.of("partitions", row -> row.partitions, Form.COUNT, Form.WIDE),
-            Column.of("partition", row -> row.ifByPartition(row.key.partition())),
+            Column.of("cluster", row -> row.first().cluster()),
+            Column.of("topic", row -> row.first().topic()),
+            Column.of("topicId", row -> row.first().topicId(), Form.WIDE),
+            Column.of("partitions", row -> row.partitions.size(), Form.COUNT, Form.WIDE),
+            Column.of(
+                    "partition",
+                    row -> row.ifByPartition(OptionalLong.of(row.first().number()))),
             Column.of("segments", row -> row.totals.segments(), Form.COUNT),
             Column.titled("bytes", "SIZE", row -> row.totals.bytes(), Form.BYTES),
             Column.titled("storedBytes", "STORED", Row::storedBytes, Form.BYTES),
             Column.titled("costPerMonth", "COST", Row::cost),
             Column.of("startOffset", row -> row.ifByPartition(row.totals.startOffset()), Form.WIDE),
             Column.of("endOffset", row -> row.ifByPartition(row.totals.endOffset()), Form.WIDE),
-            Column.of("oldest", row -> row.totals.oldest(), Form.DATE),
-            Column.of("newest", row -> row.totals.newest(), Form.DATE, Form.WIDE),
+            Column.of("oldest", row -> row.totals.oldest().orElse(null), Form.DATE),
+            Column.of("newest", row -> row.totals.newest().orElse(null), Form.DATE, Form.WIDE),
             Column.titled("newBytes", "NEW IN 24H", row -> row.totals.newBytes(), Form.BYTES),
             Column.of("status", Row::status));
 
@@ -103,6 +107,11 @@ public final class TopicsCommand extends InspectCommand {
     @Mixin
     private final OutputOption output = new OutputOption();
 
+    /** The size of the objects of each partition's counted segments, as far as it is known. */
+    private final Map<Partition, Long> storedBytes = new HashMap<>();
+
+    private final Set<Partition> withUnknownStoredSize = new HashSet<>();
+
     @Override
     protected void chooseSource() {
         useMetadataTopicIfNoStore(brokers);
@@ -123,21 +132,19 @@ public final class TopicsCommand extends InspectCommand {
         output.require(COLUMNS);
         try (Brokers cluster = brokers.connect(context(), null)) {
             noteIfUnregistered(cluster);
-            List<ListedPartition> partitions = reader.partitions(filter());
-            TopicPresence presence = TopicPresence.ask(cluster, partitions);
+            Filter selected = segments.filter(reader, filter());
             if (bucket.given() || storedSize == SizeSource.BUCKET) {
-                printWithBucket(reader, partitions, presence);
+                printWithBucket(reader, selected, cluster);
             } else if (storedSize == SizeSource.METADATA) {
-                printWithCustomMetadata(reader, partitions, presence);
+                printWithCustomMetadata(reader, selected, cluster);
             } else {
-                output.print(COLUMNS, sumUp(reader, partitions, presence, StoredSizes.UNKNOWN), out());
+                output.print(COLUMNS, rows(reader, catalogue(reader).topics(selected), cluster), out());
             }
         }
     }
 
-    private void printWithCustomMetadata(
-            CatalogueReader reader, List<ListedPartition> partitions, TopicPresence presence) {
-        List<Row> rows = sumUp(reader, partitions, presence, StoredSizes.FROM_CUSTOM_METADATA);
+    private void printWithCustomMetadata(CatalogueReader reader, Filter selected, @Nullable Brokers cluster) {
+        List<Row> rows = rows(reader, withStoredSizes(reader, selected, StoredSizes.FROM_CUSTOM_METADATA), cluster);
         output.print(COLUMNS, rows, out());
         long unknown = rows.stream().filter(row -> row.storedBytes() == null).count();
         if (unknown > 0) {
@@ -146,7 +153,9 @@ public final class TopicsCommand extends InspectCommand {
         }
     }
 
-    private void printWithBucket(CatalogueReader reader, List<ListedPartition> partitions, TopicPresence presence) {
+    private void printWithBucket(CatalogueReader reader, Filter selected, @Nullable Brokers cluster) {
+        // A misspelt topic must be noticed before the bucket is listed, which takes long.
+        reader.explainEmptyResult(filter());
         try (Bucket opened = bucket.open();
                 BucketSizes sizes = new BucketSizes(bucket.workDirectory())) {
             opened.list(segment -> {
@@ -158,10 +167,11 @@ public final class TopicsCommand extends InspectCommand {
                 throw CommandException.usage(
                         opened + " does not contain any segments; check --bucket, --prefix and --layout");
             }
-            List<Row> rows = sumUp(reader, partitions, presence, sizes);
-            output.print(COLUMNS, rows, out());
-            long uncounted = sizes.totalOf(partitions)
-                    - rows.stream().mapToLong(row -> row.knownStoredBytes).sum();
+            List<Topic> topics = withStoredSizes(reader, selected, sizes);
+            output.print(COLUMNS, rows(reader, topics, cluster), out());
+            long uncounted = partitionsOf(topics).stream()
+                    .mapToLong(partition -> sizes.totalOf(partition) - storedBytes.getOrDefault(partition, 0L))
+                    .sum();
             if (uncounted > 0 && !segments.given()) {
                 printNote("these partitions have another " + Formats.bytes(uncounted)
                         + " in objects that do not belong to a finished segment. Run 'shelfmark check' with"
@@ -170,19 +180,35 @@ public final class TopicsCommand extends InspectCommand {
         }
     }
 
+    private List<Topic> withStoredSizes(CatalogueReader reader, Filter selected, StoredSizes sizes) {
+        return catalogue(reader)
+                .topics(
+                        selected,
+                        segment -> sizes.of(segment)
+                                .ifPresentOrElse(
+                                        bytes -> storedBytes.merge(segment.partition(), bytes, Long::sum),
+                                        () -> withUnknownStoredSize.add(segment.partition())));
+    }
+
     /** Returns the rows, the biggest first. */
-    private List<Row> sumUp(
-            CatalogueReader reader, List<ListedPartition> partitions, TopicPresence presence, StoredSizes sizes) {
-        Map<PartitionKey, Row> rows = new LinkedHashMap<>();
-        reader.readSegments(partitions, segments.statesOr(Set.of(SegmentTotals.COUNTED_STATE)), (partition, found) -> {
-            PartitionKey key = partition.key();
-            PartitionKey group = byPartition ? key : new PartitionKey(key.clusterId(), key.topicId(), 0);
-            rows.computeIfAbsent(group, unused -> new Row(partition, presence.of(key)))
-                    .add(partition, segments.selectByTime(found), sizes.of(key));
-        });
+    private List<Row> rows(CatalogueReader reader, List<Topic> topics, @Nullable Brokers cluster) {
+        if (topics.isEmpty()) {
+            reader.explainEmptyResult(filter());
+        }
         progress().end();
-        return rows.values().stream()
+        TopicPresence presence = TopicPresence.ask(cluster, partitionsOf(topics));
+        return topics.stream()
+                .flatMap(topic -> byPartition
+                        ? topic.partitions().stream().map(each -> new Row(List.of(each), each.totals(), presence))
+                        : Stream.of(new Row(topic.partitions(), topic.totals(), presence)))
                 .sorted(Comparator.comparingLong((Row row) -> -row.totals.bytes()))
+                .toList();
+    }
+
+    private static List<Partition> partitionsOf(List<Topic> topics) {
+        return topics.stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .map(PartitionTotals::partition)
                 .toList();
     }
 
@@ -193,41 +219,35 @@ public final class TopicsCommand extends InspectCommand {
     /** The totals of a topic, or of a partition. */
     private final class Row {
 
-        private final PartitionKey key;
-        private final String topic;
+        private final List<PartitionTotals> partitions;
+        private final Totals totals;
         private final Optional<TopicStatus.Presence> presence;
-        private final SegmentTotals totals = new SegmentTotals(context().now());
-        private long partitions;
-        private long liveSegments;
-        private long knownStoredBytes;
-        private long unknownStoredSizes;
 
-        Row(ListedPartition first, Optional<TopicStatus.Presence> presence) {
-            this.key = first.key();
-            this.topic = first.topicName();
-            this.presence = presence;
+        Row(List<PartitionTotals> partitions, Totals totals, TopicPresence presence) {
+            this.partitions = partitions;
+            this.totals = totals;
+            this.presence = presence.of(partitions.get(0).partition());
         }
 
-        void add(
-                ListedPartition partition,
-                Iterable<SegmentRecord> selected,
-                Function<SegmentRecord, OptionalLong> sizeOf) {
-            partitions++;
-            liveSegments += partition.liveSegments();
-            for (SegmentRecord segment : selected) {
-                totals.add(segment);
-                sizeOf.apply(segment).ifPresentOrElse(bytes -> knownStoredBytes += bytes, () -> unknownStoredSizes++);
-            }
+        Partition first() {
+            return partitions.get(0).partition();
         }
 
         @Nullable
-        Object ifByPartition(@Nullable Object value) {
-            return byPartition ? value : null;
+        Long ifByPartition(OptionalLong value) {
+            return byPartition && value.isPresent() ? value.getAsLong() : null;
         }
 
         @Nullable
         Long storedBytes() {
-            return asksForStoredSize() && unknownStoredSizes == 0 ? knownStoredBytes : null;
+            List<Partition> all =
+                    partitions.stream().map(PartitionTotals::partition).toList();
+            if (!asksForStoredSize() || all.stream().anyMatch(withUnknownStoredSize::contains)) {
+                return null;
+            }
+            return all.stream()
+                    .mapToLong(each -> storedBytes.getOrDefault(each, 0L))
+                    .sum();
         }
 
         @Nullable
@@ -242,7 +262,7 @@ public final class TopicsCommand extends InspectCommand {
         @Nullable
         String status() {
             if (presence.isEmpty()) {
-                return liveSegments == 0 ? "empty or deleted" : null;
+                return partitions.stream().allMatch(each -> each.liveSegments() == 0) ? "empty or deleted" : null;
             }
             return switch (presence.get()) {
                 case GONE -> "deleted";

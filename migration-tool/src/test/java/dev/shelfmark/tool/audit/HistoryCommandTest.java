@@ -6,6 +6,7 @@ import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.shelfmark.catalogue.CatalogueListener;
 import dev.shelfmark.catalogue.CatalogueSettings;
 import dev.shelfmark.catalogue.SegmentCatalogue;
@@ -24,6 +25,7 @@ import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.support.cluster.Actor;
+import dev.shelfmark.tool.support.console.Json;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -96,7 +98,7 @@ final class HistoryCommandTest {
                         .map(line -> line.replaceFirst("\\d{4}-[^,]*Z,", "RECORDED,")))
                 .containsExactly(
                         "cluster,topic,topicId,partition,version,recordedAt,changedAt,brokerId,segmentId,startOffset,"
-                                + "endOffset,from,to,why",
+                                + "endOffset,from,to,why,versionText",
                         line(1, "2026-05-03T09:15:30Z,7," + id(first) + ",0,99,,COPY_SEGMENT_STARTED"),
                         line(2, MOMENT + ",2," + id(first) + ",0,99,COPY_SEGMENT_STARTED,COPY_SEGMENT_FINISHED"),
                         line(3, "2026-05-03T09:15:30Z,7," + id(second) + ",100,199,,COPY_SEGMENT_STARTED"),
@@ -106,11 +108,32 @@ final class HistoryCommandTest {
 
     private String line(int version, String rest) {
         return Shell.CLUSTER + ",orders," + TextualId.of(orders.topicId()) + ",7," + version + ",RECORDED," + rest
-                + ",";
+                + ",," + "0".repeat(18) + version;
     }
 
     private static String id(SegmentRecord segment) {
         return TextualId.of(segment.segmentId());
+    }
+
+    /** The deletion mark begins a generation, whose versions are too large for a double. */
+    @Test
+    void aScriptThatReadsNumbersAsDoublesCanOrderTheChanges() throws IOException {
+        report(orders, "orders", new AddSegment(first));
+        report(orders, "orders", new MetadataEvent.MarkSegments(List.of(first.segmentId()), MOMENT_MS));
+        report(orders, "orders", new UpdateSegment(first.segmentId(), DELETE_SEGMENT_FINISHED, null, 2, MOMENT_MS));
+
+        JsonNode changes = Json.MAPPER.readTree(
+                shell.runConfigured("history --output json").exits(0).out());
+
+        assertThat(changes.get(changes.size() - 1).get("version").asLong()).isGreaterThan(1L << 53);
+        assertThat(changes)
+                .allSatisfy(change -> assertThat(
+                                Long.parseLong(change.get("versionText").textValue()))
+                        .isEqualTo(change.get("version").asLong()));
+        assertThat(changes.findValuesAsText("versionText"))
+                .hasSizeGreaterThan(2)
+                .doesNotHaveDuplicates()
+                .isSorted();
     }
 
     @Test

@@ -2,6 +2,9 @@ package dev.shelfmark.compat.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.audit.Filter;
+import dev.shelfmark.audit.Topic;
+import dev.shelfmark.audit.internal.ListingCatalogue;
 import dev.shelfmark.compat.broker.ShelfmarkCommand;
 import dev.shelfmark.compat.store.CountingListener;
 import dev.shelfmark.jdbc.JdbcStoreProvider;
@@ -15,8 +18,6 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.store.admin.PartitionScan;
 import dev.shelfmark.store.admin.StoreAdministration;
-import dev.shelfmark.tool.audit.CatalogueReader;
-import dev.shelfmark.tool.audit.SegmentTotals;
 import dev.shelfmark.tool.check.CheckOptions;
 import dev.shelfmark.tool.check.CheckSummary;
 import dev.shelfmark.tool.check.ConsistencyChecker;
@@ -31,7 +32,6 @@ import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -235,13 +235,12 @@ final class AuditAtScaleTest {
 
     private static long requestsOfTopics(PostgresDatabase of, long partitions) {
         return requestsOf(of, store -> {
-            CatalogueReader reader = new CatalogueReader(store.listing(), context(), noProgress());
-            SegmentTotals totals = new SegmentTotals(Instant.now());
-            reader.readSegments(
-                    reader.partitions(PartitionFilter.ALL, List.of()),
-                    Set.of(SegmentTotals.COUNTED_STATE),
-                    (partition, segments) -> segments.forEach(totals::add));
-            assertThat(totals.segments()).isEqualTo(partitions);
+            List<Topic> topics = ListingCatalogue.of(store, store.listing(), Clock.systemUTC())
+                    .topics(Filter.all());
+            assertThat(topics.stream()
+                            .mapToLong(topic -> topic.totals().segments())
+                            .sum())
+                    .isEqualTo(partitions);
         });
     }
 

@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.audit.report;
 
-import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.audit.internal.Values;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.audit.CatalogueReader;
 import dev.shelfmark.tool.audit.TopicPresence;
@@ -12,7 +12,6 @@ import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -54,10 +53,10 @@ public final class Report {
     ReportPage readPage(
             CatalogueReader reader, PartitionFilter filter, @Nullable Brokers brokers, String scope, Instant now) {
         List<ListedPartition> partitions = reader.partitions(filter, findings.partitions());
-        ReportFigures figures =
-                new ReportFigures(now, partitions.size(), TopicPresence.ask(brokers, partitions), findings);
-        reader.readSegments(
-                partitions, EnumSet.complementOf(EnumSet.of(SegmentState.DELETE_SEGMENT_FINISHED)), figures::add);
+        TopicPresence presence = TopicPresence.ask(
+                brokers, partitions.stream().map(Values::partition).toList());
+        ReportFigures figures = new ReportFigures(now, partitions.size(), presence, findings);
+        reader.readLiveSegments(partitions, figures::add);
         if (reader.unreadableRows() > 0) {
             warn("The figures are incomplete: " + Formats.count(reader.unreadableRows(), "row") + " cannot be read.");
         }

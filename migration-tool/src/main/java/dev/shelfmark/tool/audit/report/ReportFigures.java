@@ -2,6 +2,7 @@ package dev.shelfmark.tool.audit.report;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
+import dev.shelfmark.audit.internal.Values;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
@@ -99,7 +100,7 @@ final class ReportFigures {
 
     private Topic newTopic(ListedPartition partition) {
         PartitionKey key = partition.key();
-        boolean deleted = presence.of(key).equals(Optional.of(TopicStatus.Presence.GONE))
+        boolean deleted = presence.of(Values.partition(partition)).equals(Optional.of(TopicStatus.Presence.GONE))
                 || partition.deletion() == PartitionDeletion.DELETE_PARTITION_FINISHED;
         return new Topic(
                 key.clusterId(),

@@ -1,5 +1,7 @@
 package dev.shelfmark.tool.support.cli;
 
+import dev.shelfmark.audit.AuditException;
+import dev.shelfmark.audit.internal.SettingsFile;
 import dev.shelfmark.kafka.Placeholders;
 import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -13,23 +15,16 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
-import org.apache.kafka.common.config.AbstractConfig;
-import org.apache.kafka.common.config.ConfigDef;
+import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.utils.Utils;
 
 /** A configuration file, read as brokers do. */
 public final class ConfigFile {
-
-    private static final String PREFIX_KEY = "remote.log.metadata.manager.impl.prefix";
-    private static final String DEFAULT_PREFIX = "rlmm.config.";
-    private static final String PROVIDERS = AbstractConfig.CONFIG_PROVIDERS_CONFIG;
 
     /** A file with one of these keys belongs to a broker. */
     private static final Set<String> BROKER_KEYS = Set.of(
@@ -37,6 +32,7 @@ public final class ConfigFile {
 
     private final String name;
     private final Map<String, String> settings;
+    private final SettingsFile plugin;
 
     /**
      * Wraps the content of a file that was read before.
@@ -46,6 +42,7 @@ public final class ConfigFile {
     public ConfigFile(String name, Map<String, String> settings) {
         this.name = name;
         this.settings = settings;
+        this.plugin = new SettingsFile(name, settings);
     }
 
     /** Reads a file. Its placeholders stay until somebody {@linkplain #resolve asks} for the settings that have them. */
@@ -53,21 +50,9 @@ public final class ConfigFile {
         return new ConfigFile(path.toString(), Utils.propsToStringMap(properties(path)));
     }
 
-    /**
-     * Returns the plugin's settings, with their placeholders. If any key has the prefix that brokers use for these
-     * settings, all other keys are ignored.
-     */
-    Map<String, String> pluginSettings() {
-        Map<String, String> prefixed = prefixedPluginSettings();
-        return prefixed.isEmpty() ? settings : prefixed;
-    }
-
-    private Map<String, String> prefixedPluginSettings() {
-        return Utils.entriesWithPrefix(settings, pluginPrefix());
-    }
-
-    private String pluginPrefix() {
-        return resolve(PREFIX_KEY, settings.getOrDefault(PREFIX_KEY, DEFAULT_PREFIX));
+    /** Returns the part of the file that chooses and configures the store. */
+    SettingsFile plugin() {
+        return plugin;
     }
 
     /** Refuses a key that nothing reads, except in a broker's file, most of whose keys only Kafka knows. */
@@ -76,7 +61,7 @@ public final class ConfigFile {
         if (!Collections.disjoint(settings.keySet(), BROKER_KEYS)) {
             checked.keySet().removeIf(key -> !key.startsWith(CommandKeys.BUCKET));
         }
-        CommandKeys.refuseUnknown(name, checked, prefixedPluginSettings().isEmpty() ? "" : pluginPrefix(), providers);
+        CommandKeys.refuseUnknown(name, checked, plugin.pluginPrefix(), providers);
         if (!settings.containsKey(CommandKeys.BUCKET)
                 && settings.keySet().stream().anyMatch(key -> key.startsWith(CommandKeys.BUCKET + "."))) {
             throw CommandException.usage(
@@ -115,59 +100,19 @@ public final class ConfigFile {
 
     /** Resolves the placeholders of one setting, and trims it as Kafka does. */
     public String resolve(String key, String value) {
-        return Objects.requireNonNull(resolve(Map.of(key, value)).get(key)).trim();
+        return asUsageError(() -> plugin.resolve(key, value));
     }
 
-    /**
-     * Resolves placeholders such as {@code ${file:/secrets:password}} with this file's config providers. Loads only the
-     * providers that these settings use: a broker's file may declare others, whose classes only the broker has. A
-     * placeholder of a provider that the file does not declare stays.
-     */
+    /** Resolves placeholders with this file's config providers, as {@link SettingsFile#resolve(Map)} describes. */
     public Map<String, String> resolve(Map<String, String> wanted) {
-        List<String> providers = Stream.of(settings.getOrDefault(PROVIDERS, "").split(","))
-                .map(String::trim)
-                .filter(provider -> !keysUsing(provider, wanted).isEmpty())
-                .toList();
-        if (providers.isEmpty()) {
-            return wanted;
-        }
-        providers.forEach(provider -> requireClass(provider, wanted));
-        Map<String, String> withProviders = new HashMap<>(Utils.entriesWithPrefix(settings, PROVIDERS + ".", false));
-        withProviders.putAll(wanted);
-        withProviders.put(PROVIDERS, String.join(",", providers));
-        try {
-            Map<String, String> resolved =
-                    new TreeMap<>(new AbstractConfig(new ConfigDef(), withProviders, false).originalsStrings());
-            resolved.keySet().retainAll(wanted.keySet());
-            return resolved;
-        } catch (RuntimeException e) {
-            throw CommandException.usage("the placeholders in " + name + " cannot be resolved: " + e.getMessage(), e);
-        }
+        return asUsageError(() -> plugin.resolve(wanted));
     }
 
-    private static List<String> keysUsing(String provider, Map<String, String> wanted) {
-        return wanted.entrySet().stream()
-                .filter(setting -> setting.getValue().contains("${" + provider + ":"))
-                .map(Map.Entry::getKey)
-                .sorted()
-                .toList();
-    }
-
-    private void requireClass(String provider, Map<String, String> wanted) {
-        String className = settings.get(PROVIDERS + "." + provider + ".class");
-        if (className == null) {
-            // Kafka then leaves the placeholders, which the caller refuses.
-            return;
-        }
+    private static <T> T asUsageError(Supplier<T> setting) {
         try {
-            Class.forName(className.trim(), false, Utils.getContextOrKafkaClassLoader());
-        } catch (ClassNotFoundException | LinkageError e) {
-            throw CommandException.usage(
-                    name + ": the config provider '" + provider + "' is needed for "
-                            + String.join(", ", keysUsing(provider, wanted)) + ", but this command lacks its class "
-                            + className.trim()
-                            + ". Put its jars into the command's lib directory, or use a file without this placeholder",
-                    e);
+            return setting.get();
+        } catch (AuditException e) {
+            throw CommandException.usage(String.valueOf(e.getMessage()), e);
         }
     }
 

@@ -1,15 +1,14 @@
 package dev.shelfmark.tool.support.cli;
 
 import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.TopicPattern;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +50,7 @@ public record PartitionFilter(
     /** Whether this filter selects a partition. */
     public boolean selects(PartitionKey key, String topicName) {
         return (cluster == null || cluster.equals(key.clusterId()))
-                && (topic == null || TextualId.of(key.topicId()).equals(topic) || matches(topic, topicName))
+                && (topic == null || new TopicPattern(topic).matches(key.topicId(), topicName))
                 && (partitions.isEmpty() || partitions.contains(key.partition()));
     }
 
@@ -67,11 +66,6 @@ public record PartitionFilter(
                 : CommandException.didYouMean(
                         topic, topicNames, "; run 'shelfmark explain' to find out why a topic is not tiered");
         return CommandException.refused("no partition with tiered data matches " + this + hint);
-    }
-
-    private static boolean matches(String pattern, String name) {
-        String regex = Pattern.quote(pattern).replace("*", "\\E.*\\Q").replace("?", "\\E.\\Q");
-        return Pattern.compile(regex, Pattern.DOTALL).matcher(name).matches();
     }
 
     @Override

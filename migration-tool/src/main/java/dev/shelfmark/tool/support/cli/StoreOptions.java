@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.support.cli;
 
-import dev.shelfmark.kafka.NearestName;
-import dev.shelfmark.kafka.Placeholders;
+import dev.shelfmark.audit.AuditException;
+import dev.shelfmark.audit.internal.SettingsFile;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -24,7 +24,6 @@ import picocli.CommandLine.Option;
 final class StoreOptions {
 
     private static final String PASSWORD_VARIABLE = "SHELFMARK_PASSWORD";
-    private static final String STORE = "store";
     private static final String NEEDS_CATALOGUE = "this command needs Shelfmark's catalogue, but ";
     private static final Duration BROKERS_RETENTION = Duration.ofDays(7);
 
@@ -49,11 +48,12 @@ final class StoreOptions {
      * missing or misspelt, so that the mistake is reported.
      */
     boolean namesStore(ConfigOption config, ToolContext context) {
-        Set<String> keys =
-                config.file().map(file -> file.pluginSettings().keySet()).orElse(Set.of());
+        Set<String> keys = config.file()
+                .map(file -> file.plugin().pluginSettings().keySet())
+                .orElse(Set.of());
         return user != null
                 || passwordFile != null
-                || keys.contains(STORE)
+                || keys.contains(SettingsFile.STORE)
                 || context.providers().stream()
                         .anyMatch(provider -> keys.stream().anyMatch(key -> key.startsWith(provider.name() + ".")));
     }
@@ -66,17 +66,11 @@ final class StoreOptions {
                         + "no configuration file is named. Give --config FILE or set " + ConfigOption.VARIABLE
                         + ", using a file that specifies the store, such as a broker's server.properties"));
         StoreProvider provider = provider(file, context.providers());
-        Map<String, String> fromFile = storeSettings(file, file.pluginSettings(), provider);
-        Map<String, String> login = login(provider, context);
-        // What is overridden is not resolved, because its config provider may exist only on the brokers.
-        fromFile.keySet().removeAll(login.keySet());
-        Map<String, String> settings = new TreeMap<>(file.resolve(fromFile));
+        Map<String, Object> settings = file.plugin().storeSettings(provider, login(provider, context));
         try {
-            Placeholders.refuseUnresolved(settings, "");
-            settings.putAll(login);
             Retention retention = new Retention(
                     retention(file, Retention.DELETED_SEGMENTS_SETTING), retention(file, Retention.HISTORY_SETTING));
-            return new StoreHandle(provider, provider.configDef().parse(settings), retention, context, err);
+            return new StoreHandle(provider, settings, retention, context, err);
         } catch (ConfigException e) {
             throw CommandException.usage(file + ": " + e.getMessage(), e);
         }
@@ -105,38 +99,12 @@ final class StoreOptions {
         return password;
     }
 
-    private StoreProvider provider(ConfigFile file, List<StoreProvider> providers) {
-        Map<String, String> settings = file.pluginSettings();
-        List<String> names =
-                providers.stream().map(StoreProvider::name).sorted().toList();
-        String written = settings.get(STORE);
-        if (written == null) {
-            String meant = NearestName.of(STORE, settings.keySet())
-                    .map(key -> " (it has '" + key + "')")
-                    .orElse("");
-            throw CommandException.usage(NEEDS_CATALOGUE + file + " does not say which store to use: set '" + STORE
-                    + "' (with the prefix 'rlmm.config.' in a broker's file) to one of " + names + meant);
+    private static StoreProvider provider(ConfigFile file, List<StoreProvider> providers) {
+        try {
+            return file.plugin().provider(providers);
+        } catch (AuditException e) {
+            throw CommandException.usage(NEEDS_CATALOGUE + e.getMessage(), e);
         }
-        String chosen = file.resolve(STORE, written);
-        return providers.stream()
-                .filter(provider -> provider.name().equals(chosen))
-                .findFirst()
-                .orElseThrow(() -> CommandException.usage(
-                        file + " chooses the store '" + chosen + "', but this command only supports " + names));
-    }
-
-    /** Returns the settings with the store's prefix, and refuses those that it does not know. */
-    private Map<String, String> storeSettings(ConfigFile file, Map<String, String> settings, StoreProvider provider) {
-        Map<String, String> own = new TreeMap<>(settings);
-        own.keySet().removeIf(key -> !key.startsWith(provider.name() + "."));
-        Set<String> known = provider.configDef().names();
-        for (String key : own.keySet()) {
-            if (!known.contains(key)) {
-                throw CommandException.usage(file + ": unknown key '" + key + "'"
-                        + CommandException.didYouMean(key, known, "; the " + provider.name() + " store has " + known));
-            }
-        }
-        return own;
     }
 
     private static String loginKey(StoreProvider provider, String what) {
@@ -149,8 +117,8 @@ final class StoreOptions {
     }
 
     private static Duration retention(ConfigFile file, String key) {
-        String value =
-                file.resolve(key, file.pluginSettings().getOrDefault(key, Long.toString(BROKERS_RETENTION.toMillis())));
+        String value = file.resolve(
+                key, file.plugin().pluginSettings().getOrDefault(key, Long.toString(BROKERS_RETENTION.toMillis())));
         return Duration.ofMillis((Long) ConfigDef.parseType(key, value, ConfigDef.Type.LONG));
     }
 

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.support.failure;
 
+import dev.shelfmark.audit.AuditException;
 import dev.shelfmark.store.StoreException;
 
 /** The exit codes of the command. */
@@ -27,6 +28,13 @@ public enum ExitCode {
     public static ExitCode of(Throwable failure) {
         if (failure instanceof CommandException known) {
             return known.exitCode();
+        }
+        if (failure instanceof AuditException ofApi) {
+            return switch (ofApi.kind()) {
+                case SETTINGS -> USAGE;
+                case UNKNOWN_CLUSTER -> REFUSED;
+                case UNAVAILABLE, ACCESS_DENIED, SCHEMA, UNREADABLE -> STORE;
+            };
         }
         return failure instanceof StoreException ? STORE : INTERNAL;
     }

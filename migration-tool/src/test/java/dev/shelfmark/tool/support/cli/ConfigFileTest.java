@@ -19,7 +19,7 @@ final class ConfigFileTest {
         for (Charset charset : List.of(StandardCharsets.ISO_8859_1, StandardCharsets.UTF_8)) {
             Path file = Files.writeString(
                     directory.resolve("server.properties"), "rlmm.config.jdbc.password=Schl\u00fcssel\n", charset);
-            assertThat(ConfigFile.read(file).pluginSettings().get("jdbc.password"))
+            assertThat(ConfigFile.read(file).plugin().pluginSettings().get("jdbc.password"))
                     .as("written as " + charset)
                     .isEqualTo(Utils.loadProps(file.toString()).getProperty("rlmm.config.jdbc.password"));
         }

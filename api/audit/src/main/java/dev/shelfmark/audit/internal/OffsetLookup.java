@@ -1,15 +1,20 @@
-package dev.shelfmark.tool.audit;
+package dev.shelfmark.audit.internal;
 
+import dev.shelfmark.audit.Lookup;
+import dev.shelfmark.audit.Lookup.Candidate;
+import dev.shelfmark.audit.Partition;
 import dev.shelfmark.catalogue.index.IndexEditor;
 import dev.shelfmark.catalogue.index.PartitionIndex;
 import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.store.LeaderEpochs;
+import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,32 +24,42 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Explains a lookup. The brokers' index decides which segments answer; this class says why others do not. */
-final class OffsetLookup {
+record OffsetLookup(CatalogueListing listing, Partition partition) {
 
-    /** A segment that holds the offset; {@code answer} says whether a broker would read from it. */
-    record Candidate(SegmentRecord segment, boolean answer, String why) {}
+    private static final Lookup NOTHING = new Lookup(List.of());
 
-    private OffsetLookup() {}
-
-    /** Returns the segments that hold an offset, the answer first. Without an epoch, each is tried with its own. */
-    static List<Candidate> ofOffset(CatalogueListing listing, PartitionKey key, long offset, @Nullable Integer epoch) {
+    /** Returns the segments that hold an offset, the answers first. Without an epoch, each is tried with its own. */
+    Lookup ofOffset(long offset, @Nullable Integer epoch) {
+        if (offset < 0 || (epoch != null && epoch < 0)) {
+            throw new IllegalArgumentException("an offset or a leader epoch cannot be negative");
+        }
         List<SegmentRecord> holding = new ArrayList<>();
-        PartitionSummary summary = listing.read(key, new Selection.Holding(offset), holding::add);
+        PartitionSummary summary = listing.read(Values.key(partition), new Selection.Holding(offset), holding::add);
+        if (isDeleted(summary)) {
+            return NOTHING;
+        }
         holding.replaceAll(segment -> DeletionMark.applyTo(segment, summary));
         IndexEditor editor = new IndexEditor();
         holding.forEach(editor::put);
         PartitionIndex index = editor.index(summary);
-        return holding.stream()
+        return new Lookup(holding.stream()
+                .sorted(Comparator.comparingInt((SegmentRecord segment) -> epochFrom(segment, offset))
+                        .reversed())
                 .map(segment -> evaluate(segment, index, offset, epoch == null ? epochFrom(segment, offset) : epoch))
                 .sorted(Comparator.comparing(Candidate::answer).reversed())
-                .toList();
+                .toList());
     }
 
-    private static Candidate evaluate(SegmentRecord segment, PartitionIndex index, long offset, int epoch) {
+    /** As for a broker, a deleted partition has no answer. */
+    private static boolean isDeleted(PartitionSummary summary) {
+        return summary.deletion() == PartitionDeletion.DELETE_PARTITION_FINISHED;
+    }
+
+    private Candidate evaluate(SegmentRecord segment, PartitionIndex index, long offset, int epoch) {
         if (index.lookup(epoch, offset, Function.identity())
                 .map(SegmentRecord::segmentId)
                 .equals(Optional.of(segment.segmentId()))) {
-            return new Candidate(
+            return candidate(
                     segment, true, "selected: the latest upload that contains offset " + offset + " in epoch " + epoch);
         }
         LeaderEpochs epochs = segment.leaderEpochs();
@@ -58,32 +73,41 @@ final class OffsetLookup {
             why = "its epoch " + epoch + " only covers offsets " + epochs.startOffset(position) + " to "
                     + epochs.endOffset(position, segment.endOffset());
         }
-        return new Candidate(segment, false, why);
+        return candidate(segment, false, why);
+    }
+
+    private Candidate candidate(SegmentRecord segment, boolean answer, String why) {
+        return new Candidate(Values.segment(partition, segment), answer, why);
     }
 
     /**
      * Finds what Kafka's RemoteLogManager does: the first finished segment, by leader epoch and start offset, that has a
      * record of this time or later and ends at or after an offset.
      */
-    static List<Candidate> ofTimestamp(Iterable<SegmentRecord> live, Instant time, long offset) {
+    Lookup ofTimestamp(Instant time, long offset) {
+        PartitionKey key = Values.key(partition);
+        PartitionSummary summary = listing.summary(key);
+        if (isDeleted(summary)) {
+            return NOTHING;
+        }
         Comparator<SegmentRecord> order = Comparator.comparingInt((SegmentRecord segment) -> epochFrom(segment, offset))
                 .thenComparing(SegmentRecord::startOffset)
                 .thenComparing(SegmentRecord::finishedVersion, Comparator.reverseOrder());
         SegmentRecord first = null;
-        for (SegmentRecord segment : live) {
-            if (segment.state() == SegmentState.COPY_SEGMENT_FINISHED
-                    && segment.maxTimestampMs() >= time.toEpochMilli()
+        for (SegmentRecord segment : listing.segments(key, Kept.LIVE)) {
+            if (DeletionMark.applyTo(segment, summary).finished()
+                    && segment.maxTimestampMs() >= Conditions.millis(time)
                     && segment.endOffset() >= offset
                     && (first == null || order.compare(segment, first) < 0)) {
                 first = segment;
             }
         }
         if (first == null) {
-            return List.of();
+            return NOTHING;
         }
         String why = "selected: the first segment of epoch " + epochFrom(first, offset) + " with a record dated " + time
                 + " or later";
-        return List.of(new Candidate(first, true, why));
+        return new Lookup(List.of(candidate(first, true, why)));
     }
 
     /** The epoch of the segment's first record at or after an offset. */

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Lets the server add up live segments. A statement covers either several small partitions, or a range of start offsets
  * of a large one. A segment's start offset never changes, so each segment is counted once even while brokers change it.
  */
-final class PartitionTotals {
+final class TotalsQuery {
 
     /**
      * In a catalogue that is larger than the server's memory, each row may be on another page. This many pages can be read
@@ -113,7 +113,7 @@ final class PartitionTotals {
     private final SegmentCriteria criteria;
     private final long newSinceMs;
 
-    PartitionTotals(Session session, SegmentCriteria criteria, long newSinceMs) {
+    TotalsQuery(Session session, SegmentCriteria criteria, long newSinceMs) {
         this.session = session;
         this.criteria = criteria;
         this.newSinceMs = newSinceMs;

@@ -1,6 +1,6 @@
 package dev.shelfmark.jdbc.listing;
 
-import static dev.shelfmark.jdbc.listing.PartitionTotals.ROWS_OF_STATEMENT;
+import static dev.shelfmark.jdbc.listing.TotalsQuery.ROWS_OF_STATEMENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.jdbc.fixture.Fixtures;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** The server adds up a bounded number of rows in each statement, and agrees with the listing on which are unreadable. */
-final class PartitionTotalsTest {
+final class TotalsQueryTest {
 
     private static final SegmentCriteria ALL = SegmentCriteria.inStates(EnumSet.allOf(SegmentState.class));
 

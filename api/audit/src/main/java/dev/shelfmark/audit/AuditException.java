@@ -1,0 +1,38 @@
+package dev.shelfmark.audit;
+
+import org.jspecify.annotations.Nullable;
+
+/** The catalogue cannot give a complete answer. The message says why and what to do, and contains no passwords. */
+public final class AuditException extends RuntimeException {
+
+    private static final long serialVersionUID = 1;
+
+    /** What has gone wrong. */
+    public enum Kind {
+        /** The settings are wrong, or the jar of their store is not on the class path. */
+        SETTINGS,
+        /** The store cannot be reached, or is overloaded. This is the only kind for which a retry may help. */
+        UNAVAILABLE,
+        /** The store refuses the login, or the login lacks the auditor's privileges. */
+        ACCESS_DENIED,
+        /** The database has no catalogue, or one whose schema this release cannot read. */
+        SCHEMA,
+        /** The filter's cluster is not registered, or no cluster is. Most likely the settings name the wrong database. */
+        UNKNOWN_CLUSTER,
+        /** A row is damaged, or a newer release wrote it. See {@link Catalogue#onUnreadable}. */
+        UNREADABLE
+    }
+
+    private final Kind kind;
+
+    /** Creates an exception, whose cause may be null. */
+    public AuditException(Kind kind, String message, @Nullable Throwable cause) {
+        super(message, cause);
+        this.kind = kind;
+    }
+
+    /** Returns what has gone wrong. */
+    public Kind kind() {
+        return kind;
+    }
+}

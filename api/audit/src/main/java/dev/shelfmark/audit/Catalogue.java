@@ -1,0 +1,163 @@
+package dev.shelfmark.audit;
+
+import dev.shelfmark.audit.internal.ListingCatalogue;
+import dev.shelfmark.audit.internal.SettingsFile;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Reads Shelfmark's catalogue, on PostgreSQL or DynamoDB. It needs only the auditor's privileges, and has no method that
+ * changes anything.
+ *
+ * <pre>{@code
+ * try (Catalogue catalogue = Catalogue.open(Path.of("auditor.properties"))) {
+ *     Filter old = Filter.all().topic("orders").olderThan(Instant.parse("2026-01-01T00:00:00Z"));
+ *     catalogue.warnings(old).forEach(System.err::println);
+ *     catalogue.segments(old).forEach(segment -> System.out.println(segment.id()));
+ * }
+ * }</pre>
+ *
+ * <h2>While brokers write</h2>
+ *
+ * The catalogue is read in many small requests, so an answer is not a snapshot of one moment. A segment that matches the
+ * filter throughout a call is returned, or counted, exactly once. A segment that is uploaded or deleted meanwhile may or
+ * may not be included. To leave capacity for the brokers, the catalogue pauses between its requests.
+ *
+ * <h2>Deleted topics</h2>
+ *
+ * When a topic is deleted or its tiering is turned off, a broker may mark a whole partition as being deleted before it
+ * changes the row of each segment. All methods apply this <em>deletion mark</em>, and so show such segments as
+ * {@link Segment.State#DELETE_SEGMENT_STARTED}.
+ *
+ * <h2>Failures</h2>
+ *
+ * Every method, and every stream while you consume it, throws an {@link AuditException} if it cannot give a complete
+ * answer. That includes a row that cannot be read, unless you have asked to be {@linkplain #onUnreadable told of such
+ * rows} instead. Each request has the time limits that are configured for the store.
+ *
+ * <p>A catalogue is thread-safe, and holds a pool of connections until you close it. A later release may add methods to
+ * this interface, so do not implement it outside your tests.
+ */
+public interface Catalogue extends AutoCloseable {
+
+    /**
+     * Connects to the catalogue that a properties file describes. This is the file that the {@code shelfmark} command takes
+     * as {@code --config}, so it may also be a broker's {@code server.properties}.
+     *
+     * @throws AuditException if the file cannot be used, or if the store cannot be reached or read
+     * @see #open(Map)
+     */
+    static Catalogue open(Path propertiesFile) {
+        return ListingCatalogue.open(SettingsFile.read(propertiesFile));
+    }
+
+    /**
+     * Connects to the catalogue that some settings describe. The setting {@code store} is {@code jdbc} or {@code dynamodb},
+     * and the jar of that store must be on the class path. The store's own settings, such as {@code jdbc.url} or
+     * {@code dynamodb.table}, are the same as for a broker, with or without the prefix {@code rlmm.config.}. Values may use
+     * Kafka's config providers. Other settings are ignored.
+     *
+     * @throws AuditException if the settings are wrong, or if the store cannot be reached or read
+     */
+    static Catalogue open(Map<String, String> settings) {
+        return ListingCatalogue.open(new SettingsFile("the configuration", Map.copyOf(settings)));
+    }
+
+    /**
+     * Returns a view of this catalogue that passes each row that cannot be read to a handler, and then continues with the
+     * next row. The handler runs on the thread that asks or that consumes the stream. A {@linkplain #lookUp(Partition, long)
+     * lookup} still fails at such a row, as it does in a broker. The view shares this catalogue's connections, so closing
+     * either closes both.
+     */
+    Catalogue onUnreadable(Consumer<UnreadableRow> handler);
+
+    /** Returns the Kafka clusters that are registered in this catalogue, ordered by id. */
+    List<Cluster> clusters();
+
+    /**
+     * Returns the reasons why answers about the filter's partitions may be out of date or incomplete, as sentences for a
+     * person. The list is empty in normal operation. It has an entry, for example, before a cluster's cutover, when the
+     * catalogue is only a copy, and after the database has lost commits. The other methods answer regardless, so call this
+     * one before you conclude that some data does not exist.
+     */
+    List<String> warnings(Filter filter);
+
+    /**
+     * Returns the partitions that the filter selects by cluster, topic and number. This method reads no segments, and
+     * ignores the filter's conditions on segments. The catalogue knows a partition from its first upload, and may still list
+     * it after its topic has been deleted.
+     *
+     * @return the partitions, ordered by topic name, cluster, topic id and number; empty if none matches
+     */
+    List<Partition> partitions(Filter filter);
+
+    /**
+     * Returns the topics of the selected {@linkplain #partitions partitions}, with the totals of the segments that match the
+     * filter. Unless the filter names states, only {@link Segment.State#COPY_SEGMENT_FINISHED} counts. A partition in which
+     * no segment matches is included, with totals of zero.
+     *
+     * <p>PostgreSQL adds up the segments itself. On DynamoDB, this method reads every live segment of the partitions.
+     *
+     * @return the topics, ordered by name, cluster and id
+     */
+    List<Topic> topics(Filter filter);
+
+    /**
+     * Does the same as {@link #topics(Filter)}, and also passes you each segment that it counts, so that you can compute
+     * figures of your own that agree with the totals. This reads every segment on both stores.
+     */
+    List<Topic> topics(Filter filter, Consumer<Segment> counted);
+
+    /**
+     * Returns the segments that match the filter. Unless the filter names states, these are the <em>live</em> segments, whose
+     * objects may exist: all except those that are {@link Segment.State#DELETE_SEGMENT_FINISHED}.
+     *
+     * <p>The list of partitions is read at once, and the segments as you consume the stream, a few thousand at a time. The
+     * stream holds no connection between its requests, so you need not close it. The segments come in the order of their
+     * {@linkplain #partitions partitions}. Within a partition, the live segments come first, ordered by start offset. If you
+     * ask for deleted segments too, a segment that is deleted meanwhile may come twice, once in each state.
+     */
+    Stream<Segment> segments(Filter filter);
+
+    /**
+     * Finds the segment that holds an offset, in any leader epoch. This takes a single request, however many segments the
+     * partition has.
+     *
+     * @throws IllegalArgumentException if the offset is negative
+     */
+    Lookup lookUp(Partition partition, long offset);
+
+    /**
+     * Finds the segment from which a broker would read an offset of a leader epoch.
+     *
+     * @throws IllegalArgumentException if the offset or the epoch is negative
+     */
+    Lookup lookUp(Partition partition, long offset, int leaderEpoch);
+
+    /**
+     * Finds the first segment that has a record with this timestamp or a later one, as a broker does for
+     * {@code offsetsForTimes}. This reads every live segment of the partition.
+     *
+     * @param fromOffset segments that end before this offset are ignored. Pass the log start offset if you know it, or 0
+     */
+    Lookup lookUpTime(Partition partition, Instant time, long fromOffset);
+
+    /**
+     * Returns the recorded changes that match the filter, oldest first within each {@linkplain #partitions partition}. Like
+     * that of {@link #segments}, the stream reads as you consume it. Brokers keep each change for
+     * {@code history.retention.ms}, which is 7 days by default, and imported segments start without a history. The
+     * deletion mark is not recorded, so the deletion of a topic's segments appears only as their rows are changed.
+     *
+     * @throws IllegalArgumentException if the filter has {@link Filter#olderThan(Instant)} or
+     *     {@link Filter#fromOffset(long)}, because the history outlives the rows that these conditions need
+     */
+    Stream<Change> history(Filter filter);
+
+    /** Closes the connections. It is safe to call this method twice. */
+    @Override
+    void close();
+}

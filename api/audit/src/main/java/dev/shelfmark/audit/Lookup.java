@@ -1,0 +1,40 @@
+package dev.shelfmark.audit;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The result of looking up an offset or a time. Usually {@link #segment} is all that you need, while the candidates explain
+ * why other segments with the same offset do not qualify.
+ *
+ * @param candidates the live segments that contain the offset, with the answers first. A lookup of a time has only its
+ *     answer
+ */
+public record Lookup(List<Candidate> candidates) {
+
+    /** Creates a result with a copy of the list. */
+    public Lookup {
+        candidates = List.copyOf(candidates);
+    }
+
+    /**
+     * Returns the segment from which a broker would read; empty if no finished segment qualifies. After an unclean election,
+     * an offset can exist in several leader epochs, each with an answer of its own. If you have not named the epoch, this
+     * method returns the answer for the highest one.
+     */
+    public Optional<Segment> segment() {
+        return candidates.stream()
+                .filter(Candidate::answer)
+                .map(Candidate::segment)
+                .findFirst();
+    }
+
+    /**
+     * A segment that the lookup has considered.
+     *
+     * @param segment the segment
+     * @param answer whether a broker would read from it
+     * @param why the reason in words, which may change in any release
+     */
+    public record Candidate(Segment segment, boolean answer, String why) {}
+}

@@ -1,0 +1,82 @@
+package dev.shelfmark.audit;
+
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A log segment in the remote storage. Each attempt to upload has an id of its own, so several segments of a partition can
+ * have the same offsets, for example after a failed upload or a leader change.
+ *
+ * @param partition the partition
+ * @param id the segment's id, which storage plugins use in the keys of its objects
+ * @param startOffset the first offset
+ * @param endOffset the last offset
+ * @param state how far its upload or its deletion has come
+ * @param sizeInBytes the size of Kafka's log segment file, without indexes and before the storage plugin compresses it
+ * @param maxTimestamp the timestamp of its newest record, by which Kafka applies {@code retention.ms}; empty if it is
+ *     unknown. Producers set the timestamps, unless the topic has {@code message.timestamp.type=LogAppendTime}
+ * @param leaderEpochs the leader epochs of its records in ascending order; at least one
+ * @param txnIndexEmpty true if the segment is known to contain no aborted transactions
+ * @param customMetadata what the storage plugin has stored with the segment, in a format of its own; empty if it stored
+ *     nothing. The bytes may include encryption keys, so take care where you print them
+ * @param brokerId the broker that made the last change; negative if {@code shelfmark repair} made it
+ * @param changedAt the time of the last change, by that broker's clock
+ * @param version the partition's {@linkplain Change#version version} at the last change
+ * @param finishedVersion the partition's version when the upload finished, or 0 if the upload never finished
+ */
+public record Segment(
+        Partition partition,
+        String id,
+        long startOffset,
+        long endOffset,
+        State state,
+        long sizeInBytes,
+        Optional<Instant> maxTimestamp,
+        List<LeaderEpoch> leaderEpochs,
+        boolean txnIndexEmpty,
+        Optional<ByteBuffer> customMetadata,
+        int brokerId,
+        Instant changedAt,
+        long version,
+        long finishedVersion) {
+
+    /** Creates a segment with a copy of the list. */
+    public Segment {
+        leaderEpochs = List.copyOf(leaderEpochs);
+    }
+
+    /** Returns the storage plugin's metadata in a new read-only buffer, so that reading it does not change this segment. */
+    @Override
+    public Optional<ByteBuffer> customMetadata() {
+        return customMetadata.map(ByteBuffer::asReadOnlyBuffer);
+    }
+
+    /** The states of a segment, with Kafka's names. */
+    public enum State {
+        /** The upload has begun. Some objects may exist, but the segment cannot be read. */
+        COPY_SEGMENT_STARTED,
+        /** The upload is complete. Brokers read only segments in this state. */
+        COPY_SEGMENT_FINISHED,
+        /** The deletion has begun. The segment cannot be read, but its objects may still exist. */
+        DELETE_SEGMENT_STARTED,
+        /** The objects are deleted. The row stays for {@code deleted.segments.retention.ms}, which is 7 days by default. */
+        DELETE_SEGMENT_FINISHED
+    }
+
+    /**
+     * The offsets that a segment has of one leader epoch.
+     *
+     * @param epoch the leader epoch
+     * @param startOffset the epoch's first offset in the segment
+     * @param endOffset the epoch's last offset in the segment, which is below {@code startOffset} if the epoch is empty
+     */
+    public record LeaderEpoch(int epoch, long startOffset, long endOffset) {
+
+        /** Whether the epoch's leader wrote no records into the segment. */
+        public boolean isEmpty() {
+            return endOffset < startOffset;
+        }
+    }
+}

@@ -1,0 +1,162 @@
+package dev.shelfmark.audit.internal;
+
+import dev.shelfmark.audit.AuditException;
+import dev.shelfmark.audit.Filter;
+import dev.shelfmark.audit.UnreadableRow;
+import dev.shelfmark.catalogue.rules.DeletionMark;
+import dev.shelfmark.store.PartitionDeletion;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.Selection;
+import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.CatalogueListing.Kept;
+import dev.shelfmark.store.admin.CatalogueListing.Unreadable;
+import dev.shelfmark.store.admin.ListedPartition;
+import dev.shelfmark.store.admin.Pages;
+import dev.shelfmark.store.admin.PartitionScan;
+import dev.shelfmark.store.admin.Prefetched.Scope;
+import dev.shelfmark.store.admin.RecordedChange;
+import dev.shelfmark.store.admin.SegmentCriteria;
+import dev.shelfmark.store.admin.SegmentSum;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Reads a listing's rows as an audit must see them: with the deletion mark applied, and with every unreadable row reported.
+ *
+ * @param beforeEachRequest may show progress, or throw to stop
+ * @param unreadable is told of each row that is left out, and may throw to stop
+ */
+public record CatalogueRows(CatalogueListing listing, Runnable beforeEachRequest, Consumer<UnreadableRow> unreadable) {
+
+    /** The order of partitions in every answer. */
+    public static final Comparator<ListedPartition> ORDER = Comparator.comparing(ListedPartition::topicName)
+            .thenComparing(partition -> partition.key().clusterId())
+            .thenComparing(partition -> partition.key().topicId())
+            .thenComparingInt(partition -> partition.key().partition());
+
+    /**
+     * A partition with its segments.
+     *
+     * @param segments is read as it is consumed
+     */
+    public record PartitionRows(ListedPartition partition, Stream<SegmentRecord> segments) {}
+
+    /** Returns the selected clusters. It fails if there are none, because "nothing found" would then mislead. */
+    List<ClusterRecord> clusters(Filter filter) {
+        List<ClusterRecord> registered = listing.clusters();
+        List<ClusterRecord> selected = registered.stream()
+                .filter(cluster ->
+                        filter.cluster().map(cluster.clusterId()::equals).orElse(true))
+                .toList();
+        if (selected.isEmpty()) {
+            List<String> ids = registered.stream().map(ClusterRecord::clusterId).toList();
+            String problem = ids.isEmpty()
+                    ? "no cluster is registered in this catalogue"
+                    : "cluster " + filter.cluster().orElseThrow() + " is not registered in this catalogue, which has "
+                            + ids;
+            throw new AuditException(
+                    AuditException.Kind.UNKNOWN_CLUSTER, problem + "; do the settings name the right database?", null);
+        }
+        return selected;
+    }
+
+    /** Returns the partitions that a filter selects, in {@link #ORDER}. */
+    public List<ListedPartition> partitions(Filter filter) {
+        Conditions conditions = new Conditions(filter, Set.of());
+        List<ListedPartition> selected = new ArrayList<>();
+        for (ClusterRecord cluster : clusters(filter)) {
+            String id = cluster.clusterId();
+            Pages<ListedPartition> pages = conditions
+                    .topics()
+                    .map(topics -> listing.partitions(id, topics))
+                    .orElseGet(() -> listing.partitions(id));
+            reporting(pages, "cluster " + id).beforeEachPage(beforeEachRequest).forEach(selected::add);
+        }
+        selected.removeIf(partition -> !conditions.selectsNumber(partition.key()));
+        selected.sort(ORDER);
+        return selected;
+    }
+
+    /**
+     * Returns each partition, in the given order, with its live segments and perhaps its deleted ones. The live segments come
+     * first, so that a segment that is deleted meanwhile is not missed.
+     */
+    public Iterator<PartitionRows> segments(List<ListedPartition> partitions, boolean withDeleted) {
+        List<PartitionKey> keys = partitions.stream().map(ListedPartition::key).toList();
+        List<Kept> kinds = withDeleted ? List.of(Kept.LIVE, Kept.DELETED) : List.of(Kept.LIVE);
+        Iterator<PartitionScan.Partition> scan =
+                scan().iterate(keys, withDeleted ? Scope.ALL_SEGMENTS : Scope.LIVE_SEGMENTS);
+        return partitions.stream()
+                .map(partition -> {
+                    PartitionScan.Partition scanned = scan.next();
+                    Stream<SegmentRecord> stored = LazyStreams.flatten(
+                            kinds.iterator(),
+                            kept -> reporting(scanned.segments(kept), partition.key())
+                                    .iterator());
+                    return new PartitionRows(
+                            partition,
+                            stored.map(
+                                    row -> isMarked(partition) ? DeletionMark.covered(row, partition.version()) : row));
+                })
+                .iterator();
+    }
+
+    static boolean isMarked(ListedPartition partition) {
+        return partition.deletion() == PartitionDeletion.ALL_SEGMENTS_IN_DELETION;
+    }
+
+    /** Lets the store add up live segments. The store does not know the deletion mark, so no partition may have one. */
+    void addUp(
+            List<ListedPartition> unmarked,
+            SegmentCriteria criteria,
+            long newSinceMs,
+            BiConsumer<ListedPartition, SegmentSum> each) {
+        scan().addUp(unmarked, criteria, newSinceMs, (partition, part) -> {
+            part.unreadable().forEach(row -> report(row, partition.key()));
+            each.accept(partition, part.sum());
+        });
+    }
+
+    Pages<RecordedChange> history(PartitionKey key) {
+        return reporting(listing.history(key), key).beforeEachPage(beforeEachRequest);
+    }
+
+    /** Returns the segments that the store still has. After an unreadable row, other segments may be missing too. */
+    Map<UUID, SegmentRecord> segmentsById(PartitionKey key, Set<UUID> ids) {
+        Map<UUID, SegmentRecord> segments = new HashMap<>();
+        try {
+            PartitionSummary summary =
+                    listing.read(key, new Selection.ById(ids), segment -> segments.put(segment.segmentId(), segment));
+            segments.replaceAll((id, segment) -> DeletionMark.applyTo(segment, summary));
+            return segments;
+        } catch (StoreException.Corrupt e) {
+            unreadable.accept(new UnreadableRow("a row of " + key, String.valueOf(e.getMessage())));
+            return segments;
+        }
+    }
+
+    private PartitionScan scan() {
+        return new PartitionScan(listing, beforeEachRequest);
+    }
+
+    private <T> Pages<T> reporting(Pages<T> pages, Object place) {
+        return pages.onUnreadable(row -> report(row, place));
+    }
+
+    private void report(Unreadable<?> row, Object place) {
+        unreadable.accept(new UnreadableRow("row " + row.id() + " of " + place, row.reason()));
+    }
+}

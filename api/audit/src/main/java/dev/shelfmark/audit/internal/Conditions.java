@@ -1,0 +1,92 @@
+package dev.shelfmark.audit.internal;
+
+import dev.shelfmark.audit.Filter;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.StateChange.OfSegment;
+import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.admin.RecordedChange;
+import dev.shelfmark.store.admin.SegmentCriteria;
+import dev.shelfmark.store.admin.TopicPattern;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/** A {@link Filter} in the store's terms. */
+final class Conditions {
+
+    private final Filter filter;
+    private final Optional<TopicPattern> topics;
+    private final Optional<UUID> segmentId;
+    private final SegmentCriteria criteria;
+
+    /** Uses the default states if the filter names none. */
+    Conditions(Filter filter, Set<SegmentState> defaultStates) {
+        this.filter = filter;
+        this.topics = filter.topic().map(TopicPattern::new);
+        this.segmentId = filter.segment().map(TextualId::parse);
+        Set<SegmentState> named = filter.states().stream()
+                .map(state -> SegmentState.valueOf(state.name()))
+                .collect(Collectors.toSet());
+        this.criteria = new SegmentCriteria(
+                named.isEmpty() ? defaultStates : named,
+                filter.since().map(Conditions::millis).orElse(Long.MIN_VALUE),
+                filter.until().map(Conditions::lastMillisBefore).orElse(Long.MAX_VALUE),
+                filter.olderThan().map(Conditions::lastMillisBefore).orElse(Long.MAX_VALUE),
+                filter.fromOffset().orElse(Long.MIN_VALUE));
+    }
+
+    /** Accepts {@link Instant#MIN} and {@link Instant#MAX} too, which a {@code long} of milliseconds cannot hold. */
+    static long millis(Instant time) {
+        if (time.isAfter(Instant.ofEpochMilli(Long.MAX_VALUE))) {
+            return Long.MAX_VALUE;
+        }
+        return time.isAfter(Instant.ofEpochMilli(Long.MIN_VALUE + 1)) ? time.toEpochMilli() : Long.MIN_VALUE + 1;
+    }
+
+    private static long lastMillisBefore(Instant time) {
+        return millis(time) - 1;
+    }
+
+    Optional<TopicPattern> topics() {
+        return topics;
+    }
+
+    SegmentCriteria criteria() {
+        return criteria;
+    }
+
+    boolean includesDeleted() {
+        return criteria.states().contains(SegmentState.DELETE_SEGMENT_FINISHED);
+    }
+
+    /** Whether a store can add up the selected segments, which it does only for live ones and only by the criteria. */
+    boolean fitTotalsOfStore() {
+        return !includesDeleted() && segmentId.isEmpty();
+    }
+
+    boolean selectsNumber(PartitionKey key) {
+        return filter.partitions().isEmpty() || filter.partitions().contains(key.partition());
+    }
+
+    boolean selects(SegmentRecord segment) {
+        return criteria.selects(segment)
+                && segmentId.map(segment.segmentId()::equals).orElse(true);
+    }
+
+    /** A change of the whole partition has no segment and no segment's state, so only the times can select it. */
+    boolean selects(RecordedChange recorded) {
+        long recordedMs = recorded.recordedAt().toEpochMilli();
+        if (recordedMs < criteria.minEventTimestampMs() || recordedMs > criteria.maxEventTimestampMs()) {
+            return false;
+        }
+        if (recorded.change() instanceof OfSegment change) {
+            return criteria.states().contains(change.to())
+                    && segmentId.map(change.segmentId()::equals).orElse(true);
+        }
+        return filter.states().isEmpty() && segmentId.isEmpty();
+    }
+}

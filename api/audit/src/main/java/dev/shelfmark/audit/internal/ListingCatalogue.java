@@ -1,0 +1,196 @@
+package dev.shelfmark.audit.internal;
+
+import dev.shelfmark.audit.AuditException;
+import dev.shelfmark.audit.Catalogue;
+import dev.shelfmark.audit.Change;
+import dev.shelfmark.audit.Cluster;
+import dev.shelfmark.audit.Filter;
+import dev.shelfmark.audit.Lookup;
+import dev.shelfmark.audit.Partition;
+import dev.shelfmark.audit.Segment;
+import dev.shelfmark.audit.Topic;
+import dev.shelfmark.audit.UnreadableRow;
+import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.Retention;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.StateChange.OfSegment;
+import dev.shelfmark.store.StoreContext;
+import dev.shelfmark.store.StoreListener;
+import dev.shelfmark.store.StoreProvider;
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.ListedPartition;
+import dev.shelfmark.store.admin.PacedListing;
+import dev.shelfmark.store.admin.RecordedChange;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.EnumSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.ServiceLoader;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigException;
+
+/** The API on top of a store's listing. */
+public final class ListingCatalogue implements Catalogue {
+
+    private static final Set<SegmentState> LIVE =
+            Set.copyOf(EnumSet.complementOf(EnumSet.of(SegmentState.DELETE_SEGMENT_FINISHED)));
+
+    /** The number of changes whose segments are read in one request. */
+    private static final int CHANGES_OF_BATCH = 500;
+
+    private final CatalogueStore store;
+    private final CatalogueRows rows;
+    private final Clock clock;
+
+    /**
+     * Creates a catalogue whose segments come from the rows.
+     *
+     * @param store is only asked what the brokers say about the catalogue, and is closed with the catalogue
+     */
+    public ListingCatalogue(CatalogueStore store, CatalogueRows rows, Clock clock) {
+        this.store = store;
+        this.rows = rows;
+        this.clock = clock;
+    }
+
+    /** Opens the store that the settings name, and checks that it can be read. */
+    public static Catalogue open(SettingsFile settings) {
+        StoreProvider provider =
+                settings.provider(ServiceLoader.load(StoreProvider.class, StoreProvider.class.getClassLoader()).stream()
+                        .map(ServiceLoader.Provider::get)
+                        .toList());
+        Map<String, Object> values = settings.storeSettings(provider, Map.of());
+        CatalogueStore store;
+        try {
+            store = provider.open(new StoreContext(values, Retention.NONE, "shelfmark-audit", StoreListener.NONE));
+        } catch (ConfigException e) {
+            throw new AuditException(AuditException.Kind.SETTINGS, settings + ": " + e.getMessage(), e);
+        }
+        try {
+            return Failures.translating(() -> {
+                store.listing().verify();
+                return of(store, PacedListing.of(store.listing()), Clock.systemUTC());
+            });
+        } catch (RuntimeException e) {
+            store.close();
+            throw e;
+        }
+    }
+
+    /** Creates a catalogue that fails at an unreadable row. */
+    public static Catalogue of(CatalogueStore store, CatalogueListing listing, Clock clock) {
+        return new ListingCatalogue(store, new CatalogueRows(listing, () -> {}, ListingCatalogue::fail), clock);
+    }
+
+    private static void fail(UnreadableRow row) {
+        throw new AuditException(AuditException.Kind.UNREADABLE, row + "; run 'shelfmark check'", null);
+    }
+
+    @Override
+    public Catalogue onUnreadable(Consumer<UnreadableRow> handler) {
+        return new ListingCatalogue(store, new CatalogueRows(rows.listing(), rows.beforeEachRequest(), handler), clock);
+    }
+
+    @Override
+    public List<Cluster> clusters() {
+        return Failures.translating(
+                () -> rows.listing().clusters().stream().map(Values::cluster).toList());
+    }
+
+    @Override
+    public List<String> warnings(Filter filter) {
+        return Failures.translating(() -> rows.clusters(filter).stream()
+                .flatMap(cluster -> new Warnings(store, cluster, filter, clock.instant()).all())
+                .toList());
+    }
+
+    @Override
+    public List<Partition> partitions(Filter filter) {
+        return listed(filter).stream().map(Values::partition).toList();
+    }
+
+    private List<ListedPartition> listed(Filter filter) {
+        return Failures.translating(() -> rows.partitions(filter));
+    }
+
+    @Override
+    public List<Topic> topics(Filter filter) {
+        return Failures.translating(() -> new TopicTotals(rows, filter, clock.instant()).fromStore());
+    }
+
+    @Override
+    public List<Topic> topics(Filter filter, Consumer<Segment> counted) {
+        return Failures.translating(() -> new TopicTotals(rows, filter, clock.instant()).fromRows(counted));
+    }
+
+    @Override
+    public Stream<Segment> segments(Filter filter) {
+        Conditions conditions = new Conditions(filter, LIVE);
+        return LazyStreams.flatten(rows.segments(listed(filter), conditions.includesDeleted()), found -> {
+            Partition partition = Values.partition(found.partition());
+            return found.segments()
+                    .filter(conditions::selects)
+                    .map(record -> Values.segment(partition, record))
+                    .iterator();
+        });
+    }
+
+    @Override
+    public Lookup lookUp(Partition partition, long offset) {
+        return Failures.translating(() -> new OffsetLookup(rows.listing(), partition).ofOffset(offset, null));
+    }
+
+    @Override
+    public Lookup lookUp(Partition partition, long offset, int leaderEpoch) {
+        return Failures.translating(() -> new OffsetLookup(rows.listing(), partition).ofOffset(offset, leaderEpoch));
+    }
+
+    @Override
+    public Lookup lookUpTime(Partition partition, Instant time, long fromOffset) {
+        return Failures.translating(() -> new OffsetLookup(rows.listing(), partition).ofTimestamp(time, fromOffset));
+    }
+
+    @Override
+    public Stream<Change> history(Filter filter) {
+        if (filter.olderThan().isPresent() || filter.fromOffset().isPresent()) {
+            throw new IllegalArgumentException("olderThan and fromOffset select segments, but not changes: " + filter);
+        }
+        Conditions conditions = new Conditions(filter, EnumSet.allOf(SegmentState.class));
+        return LazyStreams.flatten(listed(filter).iterator(), partition -> {
+            Iterator<RecordedChange> changes = LazyStreams.of(rows.history(partition.key()))
+                    .filter(conditions::selects)
+                    .iterator();
+            return LazyStreams.flatten(
+                            LazyStreams.batches(changes, CHANGES_OF_BATCH), batch -> withSegments(partition, batch))
+                    .iterator();
+        });
+    }
+
+    private Iterator<Change> withSegments(ListedPartition listed, List<RecordedChange> changes) {
+        Set<UUID> ids =
+                changes.stream().flatMap(change -> segmentId(change).stream()).collect(Collectors.toSet());
+        Map<UUID, SegmentRecord> segments = rows.segmentsById(listed.key(), ids);
+        Partition partition = Values.partition(listed);
+        return changes.stream()
+                .map(change ->
+                        Values.change(partition, change, segmentId(change).map(segments::get)))
+                .iterator();
+    }
+
+    private static Optional<UUID> segmentId(RecordedChange recorded) {
+        return recorded.change() instanceof OfSegment change ? Optional.of(change.segmentId()) : Optional.empty();
+    }
+
+    @Override
+    public void close() {
+        store.close();
+    }
+}

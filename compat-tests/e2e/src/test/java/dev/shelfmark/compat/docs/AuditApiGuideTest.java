@@ -1,0 +1,189 @@
+package dev.shelfmark.compat.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.compat.broker.Checkout;
+import dev.shelfmark.compat.dynamodb.DynamoDbServer;
+import dev.shelfmark.compat.harness.SkippedBackEnds;
+import dev.shelfmark.compat.postgres.PostgresDatabase;
+import dev.shelfmark.compat.store.Segments;
+import dev.shelfmark.compat.store.TestPartition;
+import dev.shelfmark.servers.ChildProcess;
+import dev.shelfmark.servers.PostgresServer;
+import dev.shelfmark.servers.StoreProviders;
+import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.LeaderEpochs;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.Retention;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.StoreContext;
+import dev.shelfmark.store.StoreListener;
+import dev.shelfmark.store.StoreProvider;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Follows docs/guides/audit-api.md as its reader would: builds the page's project with Maven, from nothing but the published
+ * poms and jars, and runs the program against both stores.
+ */
+@Tag("long")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class AuditApiGuideTest {
+
+    private static final Map<String, String> ARTIFACTS = Map.of(
+            "api/spi", "shelfmark-spi",
+            "api/catalogue", "shelfmark-catalogue",
+            "api/audit", "shelfmark-audit",
+            "api/plugin", "shelfmark-plugin",
+            "jdbc-store", "shelfmark-jdbc-store",
+            "dynamodb-store", "shelfmark-dynamodb-store");
+
+    private final String page = Pages.read(Pages.ROOT.resolve("docs/guides/audit-api.md"));
+    private final List<String> commands = block("sh").lines().toList();
+    private Path project = Path.of("");
+
+    @BeforeAll
+    void build(@TempDir Path directory) throws IOException {
+        String version = first(Pages.read(Checkout.root().resolve("pom.xml")), "<version>(.*?)</version>");
+        project = directory.resolve("project");
+        Files.createDirectories(project.resolve("src/main/java"));
+        Files.writeString(project.resolve("pom.xml"), block("xml").replace("VERSION", version));
+        Files.writeString(project.resolve("src/main/java/OldData.java"), block("java"));
+        Path repository = repositoryWithThisBuild(directory.resolve("repository"), version);
+        run(commands.get(0) + " -B -Dmaven.repo.local='" + repository + "'");
+    }
+
+    /** Installs this build into a new repository, which shares all other artifacts with the user's. */
+    private static Path repositoryWithThisBuild(Path repository, String version) throws IOException {
+        Path ofUser =
+                Path.of(System.getProperty("localRepository", System.getProperty("user.home") + "/.m2/repository"));
+        linkAllBut(ofUser, repository, "dev");
+        linkAllBut(Files.createDirectories(ofUser.resolve("dev")), repository.resolve("dev"), "shelfmark");
+        Path group = repository.resolve("dev/shelfmark");
+        install(Checkout.root().resolve("pom.xml"), group, "shelfmark", version, ".pom");
+        for (Map.Entry<String, String> artifact : ARTIFACTS.entrySet()) {
+            Path module = Checkout.root().resolve(artifact.getKey());
+            String name = artifact.getValue();
+            install(module.resolve("pom.xml"), group, name, version, ".pom");
+            install(module.resolve("target/" + name + "-" + version + ".jar"), group, name, version, ".jar");
+        }
+        return repository;
+    }
+
+    private static void linkAllBut(Path from, Path to, String except) throws IOException {
+        Files.createDirectories(to);
+        try (Stream<Path> entries = Files.list(from)) {
+            for (Path entry : entries.filter(each -> !each.endsWith(except)).toList()) {
+                Files.createSymbolicLink(to.resolve(entry.getFileName()), entry);
+            }
+        }
+    }
+
+    private static void install(Path file, Path group, String name, String version, String ending) throws IOException {
+        Files.copy(
+                file,
+                Files.createDirectories(group.resolve(name).resolve(version)).resolve(name + "-" + version + ending));
+    }
+
+    @Test
+    void onPostgres() throws IOException {
+        SkippedBackEnds.abortIfNamed("postgres");
+        try (PostgresServer server = PostgresServer.find();
+                PostgresDatabase database = new PostgresDatabase(server)) {
+            fill("jdbc", database.ownerSettings());
+
+            assertThat(runProgram("jdbc", database.settings(PostgresDatabase.AUDITOR)))
+                    .isEqualTo(block("text"));
+        }
+    }
+
+    @Test
+    void onDynamoDb() throws IOException {
+        SkippedBackEnds.abortIfNamed("dynamodb");
+        try (DynamoDbServer server = DynamoDbServer.start()) {
+            Map<String, String> settings = server.settings("shelfmark-" + UUID.randomUUID());
+            fill("dynamodb", settings);
+
+            assertThat(runProgram("dynamodb", settings)).isEqualTo(block("text"));
+        }
+    }
+
+    private static void fill(String store, Map<String, String> ownerSettings) {
+        StoreProvider provider = StoreProviders.named(store);
+        StoreContext context = new StoreContext(
+                provider.configDef().parse(ownerSettings),
+                new Retention(Duration.ofDays(1), Duration.ZERO),
+                "test",
+                StoreListener.NONE);
+        try (CatalogueStore owner = provider.open(context)) {
+            owner.administration().migrate();
+            owner.administration().putCluster(new ClusterRecord("c", ClusterState.READY, 1, Instant.now(), "test", ""));
+            UUID topicId = UUID.randomUUID();
+            new TestPartition(owner, new PartitionKey("c", topicId, 0))
+                    .put(
+                            segment(0, 0, SegmentState.DELETE_SEGMENT_STARTED, "2025-11-01T00:00:00Z"),
+                            segment(0, 1, SegmentState.COPY_SEGMENT_FINISHED, "2025-12-31T23:59:59Z"),
+                            segment(0, 2, SegmentState.COPY_SEGMENT_FINISHED, "2026-01-01T00:00:00Z"));
+            new TestPartition(owner, new PartitionKey("c", topicId, 1))
+                    .put(segment(1, 0, SegmentState.COPY_SEGMENT_FINISHED, "2025-12-01T00:00:00Z"));
+        }
+    }
+
+    private static SegmentRecord segment(int partition, int index, SegmentState state, String newest) {
+        long start = 1000L * index;
+        return Segments.started(new UUID(partition + 1L, index), start, start + 999, LeaderEpochs.of(0, start))
+                .toBuilder()
+                .state(state)
+                .maxTimestampMs(Instant.parse(newest).toEpochMilli())
+                .build();
+    }
+
+    /** The tests may run at the same time, and the page's command names one file. */
+    private synchronized String runProgram(String store, Map<String, String> settings) throws IOException {
+        Properties file = new Properties();
+        file.putAll(settings);
+        file.setProperty("store", store);
+        try (Writer writer = Files.newBufferedWriter(project.resolve("auditor.properties"))) {
+            file.store(writer, null);
+        }
+        return run(commands.get(1));
+    }
+
+    private String run(String command) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder("sh", "-c", "exec " + command).directory(project.toFile());
+        builder.environment()
+                .merge("PATH", System.getProperty("java.home") + "/bin", (path, java) -> java + ":" + path);
+        ChildProcess child = new ChildProcess(command, builder, Files.createTempFile(project, "output", ".log"));
+        assertThat(child.awaitExit(Duration.ofMinutes(5))).as(child::output).isZero();
+        return child.output();
+    }
+
+    private String block(String language) {
+        return first(page, "(?ms)^```" + language + "\\R(.*?)^```");
+    }
+
+    private static String first(String text, String regex) {
+        Matcher found = Pattern.compile(regex).matcher(text);
+        assertThat(found.find()).as(regex).isTrue();
+        return found.group(1);
+    }
+}
