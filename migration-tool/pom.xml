@@ -12,6 +12,11 @@
   <name>Shelfmark: the shelfmark command</name>
   <description>The shelfmark command: prepares stores, moves catalogues, audits them.</description>
 
+  <properties>
+    <!-- junit-platform.properties runs classes at the same time. -->
+    <tests.forks>1</tests.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

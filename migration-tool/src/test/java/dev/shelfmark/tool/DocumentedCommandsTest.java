@@ -36,6 +36,9 @@ class DocumentedCommandsTest {
     private static final Pattern ARGUMENT = Pattern.compile("\"([^\"]*)\"|'([^']*)'|(\\S+)");
     private static final Pattern REST_OF_SHELL = Pattern.compile("\\s(?:#|[|&;<>]|2>).*$");
 
+    /** Shared by all lines, because building the command takes far longer than parsing one. */
+    private final CommandLine parser = command();
+
     @Test
     void everyCommandLineIsUnderstood() throws IOException {
         List<String> wrong = new ArrayList<>();
@@ -96,7 +99,7 @@ class DocumentedCommandsTest {
      *
      * @param part whether it may lack what is required, as in the middle of a sentence
      */
-    private static Optional<String> wrong(String line, boolean part) {
+    private Optional<String> wrong(String line, boolean part) {
         List<String> arguments = new ArrayList<>();
         Matcher argument = ARGUMENT.matcher(
                 REST_OF_SHELL.matcher(line).replaceAll("").replace("\u2026", "").replaceAll("\\$[A-Z]+", ""));
@@ -108,7 +111,7 @@ class DocumentedCommandsTest {
         }
         try {
             StringWriter warnings = new StringWriter();
-            command().setErr(new PrintWriter(warnings)).parseArgs(arguments.toArray(String[]::new));
+            parser.setErr(new PrintWriter(warnings)).parseArgs(arguments.toArray(String[]::new));
             return Optional.of(warnings.toString()).filter(warning -> !warning.isEmpty());
         } catch (MissingParameterException e) {
             return part ? Optional.empty() : Optional.of(String.valueOf(e.getMessage()));

@@ -71,6 +71,8 @@ final class RecoveryTest extends TieredCluster {
         for (String command : commands) {
             shell.run(
                             command.substring("shelfmark ".length())
+                                    // No broker runs here that could acknowledge the pause.
+                                    .replaceFirst("^repair ", "repair --wait 1s ")
                                     .replace("CLUSTER", Shell.CLUSTER)
                                     .replace(
                                             "plan.jsonl",

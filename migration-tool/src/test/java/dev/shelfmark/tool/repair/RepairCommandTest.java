@@ -433,7 +433,7 @@ final class RepairCommandTest extends TieredCluster {
     private PartitionRows readWhileSummariesFail(StoreException failure) {
         CatalogueListing listing = (CatalogueListing) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {CatalogueListing.class}, (proxy, method, arguments) -> {
-                    if (method.getName().equals("head")) {
+                    if (method.getName().equals("summary")) {
                         throw failure;
                     }
                     return method.invoke(shell.store().listing(), arguments);

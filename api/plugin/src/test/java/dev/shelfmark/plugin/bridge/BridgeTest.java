@@ -3,6 +3,7 @@ package dev.shelfmark.plugin.bridge;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import dev.shelfmark.CatalogueRemoteLogMetadataManager;
 import dev.shelfmark.Plugins;
@@ -66,6 +67,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -452,6 +454,7 @@ final class BridgeTest {
 
     /** Replication waits for these reads: a fetcher asks for one partition after the other. */
     @Test
+    @Execution(CONCURRENT)
     void aSilentStoreIsWaitedForOnceAndNotForEachRead() {
         start(ClusterState.IMPORTING);
         CountDownLatch silence = new CountDownLatch(1);
@@ -472,6 +475,7 @@ final class BridgeTest {
     }
 
     @Test
+    @Execution(CONCURRENT)
     void aTopicsDeletionFailsSoonOnTheMetadataThreadUntilTheStoreIsBack() throws Exception {
         start(ClusterState.IMPORTING);
         RemoteLogSegmentMetadata segment = started(0);
@@ -768,6 +772,7 @@ final class BridgeTest {
     }
 
     @Test
+    @Execution(CONCURRENT)
     void afterTheCutoverAWriteCostsNoPollAndAnOutageOutlastsTheShortLease() throws Exception {
         start(ClusterState.IMPORTING, "cluster.state.poll.ms", "60000", "cache.leader.max.staleness.ms", "0");
         assertThat(beat().orElseThrow())
@@ -890,6 +895,7 @@ final class BridgeTest {
     }
 
     @Test
+    @Execution(CONCURRENT)
     void aManagerThatWouldStopTheBrokerIsReportedAndNotStarted() {
         start(ClusterState.READY);
         prepareRollback();
@@ -1122,6 +1128,7 @@ final class BridgeTest {
 
     /** A manager that is ending the process waits for the broker's shutdown, which closes this plugin. */
     @Test
+    @Execution(CONCURRENT)
     void aManagerThatNeverClosesDoesNotKeepTheBrokerFromStopping() {
         start(ClusterState.IMPORTING);
         soon(() -> assertThat(broker.isReady(partition)).isTrue());

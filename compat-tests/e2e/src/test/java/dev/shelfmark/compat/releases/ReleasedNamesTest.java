@@ -32,6 +32,9 @@ import picocli.CommandLine;
 /** The names that people have put into their settings, scripts and alerts stay. Other tests keep the pages true. */
 class ReleasedNamesTest {
 
+    /** Shared by all lines, because building the command takes far longer than parsing one. */
+    private static final CommandLine PARSER = collectingErrors(command(Writer.nullWriter()));
+
     @BeforeAll
     static void recordIfAsked() throws IOException {
         Optional<Path> release = Releases.toRecord();
@@ -119,9 +122,7 @@ class ReleasedNamesTest {
 
     /** Parses a command with at most one option. Values and required options may be missing. */
     private static boolean isAccepted(String line) {
-        CommandLine root = command(Writer.nullWriter());
-        collectErrors(root);
-        return root.parseArgs(line.split(" ")).asCommandLineList().stream()
+        return PARSER.parseArgs(line.split(" ")).asCommandLineList().stream()
                 .allMatch(command -> command.getUnmatchedArguments().isEmpty() && !hasInvalidValue(command));
     }
 
@@ -144,9 +145,10 @@ class ReleasedNamesTest {
                 .anyMatch(error -> String.valueOf(error.getMessage()).startsWith("Invalid value"));
     }
 
-    private static void collectErrors(CommandLine command) {
+    private static CommandLine collectingErrors(CommandLine command) {
         command.getCommandSpec().parser().collectErrors(true);
-        command.getSubcommands().values().forEach(ReleasedNamesTest::collectErrors);
+        command.getSubcommands().values().forEach(ReleasedNamesTest::collectingErrors);
+        return command;
     }
 
     /** Configures the plugin with the key. Its value may be refused, but only after the key was found. */

@@ -29,11 +29,14 @@ import java.util.zip.GZIPOutputStream;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Resources;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Buckets that others wrote, as a directory and through S3's API. */
+@ResourceLock(Resources.SYSTEM_PROPERTIES)
 final class BucketTest {
 
     // Ids and a name with the characters that separate the parts of a key.

@@ -26,8 +26,12 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Resources;
 
 /** Runs the contract on every storage. */
+@Tag("integration")
+@ResourceLock(Resources.SYSTEM_PROPERTIES)
 final class ObjectStoragesTest {
 
     @TempDir

@@ -18,8 +18,11 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Resources;
 
 /** The plan of {@code restore topic}, as far as it needs no real brokers. */
+@ResourceLock(Resources.SYSTEM_PROPERTIES)
 final class RestoreTopicPlanTest {
 
     private final TieredPartition orders;
