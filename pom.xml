@@ -44,12 +44,10 @@
     <module>dynamodb-store</module>
     <module>migration-tool</module>
     <module>compat-tests/kafka-broker</module>
-    <module>compat-tests/neighbours</module>
     <module>compat-tests/fixtures</module>
     <module>compat-tests/benchmarks</module>
     <module>compat-tests/quickstart</module>
     <module>compat-tests/e2e</module>
-    <module>compat-tests/kafka-unit-suite</module>
     <module>compat-tests/simulation</module>
   </modules>
 
@@ -61,15 +59,17 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <compiler.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -Xep:DefaultLocale:ERROR -XepOpt:NullAway:OnlyNullMarked=true</compiler.checks>
-    <!-- When archives and single jars are made, and when jars are fetched that only tests need. -->
-    <downloads.phase>package</downloads.phase>
-    <tests.jars.phase>generate-test-resources</tests.jars.phase>
+    <!-- Steps that the short tests do without: making archives and single jars, fetching jars for tests, and running npm. -->
+    <downloads.phase>none</downloads.phase>
+    <tests.jars.phase>none</tests.jars.phase>
+    <tests.npm.phase>none</tests.npm.phase>
     <!-- CONTRIBUTING.md explains these; they are named here so that the build can pass them on. -->
     <compat.skip></compat.skip>
     <compat.dynamodb.docker></compat.dynamodb.docker>
     <compat.dynamodb.endpoint></compat.dynamodb.endpoint>
-    <!-- Tests that take minutes; the profile "full" runs them too. -->
-    <tests.excluded>long</tests.excluded>
+    <!-- The JUnit tags to run and to leave out. Profiles choose the other tests, as CONTRIBUTING.md explains. -->
+    <tests.included></tests.included>
+    <tests.excluded>integration,dynamodb,long</tests.excluded>
     <!-- JVMs with tests at a time, because tests wait more than they compute. -->
     <tests.forks>2</tests.forks>
     <!-- How often a failed test is repeated. Those that then pass are listed as "Flakes" at the end. -->
@@ -789,7 +789,11 @@
             <!-- Tests end before the second compiler pays. -->
             <argLine>-Duser.timezone=Pacific/Chatham ${tests.language} -Xmx1g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=200m -XX:+UseSerialGC</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <groups>${tests.included}</groups>
             <excludedGroups>${tests.excluded}</excludedGroups>
+            <systemPropertyVariables>
+              <compat.excluded.tags>${tests.excluded}</compat.excluded.tags>
+            </systemPropertyVariables>
             <forkCount>${tests.forks}</forkCount>
             <redirectTestOutputToFile>${tests.logs.to.files}</redirectTestOutputToFile>
             <rerunFailingTestsCount>${tests.reruns}</rerunFailingTestsCount>
@@ -913,7 +917,7 @@
             <goals>
               <goal>exec</goal>
             </goals>
-            <phase>${tests.jars.phase}</phase>
+            <phase>${tests.npm.phase}</phase>
             <inherited>false</inherited>
             <configuration>
               <skip>${skipTests}</skip>
@@ -938,20 +942,47 @@
       <properties>
         <checkstyle.skip>true</checkstyle.skip>
         <compiler.checks>-proc:none</compiler.checks>
-        <downloads.phase>none</downloads.phase>
         <enforcer.skip>true</enforcer.skip>
         <maven.test.skip>true</maven.test.skip>
         <spotless.check.skip>true</spotless.check.skip>
-        <tests.jars.phase>none</tests.jars.phase>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The tests that start servers of their own, need other programs, or take several seconds each. -->
+      <id>integration-tests</id>
+      <properties>
+        <tests.included>integration</tests.included>
+        <tests.excluded>dynamodb,long</tests.excluded>
+        <downloads.phase>package</downloads.phase>
+        <tests.jars.phase>generate-test-resources</tests.jars.phase>
+      </properties>
+      <modules>
+        <module>compat-tests/kafka-unit-suite</module>
+      </modules>
+    </profile>
+    <profile>
+      <!-- The tests that need an emulator of DynamoDB. -->
+      <id>dynamodb-tests</id>
+      <properties>
+        <tests.included>dynamodb</tests.included>
+        <tests.excluded>long</tests.excluded>
+        <downloads.phase>package</downloads.phase>
+        <tests.npm.phase>generate-test-resources</tests.npm.phase>
       </properties>
     </profile>
     <profile>
       <!-- Every test, also those that take minutes. -->
       <id>full</id>
       <properties>
+        <tests.included></tests.included>
         <tests.excluded></tests.excluded>
+        <downloads.phase>package</downloads.phase>
+        <tests.jars.phase>generate-test-resources</tests.jars.phase>
+        <tests.npm.phase>generate-test-resources</tests.npm.phase>
       </properties>
       <modules>
+        <module>compat-tests/neighbours</module>
+        <module>compat-tests/kafka-unit-suite</module>
         <module>compat-tests/kafka-integration-suite</module>
       </modules>
     </profile>
@@ -1009,6 +1040,9 @@
     <profile>
       <!-- What bin/release adds to a build: for each download the list of what is in it, and of its licences. -->
       <id>release</id>
+      <properties>
+        <downloads.phase>package</downloads.phase>
+      </properties>
       <modules>
         <module>distribution/dynamodb</module>
         <module>distribution/jdbc</module>

@@ -202,8 +202,7 @@
             <phase>integration-test</phase>
             <configuration>
               <includes>
-                <include>**/*DirectoryIT.java</include>
-                <include>**/SingleJarIT.java</include>
+                <include>**/*IT.java</include>
               </includes>
               <systemPropertyVariables>
                 <shelfmark.version>${project.version}</shelfmark.version>

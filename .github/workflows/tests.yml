@@ -11,7 +11,7 @@ permissions:
   contents: read
 
 jobs:
-  short:
+  parts:
     if: github.event_name == 'push' || github.event_name == 'pull_request'
     runs-on: ubuntu-24.04
     timeout-minutes: 45
@@ -19,6 +19,7 @@ jobs:
       fail-fast: false
       matrix:
         java: [17, 21]
+        part: [short-tests, integration-tests, dynamodb-tests, pages, release]
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5
@@ -29,11 +30,11 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.part }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: test-logs-${{ matrix.java }}
+          name: test-logs-${{ matrix.part }}-${{ matrix.java }}
           path: '**/target/surefire-reports/'
 
   # What a developer with Docker gets without a setting: Testcontainers starts PostgreSQL.
@@ -49,7 +50,7 @@ jobs:
           java-version: 17
           cache: maven
       - run: >-
-          mvn -B -ntp verify -pl jdbc-store -am -Dcompat.skip=dynamodb
+          mvn -B -ntp verify -pl jdbc-store -am -Dtests.excluded=long
           -Dtest='PostgresStoreTest,PostgresPluginTest,MigrationTest' -Dsurefire.failIfNoSpecifiedTests=false
       # The tests would also pass on the runner's own PostgreSQL. Only Testcontainers pulls the image.
       - run: test -n "$(docker image ls --quiet postgres)"

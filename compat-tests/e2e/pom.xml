@@ -41,20 +41,6 @@
       <artifactId>shelfmark-benchmarks</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Orders the build only: its jars are for the processes of GuestTest. -->
-    <dependency>
-      <groupId>dev.shelfmark</groupId>
-      <artifactId>shelfmark-neighbours</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
     <dependency>
       <groupId>dev.shelfmark</groupId>
       <artifactId>shelfmark-test-fixtures</artifactId>
@@ -201,6 +187,22 @@
     <profile>
       <!-- The long tests run after the others. Only they are repeated: whole clusters can time out on a busy machine. -->
       <id>full</id>
+      <dependencies>
+        <!-- Orders the build only: its jars are for the processes of GuestTest. -->
+        <dependency>
+          <groupId>dev.shelfmark</groupId>
+          <artifactId>shelfmark-neighbours</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
       <build>
         <plugins>
           <plugin>

@@ -13,6 +13,8 @@
   <name>Shelfmark: Kafka's unit tests of metadata managers, run against the plugin</name>
 
   <properties>
+    <!-- Kafka's classes cannot have our tags, so the root's profiles choose this module as a whole. -->
+    <tests.included></tests.included>
     <!-- Kafka's harness cannot find its own directories in a locale with non-ASCII digits. -->
     <tests.language>-Duser.language=en</tests.language>
     <!-- Tests only: there is nothing to install. -->

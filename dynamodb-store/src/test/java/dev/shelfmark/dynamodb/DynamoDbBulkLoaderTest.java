@@ -36,6 +36,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -46,6 +47,7 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 /** Bulk loads have one fenced holder, apply atomically, and keep their progress after a kill. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(240)
+@Tag("dynamodb")
 final class DynamoDbBulkLoaderTest {
 
     private static final Duration TERM = Duration.ofMinutes(5);

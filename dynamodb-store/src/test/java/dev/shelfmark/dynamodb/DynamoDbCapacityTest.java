@@ -31,6 +31,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The capacity units of each operation. docs/guides/dynamodb.md computes the monthly bill from them. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("dynamodb")
 final class DynamoDbCapacityTest {
 
     @AutoClose

@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -55,6 +56,7 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 /** How the store reports DynamoDB's errors and lost responses. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(240)
+@Tag("dynamodb")
 final class DynamoDbFailuresTest {
 
     private static final CommitResult COMMITTED = new CommitResult.Committed();

@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,7 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /** A listing reads partitions in parallel, and reports unreadable items and continues. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("dynamodb")
 final class DynamoDbListingTest {
 
     @AutoClose

@@ -39,6 +39,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import software.amazon.awssdk.core.SdkRequest;
@@ -55,6 +56,7 @@ import software.amazon.awssdk.services.dynamodb.model.TransactWriteItemsRequest;
 
 /** Compares the IAM policies with the calls that the store makes. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("dynamodb")
 final class DynamoDbPermissionsTest {
 
     @AutoClose

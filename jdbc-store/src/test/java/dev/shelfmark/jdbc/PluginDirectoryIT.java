@@ -11,9 +11,11 @@ import java.util.Objects;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.internals.ChildFirstClassLoader;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The directory that goes onto a broker holds what is needed, and nothing that the broker has. */
+@Tag("integration")
 final class PluginDirectoryIT {
 
     private static final Path DIRECTORY =

@@ -21,11 +21,13 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.internals.ChildFirstClassLoader;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The single jar works in Kafka's plugin class loader and on the broker's class path, and shares only Kafka and SLF4J with the broker. */
 @Timeout(120)
+@Tag("integration")
 final class SingleJarIT {
 
     private static final Path JAR = Path.of(property("shelfmark.single.jar"));

@@ -14,11 +14,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code bin/shelfmark} of a checkout, with something else in Maven's place that only leaves behind what a build does. */
 @DisplayName("bin/shelfmark builds what is missing or old, and says so when it cannot")
+@Tag("integration")
 final class CheckoutCommandTest {
 
     private static final String BUILDS = """

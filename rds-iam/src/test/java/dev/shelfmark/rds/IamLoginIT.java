@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.config.ConfigDef;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
@@ -33,6 +34,7 @@ import org.slf4j.Logger;
  * The released jar beside the released plugin, in a process with the environment of a pod on EKS. Small servers stand in
  * for STS, and for RDS up to the password.
  */
+@Tag("integration")
 final class IamLoginIT {
 
     private static final String STS_ANSWER = """

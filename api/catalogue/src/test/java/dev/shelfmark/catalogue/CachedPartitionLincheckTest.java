@@ -17,11 +17,13 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jetbrains.lincheck.datastructures.Operation;
 import org.jetbrains.lincheck.datastructures.StressOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A cached partition with concurrent readers, local writes and another broker's writes. A read that allows no staleness gets a version that the store had during the call. A stress test, because model checking cannot control the clock.
  */
+@Tag("integration")
 public class CachedPartitionLincheckTest {
 
     private static final long LONG = TimeUnit.SECONDS.toNanos(20);

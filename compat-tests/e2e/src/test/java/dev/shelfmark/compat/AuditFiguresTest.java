@@ -47,6 +47,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
  * finished segment of 400 bytes; around them lie failed uploads, an unfinished deletion and a deleted topic.
  */
 @Timeout(180)
+@Tag("integration")
 final class AuditFiguresTest {
 
     private static final int BROKER = 3902;

@@ -4,6 +4,7 @@ import dev.shelfmark.compat.dynamodb.DynamoDbBackEnd;
 import dev.shelfmark.compat.memory.InMemoryBackEnd;
 import dev.shelfmark.compat.postgres.PostgresBackEnd;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The audit on every store. */
@@ -19,5 +20,6 @@ final class AuditTest {
 
     @Nested
     @ExtendWith(DynamoDbBackEnd.class)
+    @Tag("dynamodb")
     final class DynamoDb extends AuditContract {}
 }

@@ -41,11 +41,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** {@code shelfmark check} and the view {@code shelfmark_audit.anomalies} agree on randomly damaged catalogues, but for gaps. */
 @Timeout(300)
+@Tag("integration")
 final class AuditViewsAgreeTest {
 
     private static final String CLUSTER = "agreeing";

@@ -18,6 +18,7 @@ final class RepairTest {
 
     @Nested
     @ExtendWith(PostgresBackEnd.class)
+    @Tag("integration")
     final class Postgres extends RepairContract {
 
         @Test
@@ -38,6 +39,7 @@ final class RepairTest {
 
     @Nested
     @ExtendWith(DynamoDbBackEnd.class)
+    @Tag("dynamodb")
     final class DynamoDb extends RepairContract {
 
         @Test

@@ -20,13 +20,21 @@ class SimulationTest {
     }
 
     @Test
-    void aThousandHistories() {
+    void aHundredHistories() {
         if (REPLAYED_SEED != null) {
             run(REPLAYED_SEED);
             return;
         }
+        for (long seed = 0; seed < 100; seed++) {
+            run(seed);
+        }
+    }
+
+    @Test
+    @Tag("integration")
+    void nineHundredMoreHistories() {
         int repairs = 0;
-        for (long seed = 0; seed < 1_000; seed++) {
+        for (long seed = 100; seed < 1_000; seed++) {
             repairs += run(seed).neededRepair() ? 1 : 0;
         }
         assertThat(repairs).as("histories that end in a repair").isBetween(3, 50);
@@ -41,6 +49,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("integration")
     void aSeedGivesTheSameHistory() {
         for (long seed = 0; seed < 20; seed++) {
             assertThat(run(seed).notes()).isEqualTo(run(seed).notes());

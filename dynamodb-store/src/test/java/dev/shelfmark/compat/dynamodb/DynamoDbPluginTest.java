@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The plugin on DynamoDB. */
 @ExtendWith(DynamoDbBackEnd.class)
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("dynamodb")
 final class DynamoDbPluginTest extends PluginSuite {
 
     @Nested

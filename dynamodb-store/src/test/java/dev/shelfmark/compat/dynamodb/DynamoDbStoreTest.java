@@ -16,6 +16,7 @@ import dev.shelfmark.compat.store.ReadingContract;
 import dev.shelfmark.compat.store.RefusalsContract;
 import dev.shelfmark.compat.store.RemovalContract;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** The store contract on DynamoDB. */
 @ExtendWith(DynamoDbBackEnd.class)
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("dynamodb")
 final class DynamoDbStoreTest extends StoreSuite {
 
     @Nested

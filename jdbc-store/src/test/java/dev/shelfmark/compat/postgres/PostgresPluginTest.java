@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The plugin on PostgreSQL. */
 @ExtendWith(PostgresBackEnd.class)
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("integration")
 final class PostgresPluginTest extends PluginSuite {
 
     @Nested

@@ -14,10 +14,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker's messages about a wrong password or role. */
+@Tag("integration")
 final class BrokerLoginTest {
 
     private final TestDatabase database = TestServer.shared().database();

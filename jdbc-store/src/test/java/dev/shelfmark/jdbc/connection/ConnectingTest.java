@@ -31,11 +31,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Opening and closing connections, and the errors when connecting fails. */
 @Timeout(180)
+@Tag("integration")
 final class ConnectingTest {
 
     /** The lowest code with which a client asks for encryption instead of a session. */

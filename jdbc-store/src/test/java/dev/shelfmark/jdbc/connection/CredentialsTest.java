@@ -17,12 +17,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Where passwords come from, and that they are asked for with each connection. */
 @Timeout(60)
+@Tag("integration")
 final class CredentialsTest {
 
     private static final String SECRET = "hunter2-secret";

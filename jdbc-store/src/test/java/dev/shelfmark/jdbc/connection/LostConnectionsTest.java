@@ -17,11 +17,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** When the server terminates a busy pool's sessions, Shelfmark logs one line and HikariCP logs nothing. */
 @Timeout(60)
+@Tag("integration")
 final class LostConnectionsTest {
 
     private static final int THREADS = 6;

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A broker may name a file of HikariCP's settings for another plugin. The store ignores the file. */
 @Isolated("sets a system property")
+@Tag("integration")
 final class OtherPluginsPoolTest {
 
     private static final String PROPERTY = "hikaricp.configurationFile";

@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.postgresql.util.PSQLException;
@@ -34,6 +35,7 @@ import org.postgresql.util.PSQLState;
 
 /** The store reports each failed request correctly: as not applied, or with an unknown outcome. */
 @Timeout(60)
+@Tag("integration")
 final class OutcomeTest {
 
     private final TestDatabase database = TestServer.shared().database();

@@ -44,6 +44,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The store behind a real PgBouncer with its default settings, with the roles of roles.sql. */
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("integration")
 final class PoolerTest {
 
     private static final String OWNER = "shelfmark_owner";

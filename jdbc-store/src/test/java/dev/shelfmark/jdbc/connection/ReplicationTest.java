@@ -27,11 +27,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A commit must be on the synchronous standby before it counts, or a failover loses it. */
 @Timeout(120)
+@Tag("integration")
 final class ReplicationTest {
 
     private final PartitionKey key = Fixtures.partition();

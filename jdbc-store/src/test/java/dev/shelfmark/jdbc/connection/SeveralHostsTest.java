@@ -9,11 +9,13 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A URL whose first host is down, as after a failover. */
 @Timeout(120)
+@Tag("integration")
 final class SeveralHostsTest {
 
     @Test

@@ -12,11 +12,13 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The driver sends the JVM's time zone, and a server that does not know it refuses the connection. */
 @Timeout(60)
+@Tag("integration")
 final class TimeZoneTest {
 
     private final TestDatabase database = TestServer.shared().database();

@@ -22,12 +22,14 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A failed TLS connection names its cause. */
 @Timeout(120)
+@Tag("integration")
 final class TlsTest {
 
     private static final Path PAGE = Path.of("..", "docs", "guides", "troubleshooting.md");

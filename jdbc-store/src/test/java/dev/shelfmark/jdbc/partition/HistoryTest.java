@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The history on PostgreSQL: privileges, rows with several changes, and locked rows. */
@@ -184,6 +185,7 @@ final class HistoryTest {
 
     /** As brokers write it, partition after partition, a row at a time; docs/guides/postgresql.md has the number. */
     @Test
+    @Tag("integration")
     void aChangeTakesAbout160BytesWithItsIndexes() {
         database.execute("""
                 insert into shelfmark.state_change
@@ -200,6 +202,7 @@ final class HistoryTest {
 
     /** The same measurement for the largest commits. */
     @Test
+    @Tag("integration")
     void aGroupedChangeTakesAbout50Bytes() {
         try (CatalogueStore store = database.store()) {
             for (long i = 0; i < 200; i++) {

@@ -8,9 +8,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Database administrators read the schema in {@code docs/reference/schema.sql}, so that file must say what the migrations create. */
+@Tag("integration")
 final class DocumentedSchemaTest {
 
     /** A line for each table, column, constraint and index in the current schema. */

@@ -39,11 +39,13 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.flywaydb.core.Flyway;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Creating and upgrading the schema, and refusing a schema that is not Shelfmark's. */
+@Tag("integration")
 final class MigrationTest {
 
     private static final List<String> STEPS = List.of(

@@ -11,9 +11,11 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.StoreAdministration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The catalogue belongs to the owner, whichever of its members creates it. */
+@Tag("integration")
 final class OwnershipTest {
 
     private final TestDatabase database = TestServer.shared().emptyDatabase();

@@ -39,11 +39,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The privileges of each role. */
+@Tag("integration")
 final class PrivilegesTest {
 
     private final TestDatabase database = TestServer.shared().database();

@@ -15,9 +15,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each test has a server of its own, because roles belong to the server. The administrator is no superuser. */
+@Tag("integration")
 final class RolesTest {
 
     private static final String USUAL_ROLES = "select rolname from pg_roles where rolname like 'shelfmark%'";

@@ -6,10 +6,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Without Zstandard's native library, compressed segments are not called healthy, but their rows are still restored. */
+@Tag("integration")
 final class WithoutZstandardTest {
 
     /** A JVM loads the library once, so the scenario needs one of its own. */

@@ -21,10 +21,12 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Brokers can find their controllers. A restore survives a read that times out, and ends if the storage never answers. */
+@Tag("integration")
 class NodeWriterTest {
     private static final byte[] SNAPSHOT = {1, 2, 3};
 

@@ -34,12 +34,14 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What {@code restore cluster} refuses. Each refusal leaves the catalogue and the directory as they were. */
+@Tag("integration")
 class RestoreClusterCommandTest {
     private static final String NODE = """
             node.id=1

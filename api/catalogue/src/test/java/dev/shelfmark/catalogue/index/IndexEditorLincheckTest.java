@@ -10,10 +10,12 @@ import org.jetbrains.lincheck.datastructures.IntGen;
 import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
 import org.jetbrains.lincheck.datastructures.Operation;
 import org.jetbrains.lincheck.datastructures.Param;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A published index never changes while its editor continues. A reader without a lock sees one state or the next, never a mix. */
 @Param(name = "segment", gen = IntGen.class, conf = "1:4")
+@Tag("integration")
 public class IndexEditorLincheckTest {
 
     private final IndexEditor editor = new IndexEditor();

@@ -9,12 +9,14 @@ import java.util.Deque;
 import java.util.Optional;
 import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
 import org.jetbrains.lincheck.datastructures.Operation;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Every interleaving of writes that begin and end with what is seen and acknowledged: none may differ from doing one after the other, so that nothing is under
  * way that an acknowledged revision forbids.
  */
+@Tag("integration")
 public class InFlightWritesLincheckTest {
 
     private final InFlightWrites writes = new InFlightWrites(Ticker.SYSTEM);

@@ -6,9 +6,11 @@ import org.jetbrains.lincheck.datastructures.BooleanGen;
 import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
 import org.jetbrains.lincheck.datastructures.Operation;
 import org.jetbrains.lincheck.datastructures.Param;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A caller that races with a poll or with the gate's close sees the state before or after it. A closed gate stays closed. */
+@Tag("integration")
 public class ClusterGateLincheckTest {
 
     private final ClusterGate gate = new ClusterGate("a", () -> {});

@@ -25,11 +25,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jetbrains.lincheck.datastructures.Operation;
 import org.jetbrains.lincheck.datastructures.StressOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Group commit is linearizable: a read after an acknowledged report sees that report. A stress test, because model checking cannot control the writer threads.
  */
+@Tag("integration")
 public class WriteQueuesLincheckTest {
 
     private static final String CLUSTER = "lkc-1";

@@ -8,6 +8,7 @@ import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The smoke test for each store: a broker tiers, is killed, and serves every record again. */
@@ -20,6 +21,7 @@ class KilledBrokerTest {
     }
 
     @Test
+    @Tag("dynamodb")
     void tieredDataSurvivesAKillOnDynamoDb() {
         SkippedBackEnds.abortIfNamed("dynamodb");
         tiersIsKilledAndServesAgain(DynamoDbCatalogue::start);

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The installation and the SQL of docs/guides/postgresql.md need no superuser, on the oldest and the newest PostgreSQL. */
+@Tag("integration")
 final class InstallationTest {
 
     /** How the command, psql and the loggers label a warning, in upper or lower case. */

@@ -41,6 +41,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata.Custo
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -49,6 +50,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * This build continues where each release stopped: on the catalogue and the checkpoint files that the release wrote. So
  * it fails if a released migration, a stored code, a key or an attribute changes.
  */
+@Tag("dynamodb")
 class UpgradeTest {
 
     private static final List<String> STORES = List.of("jdbc", "dynamodb");

@@ -16,11 +16,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the same build of the plugin with the API classes of each supported Kafka version. */
+@Tag("integration")
 class SupportedVersionsTest {
 
     private static final Path APIS = Path.of("target", "kafka-apis");

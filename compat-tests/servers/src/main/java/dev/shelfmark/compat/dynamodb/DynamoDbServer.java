@@ -83,6 +83,9 @@ public record DynamoDbServer(URI endpoint, String description, Runnable stop) im
     }
 
     private static DynamoDbServer dynoxide(@Nullable Path directory) {
+        if (System.getProperty("compat.excluded.tags", "").contains("dynamodb")) {
+            throw new IllegalStateException("this part of the tests must run without npm, so add @Tag(\"dynamodb\")");
+        }
         int port = Ports.free();
         String binary = installDynoxide().toString();
         List<String> command =

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
@@ -98,6 +99,7 @@ public abstract class FaultsContract extends StoreContract {
 
     @TestFactory
     @DisplayName("Every read under every fault gives the right answer or Unavailable, in bounded time")
+    @Tag("integration")
     Stream<DynamicTest> readsUnderFaults() {
         partition.put(Segments.started(10, 19), Segments.finished(20, 29));
         return DynamicTest.stream(everyFault(), fault -> {

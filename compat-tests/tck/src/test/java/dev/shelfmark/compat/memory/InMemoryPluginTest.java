@@ -9,6 +9,7 @@ import dev.shelfmark.compat.plugin.ModelContract;
 import dev.shelfmark.compat.plugin.OutageContract;
 import dev.shelfmark.compat.plugin.ReportsContract;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -31,13 +32,18 @@ final class InMemoryPluginTest extends PluginSuite {
     final class Failovers extends FailoverContract {}
 
     @Nested
+    @Tag("integration")
     final class UnderOutages extends OutageContract {}
 
     @Nested
     final class Freshness extends FreshnessContract {}
 
     @Nested
-    final class Model extends ModelContract {
+    final class Model extends ModelContract {}
+
+    @Nested
+    @Tag("integration")
+    final class ModelWithMoreSequences extends ModelContract {
         @Override
         protected int sequences() {
             return 40;

@@ -9,6 +9,7 @@ import java.util.function.IntFunction;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the model check itself: our rules agree with Kafka's cache, and a planted bug is found. */
@@ -20,6 +21,7 @@ final class ModelCheckTest {
     }
 
     @Test
+    @Tag("integration")
     void theRulesDifferFromKafkaInExactlyTheKnownWays() {
         ModelCheck check = new ModelCheck(alone(new NaiveCatalogue()), true, false);
         for (long seed = 0; seed < 400; seed++) {

@@ -97,6 +97,7 @@ final class ReportCommandTest {
     }
 
     @Test
+    @Tag("integration")
     void reportIsOneSelfContainedFile() throws IOException {
         fill();
         assertThat(write().exits(0).err()).contains("1,001 partitions, 2 findings");
@@ -170,6 +171,7 @@ final class ReportCommandTest {
 
     @Test
     @EnabledIf("chromiumIsThere")
+    @Tag("integration")
     void reportRendersInABrowser() throws Exception {
         fill();
         write();
