@@ -131,7 +131,8 @@ final class JdbcCatalogueStore implements CatalogueStore, BatchVersionReader {
 
     @Override
     public void initCatalogueId(String clusterId, String catalogueId) {
-        coordination.putId(Request.change("progress.begin", clusterId), clusterId, null, catalogueId, Set.of());
+        coordination.putId(
+                Request.change("progress.begin", clusterId).ofPoll(), clusterId, null, catalogueId, Set.of());
     }
 
     @Override
@@ -141,7 +142,8 @@ final class JdbcCatalogueStore implements CatalogueStore, BatchVersionReader {
 
     @Override
     public void putRegistration(String clusterId, int brokerId, BrokerRegistration registration) {
-        Request request = Request.change("progress.presence", "broker " + brokerId + " of cluster " + clusterId);
+        Request request = Request.change("progress.presence", "broker " + brokerId + " of cluster " + clusterId)
+                .ofPoll();
         coordination.put(request, clusterId, brokerId, registration);
     }
 

@@ -131,7 +131,7 @@ public final class ClusterDao {
     /** Reads a cluster's record; empty if the cluster is not registered. */
     public Optional<ClusterRecord> find(String clusterId) {
         return database.run(
-                Request.read("cluster", clusterId),
+                Request.read("cluster", clusterId).ofPoll(),
                 session -> session.query(FIND)
                         .bind("clusterId", clusterId)
                         .map(session.counting(this::cluster))
@@ -168,7 +168,8 @@ public final class ClusterDao {
     /** Replaces the broker's previous heartbeat. */
     public void put(BrokerHeartbeat beat) {
         database.update(
-                Request.change("heartbeat", "broker " + beat.brokerId() + " of cluster " + beat.clusterId()),
+                Request.change("heartbeat", "broker " + beat.brokerId() + " of cluster " + beat.clusterId())
+                        .ofPoll(),
                 session -> bind(session.update(PUT_HEARTBEAT), beat));
     }
 
@@ -203,7 +204,7 @@ public final class ClusterDao {
     /** Reads the last heartbeat of each broker of a cluster. */
     public List<BrokerHeartbeat> heartbeats(String clusterId) {
         return database.run(
-                Request.read("heartbeats", clusterId),
+                Request.read("heartbeats", clusterId).ofPoll(),
                 session -> session.query(HEARTBEATS)
                         .bind("clusterId", clusterId)
                         .map(session.counting(ClusterDao::heartbeat))

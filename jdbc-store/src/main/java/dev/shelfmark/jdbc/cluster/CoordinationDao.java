@@ -117,7 +117,8 @@ public final class CoordinationDao {
     /** Returns a cluster's coordination state, or empty if its catalogue has no id. */
     public Optional<CoordinationState> find(String clusterId) {
         long serverChanges = database.servers().changes();
-        return database.run(Request.read("progress", clusterId), session -> find(session, clusterId, serverChanges));
+        return database.run(
+                Request.read("progress", clusterId).ofPoll(), session -> find(session, clusterId, serverChanges));
     }
 
     private Optional<CoordinationState> find(Session session, String clusterId, long serverChanges) {
@@ -181,7 +182,7 @@ public final class CoordinationDao {
     /** Resets any status, registration or repair lock that cannot be read. The brokers' counters are kept. */
     public void discardUnreadable(String clusterId) {
         List<List<Runnable>> resets = database.run(
-                Request.read("progress", clusterId),
+                Request.read("progress", clusterId).ofPoll(),
                 session -> session.query(FIND_WITHOUT_SERVER)
                         .bind("clusterId", clusterId)
                         .map(session.counting(row -> resetsOf(clusterId, row)))
@@ -249,7 +250,8 @@ public final class CoordinationDao {
     /** Replaces a broker's record, unless the stored record has a higher counter. */
     public void put(String clusterId, BrokerRecord brokerRecord) {
         write(
-                Request.change("progress.put", "broker " + brokerRecord.brokerId() + " of cluster " + clusterId),
+                Request.change("progress.put", "broker " + brokerRecord.brokerId() + " of cluster " + clusterId)
+                        .ofPoll(),
                 session -> bind(session.update(PUT_STATUS), CoordinationColumns.of(brokerRecord.status()))
                         .bind("clusterId", clusterId)
                         .bind("brokerId", brokerRecord.brokerId())

@@ -13,7 +13,9 @@ import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.ds.PGSimpleDataSource;
@@ -42,12 +44,20 @@ final class ConnectionPool implements AutoCloseable {
     private final LogThrottle losses = new LogThrottle(Duration.ofMinutes(10));
     private final ServerWatch servers;
     private final HikariDataSource pool;
+
+    /** How many connections the requests other than a poll may hold. See {@link #takeTurn}. */
+    private final int sharedConnections;
+
+    private final Semaphore turns;
     private volatile @Nullable ConnectionFailedException lastFailure;
 
     ConnectionPool(PostgresDataSource source, JdbcStoreConfig config, StoreContext context) {
         this.source = source;
         wait = waitLimit(config, context.role());
         this.config = config;
+        int reserved = context.role() == StoreContext.Role.BROKER && config.poolMaxSize() > 1 ? 1 : 0;
+        sharedConnections = config.poolMaxSize() - reserved;
+        turns = new Semaphore(sharedConnections, true);
         servers = new ServerWatch(config.schema(), this::evictAll);
         pool = PoolWithoutDefaults.create(hikari -> configure(hikari, context.applicationName()));
     }
@@ -147,6 +157,25 @@ final class ConnectionPool implements AutoCloseable {
         }
     }
 
+    /**
+     * Waits until a request that is not a poll may borrow a connection. The caller must {@link #endTurn} afterwards. A broker
+     * keeps one connection for its polls, because it would otherwise take a locked table for an unreachable database.
+     */
+    void takeTurn() throws ConnectionFailedException {
+        try {
+            if (!turns.tryAcquire(wait.toNanos(), TimeUnit.NANOSECONDS)) {
+                throw Objects.requireNonNullElse(lastFailure, timedOut(new SQLTransientConnectionException()));
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ConnectionFailedException(new SQLException("interrupted while waiting for a connection", e));
+        }
+    }
+
+    void endTurn() {
+        turns.release();
+    }
+
     ServerWatch servers() {
         return servers;
     }
@@ -164,10 +193,10 @@ final class ConnectionPool implements AutoCloseable {
     }
 
     private ConnectionFailedException timedOut(SQLTransientConnectionException timeout) {
-        boolean busy = pool.getHikariPoolMXBean().getActiveConnections() >= pool.getMaximumPoolSize();
+        boolean busy = pool.getHikariPoolMXBean().getActiveConnections() >= sharedConnections;
         return source.failure(
                 busy
-                        ? "all " + pool.getMaximumPoolSize() + " connections were in use for " + wait.toMillis()
+                        ? "all " + sharedConnections + " available connections were in use for " + wait.toMillis()
                                 + " ms; raise " + JdbcStoreConfig.POOL_MAX_SIZE
                                 + " if the server allows it, or find out which statements are slow"
                         : "no answer within " + wait.toMillis() + " ms (" + JdbcStoreConfig.POOL_WAIT

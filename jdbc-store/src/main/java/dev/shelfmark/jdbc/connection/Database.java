@@ -116,7 +116,9 @@ public final class Database implements AutoCloseable {
                 if (replicated.get() < uncertain.get()) {
                     awaitStandby();
                 }
-                return attempt(request, serverChanges, work);
+                return request.isOfPoll()
+                        ? attempt(request, serverChanges, work)
+                        : attemptInTurn(request, serverChanges, work);
             } catch (SQLException e) {
                 if (SqlErrors.READ_ONLY.equals(e.getSQLState())) {
                     // The server has been demoted. New connections will look for the current primary.
@@ -201,6 +203,15 @@ public final class Database implements AutoCloseable {
         if (reported && !ServerStatus.of(session.handle().getConnection()).isPrimaryFor(context.role())) {
             throw new SQLException(
                     "the server has become read-only, so its answer may be out of date", SqlErrors.READ_ONLY);
+        }
+    }
+
+    private <T> T attemptInTurn(Request request, long serverChanges, Session.Work<T> work) throws SQLException {
+        pool.takeTurn();
+        try {
+            return attempt(request, serverChanges, work);
+        } finally {
+            pool.endTurn();
         }
     }
 

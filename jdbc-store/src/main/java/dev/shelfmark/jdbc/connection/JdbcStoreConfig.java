@@ -89,10 +89,10 @@ public record JdbcStoreConfig(Map<String, Object> values, String statementTimeou
                         The schema that holds the catalogue. Several Kafka clusters may share one.""")
                 .define(POOL_MAX_SIZE, ConfigDef.Type.INT, 10, Range.between(1, 1000), Importance.MEDIUM, """
                         The maximum number of connections that a broker opens. The server's max_connections must be high enough for all \
-                        brokers together.""")
+                        brokers together. One of two or more connections is kept for the broker's polls.""")
                 .define(POOL_WAIT, ConfigDef.Type.LONG, 5_000L, millis(250), Importance.MEDIUM, """
                         How long a request waits for a connection, including the time to open a new one. After that, the request fails \
-                        with a retriable error.""")
+                        with a retriable error. If all connections are in use, it may first wait just as long for its turn.""")
                 .define(POOL_MAX_LIFETIME, ConfigDef.Type.LONG, 1_800_000L, millis(30_000), Importance.LOW, """
                         The age at which a connection is replaced, so that brokers notice when the database's address changes.""")
                 .define(CONNECT_TIMEOUT, ConfigDef.Type.LONG, 5_000L, millis(1), Importance.MEDIUM, """

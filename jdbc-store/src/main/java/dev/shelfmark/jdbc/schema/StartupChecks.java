@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class StartupChecks {
 
     private static final Logger LOG = LoggerFactory.getLogger(StartupChecks.class);
-    private static final Request VERIFY = Request.read("verify", "");
+    private static final Request VERIFY = Request.read("verify", "").ofPoll();
 
     private static final String VERSION = """
             select coalesce(max(version::int), 0)

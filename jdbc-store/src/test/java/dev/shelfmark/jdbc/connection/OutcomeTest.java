@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import dev.shelfmark.compat.harness.FaultProxy;
+import dev.shelfmark.jdbc.JdbcStoreProvider;
 import dev.shelfmark.jdbc.fixture.Fixtures;
 import dev.shelfmark.jdbc.fixture.RecordingListener;
 import dev.shelfmark.jdbc.fixture.TestDatabase;
@@ -13,16 +14,20 @@ import dev.shelfmark.jdbc.fixture.TestServer;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
+import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.CatalogueListing;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -207,6 +212,32 @@ final class OutcomeTest {
             assertThat(commit.join()).isEqualTo(new CommitResult.Committed());
             assertThat(listener.retries).containsExactly("commit 40P01");
             assertThat(version()).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void aPollGetsAConnectionWhileOtherRequestsWaitForALock() throws Throwable {
+        Map<String, String> settings =
+                database.settings("broker", JdbcStoreConfig.POOL_MAX_SIZE, "2", JdbcStoreConfig.POOL_WAIT, "2000");
+        JdbcStoreProvider provider = new JdbcStoreProvider();
+        try (CatalogueStore store = provider.open(new StoreContext(
+                provider.configDef().parse(settings),
+                Retention.NONE,
+                StoreContext.Role.BROKER,
+                "shelfmark-test",
+                StoreListener.NONE))) {
+            whileLocked(() -> {
+                CompletableFuture<CommitResult> first =
+                        CompletableFuture.supplyAsync(() -> Fixtures.commit(store, key, 1));
+                awaitBlocked();
+                assertThatThrownBy(() -> Fixtures.commit(store, Fixtures.partition(), 0))
+                        .isInstanceOf(StoreException.Unavailable.class)
+                        .hasMessageContaining("jdbc.pool.max.size");
+
+                assertThat(store.cluster("unknown")).isEmpty();
+                assertThat(store.coordination("unknown")).isEmpty();
+                assertThat(first).isNotDone();
+            });
         }
     }
 
