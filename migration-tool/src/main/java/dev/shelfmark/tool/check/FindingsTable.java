@@ -68,6 +68,7 @@ public final class FindingsTable implements AutoCloseable {
     private final Set<FindingCause> withCommand = EnumSet.noneOf(FindingCause.class);
     private final Set<String> warnings = new TreeSet<>();
     private final List<String> resets = new ArrayList<>();
+    private final List<String> deletions = new ArrayList<>();
 
     FindingsTable(SessionOptions options, Advice advice, PrintWriter out, ProgressDisplay messages) {
         this.rows = options.output
@@ -90,6 +91,7 @@ public final class FindingsTable implements AutoCloseable {
             causes.computeIfAbsent(cause, unused -> new ArrayList<>()).add(finding);
             if (movesConsumers(finding) && resets.size() < MAX_RESETS) {
                 resets.add(command(finding));
+                deletions.add(deleteRecordsCommand(finding));
             }
         }
         causes.values().forEach(same -> print(same, result.apply(same.get(0))));
@@ -119,10 +121,19 @@ public final class FindingsTable implements AutoCloseable {
         return finding.action() instanceof Finding.MoveConsumers;
     }
 
+    /** People paste commands into a shell, and a name from the catalogue can be anything. */
+    private static String safeTopic(Finding finding) {
+        return finding.place().topic().matches("[\\w.-]+") ? finding.place().topic() : "TOPIC";
+    }
+
+    private static String deleteRecordsCommand(Finding gap) {
+        return "kafka-delete-records.sh --bootstrap-server BROKER --offset-json-file <(echo '{\"version\":1,"
+                + "\"partitions\":[{\"topic\":\"" + safeTopic(gap) + "\",\"partition\":"
+                + gap.place().partition() + ",\"offset\":" + (Objects.requireNonNull(gap.endOffset()) + 1) + "}]}')";
+    }
+
     private String command(Finding finding) {
-        // People paste this command into a shell, and a name from the catalogue could contain anything.
-        String topic =
-                finding.place().topic().matches("[\\w.-]+") ? finding.place().topic() : "TOPIC";
+        String topic = safeTopic(finding);
         if (movesConsumers(finding)) {
             return "kafka-consumer-groups.sh --bootstrap-server BROKER --group GROUP --topic " + topic + ":"
                     + finding.place().partition() + " --reset-offsets --to-offset "
@@ -158,6 +169,10 @@ public final class FindingsTable implements AutoCloseable {
             messages.line("If a gap cannot be filled, stop each consumer group that has reached it and move the"
                     + " group past it (--wide shows all commands):");
             resets.forEach(command -> messages.line("    " + command));
+            messages.line(
+                    "To free all consumers at once, including new ones, you can instead give up the records before"
+                            + " the gap. That cannot be undone:");
+            deletions.forEach(command -> messages.line("    " + command));
         }
         warnings.forEach(warning -> messages.line("warning: " + warning));
     }

@@ -13,6 +13,7 @@ import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
+import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
@@ -22,9 +23,11 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.tool.check.Finding;
+import dev.shelfmark.tool.check.FindingCause;
 import dev.shelfmark.tool.support.cluster.Actor;
 import dev.shelfmark.tool.support.cluster.DeletionMarks;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -203,7 +206,22 @@ final class RepairExecutor {
                 failed.add(finding);
             }
         }
+        withdrawOffsetsIfTieringEnded(update, batch.get(0));
         update.commit().ifPresent(commit -> commit(place.key(), replacingRetiredRows(rows.keySet(), commit)));
+    }
+
+    /**
+     * Ends a deletion as the broker would have, in the commit that retires the last row. Otherwise, a leader would take the
+     * deleted offsets for tiered when tiering is turned on again, and never upload the records that it still has on disk.
+     */
+    private static void withdrawOffsetsIfTieringEnded(PartitionUpdate update, Finding finding) {
+        PartitionSummary summary = update.summary();
+        if (finding.cause() == FindingCause.TIERING_OFF
+                && summary.liveSegments() == 0
+                && !summary.highestOffsets().isEmpty()) {
+            Instant checkedAt = Instant.ofEpochMilli(put(finding).after().eventTimestampMs());
+            update.withdrawOffsets(Generations.begin(summary.version(), checkedAt));
+        }
     }
 
     private static Finding.PutRow put(Finding finding) {

@@ -74,7 +74,8 @@ final class RepairCommandTest extends TieredCluster {
 
         assertThat(repair(" --yes --retire others").exits(1).err())
                 .contains("1 x MISSING_OBJECT", "--retire orders")
-                .contains("kafka-consumer-groups.sh", "--topic orders:7 --reset-offsets --to-offset 200");
+                .contains("kafka-consumer-groups.sh", "--topic orders:7 --reset-offsets --to-offset 200")
+                .contains("kafka-delete-records.sh", "{\"topic\":\"orders\",\"partition\":7,\"offset\":200}");
         repair(" --retire orders").exits(1);
         repair(" --retire orders --dry-run").exits(1);
         assertThat(repair(" --retire orders --dry-run --yes").exits(2).err()).contains("either --yes or --dry-run");
@@ -265,6 +266,9 @@ final class RepairCommandTest extends TieredCluster {
                         .exits(0)
                         .err())
                 .contains("repaired 3");
+        assertThat(orders.summary().highestOffsets())
+                .as("what a leader would not upload again")
+                .isEmpty();
         clean("").exits(0);
         assertThat(clean(" --yes").exits(0).err()).contains("deleted 9 objects");
 
