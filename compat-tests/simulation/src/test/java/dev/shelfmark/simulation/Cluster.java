@@ -100,8 +100,8 @@ final class Cluster {
         }
 
         @Override
-        public long logStartOffset(String topic, PartitionKey key) throws IOException {
-            return replica(key).epochFileStart();
+        public LogStart logStart(String topic, PartitionKey key) throws IOException {
+            return new LogStart(replica(key).logStart, true);
         }
 
         private Replica replica(PartitionKey key) throws IOException {

@@ -56,11 +56,6 @@ final class Replica {
         }
     }
 
-    /** Kafka also cuts the file when it loads the log. */
-    long epochFileStart() {
-        return Math.max(epochFileStart, logStart);
-    }
-
     /** Returns what the plugin reads from this log's folder. */
     EpochOffset lastRemoteOffset() {
         long offset = localStart() - 1;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.plugin.broker.EpochOffset;
+import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
@@ -16,6 +17,7 @@ import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.store.cluster.Refusal;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -507,6 +509,23 @@ class ScenariosTest {
         assertTiering(partition);
         database.restore(before);
         assertTiering(partition);
+    }
+
+    @Test
+    @DisplayName("A deleted partition is read again only after a failover")
+    void aDeletedPartitionCostsNothing() {
+        Partition deleted = ledBy(1);
+        List<PartitionKey> reads = cluster.process(1).store.reads;
+        cluster.deleteTopic(deleted);
+        run(70);
+        reads.clear();
+        run(180);
+        assertThat(Collections.frequency(reads, deleted.key())).isZero();
+
+        failOverLosing(Duration.ofMinutes(5));
+        assertThat(operator.rows(deleted)).isNotEmpty();
+        run(20);
+        assertThat(operator.rows(deleted)).isEmpty();
     }
 
     @Test

@@ -15,6 +15,8 @@ import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.CoordinationState;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -38,6 +40,9 @@ final class SimulatedStore implements CatalogueStore {
     Server detour;
 
     boolean isCutOff;
+
+    /** The partition of each read so far. */
+    final List<PartitionKey> reads = new ArrayList<>();
 
     SimulatedStore(Database database, EventLoop loop, SimulatedEnvironment process) {
         this.database = database;
@@ -99,6 +104,7 @@ final class SimulatedStore implements CatalogueStore {
 
     @Override
     public PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
+        reads.add(key);
         return connect().store.read(key, selection, segments);
     }
 

@@ -15,10 +15,17 @@ public interface LocalLogs {
     EpochOffset lastRemoteOffset(String topic, PartitionKey key) throws IOException;
 
     /**
-     * Returns the offset at which the leader epochs of a partition's log begin, or 0 if it has none. That is the log start offset,
-     * except that it lags by a moment when that offset moves, and that a kill can set the real offset back.
+     * Returns where a partition's log starts.
      *
      * @throws IOException if the log cannot be found or read; the message says which
      */
-    long logStartOffset(String topic, PartitionKey key) throws IOException;
+    LogStart logStart(String topic, PartitionKey key) throws IOException;
+
+    /**
+     * A log start offset.
+     *
+     * @param isExact false if the offset comes from the file of leader epochs. That file is too high after a kill has set the log
+     *     start offset back, and too low in a replica that was built from the remote tier, until the offset moves again
+     */
+    record LogStart(long offset, boolean isExact) {}
 }

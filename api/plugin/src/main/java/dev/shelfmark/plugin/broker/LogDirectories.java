@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.management.JMException;
 import javax.management.MalformedObjectNameException;
 import javax.management.ObjectName;
 
@@ -22,6 +23,8 @@ import javax.management.ObjectName;
  * others are taken from the names of its MBeans. Thread-safe.
  */
 public final class LogDirectories implements LocalLogs {
+
+    static final String LOG_START_MBEAN = "kafka.log:type=Log,name=LogStartOffset";
 
     private static final String MBEANS = "kafka.log:type=LogManager,name=LogDirectoryOffline";
     private static final String META_PROPERTIES = "meta.properties";
@@ -95,12 +98,31 @@ public final class LogDirectories implements LocalLogs {
         }
     }
 
+    /**
+     * {@inheritDoc}
+     *
+     * <p>Kafka's metric has the exact offset. If a JMX filter hides the metric, the start of the first leader epoch stands in.
+     */
     @Override
-    public long logStartOffset(String topic, PartitionKey key) throws IOException {
+    public LogStart logStart(String topic, PartitionKey key) throws IOException {
+        try {
+            ObjectName metric = new ObjectName(LOG_START_MBEAN + ",topic=" + topic + ",partition=" + key.partition());
+            return ManagementFactory.getPlatformMBeanServer().getAttribute(metric, "Value") instanceof Long offset
+                    ? new LogStart(offset, true)
+                    : startOfFirstEpoch(topic, key);
+        } catch (JMException hidden) {
+            return startOfFirstEpoch(topic, key);
+        }
+    }
+
+    private LogStart startOfFirstEpoch(String topic, PartitionKey key) throws IOException {
         try {
             Optional<Path> log = find(topic, key);
-            List<EpochOffset> epochs = log.isEmpty() ? List.of() : epochStarts(log.get());
-            return epochs.isEmpty() ? 0 : epochs.get(0).offset();
+            if (log.isEmpty()) {
+                return new LogStart(0, true);
+            }
+            List<EpochOffset> epochs = epochStarts(log.get());
+            return new LogStart(epochs.isEmpty() ? 0 : epochs.get(0).offset(), false);
         } catch (IllegalArgumentException e) {
             throw unknownFormat(e);
         }

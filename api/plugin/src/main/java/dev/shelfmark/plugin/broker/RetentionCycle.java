@@ -49,18 +49,19 @@ final class RetentionCycle {
     private final long knownOffset;
 
     /**
-     * The leftovers that the previous cycle did not try to delete. They must not stop retention for good. For example, after a
-     * kill the log start offset can be lower than Kafka's file says, and Kafka never deletes some segments of a lost lineage.
+     * The leftovers that the previous cycle did not try to delete. They must not stop retention for good. For example, Kafka
+     * keeps a segment of a lost lineage as long as its leader epoch is above the log's first.
      */
     private final Set<RemoteLogSegmentId> ignored;
+
+    /** Whether an earlier cycle has added up sizes. Newer versions show that only once in a leadership. */
+    private final boolean hasAddedUpSizesBefore;
 
     private final int earlierWaits;
     private final Set<RemoteLogSegmentId> leftovers = new HashSet<>();
     private final Set<Integer> listedEpochs = new HashSet<>();
 
-    /** Inherited from the previous cycle, because newer versions of Kafka reveal this only once per leadership. */
     private boolean addsUpSizes;
-
     private long highestEndOffset = -1;
     private boolean hasFoundLeftovers;
     private boolean hasTriedToDelete;
@@ -79,6 +80,7 @@ final class RetentionCycle {
         this.knownOffset = -1;
         this.ignored = Set.of();
         this.earlierWaits = 0;
+        this.hasAddedUpSizesBefore = false;
     }
 
     /**
@@ -91,17 +93,22 @@ final class RetentionCycle {
         this.logStartOffset = logStartOffset;
         this.toldOffset = toldOffset;
         this.knownOffset = previous.toldOffset;
-        this.ignored = previous.hasIgnoredItsLeftovers() ? previous.leftovers : Set.of();
+        this.ignored = previous.hasEndedWithoutDeleting() ? previous.leftovers : Set.of();
         this.earlierWaits = previous.waitsForHighestOffset() ? previous.earlierWaits + 1 : 0;
+        this.hasAddedUpSizesBefore = previous.addsUpSizes;
         this.addsUpSizes = previous.addsUpSizes;
     }
 
-    private boolean hasIgnoredItsLeftovers() {
+    private boolean hasEndedWithoutDeleting() {
         return !listedEpochs.isEmpty() && !hasTriedToDelete && !hasFailed;
     }
 
     private boolean waitsForHighestOffset() {
         return addsUpSizes && knownOffset < highestEndOffset;
+    }
+
+    long logStartOffset() {
+        return logStartOffset;
     }
 
     /** Returns how many cycles in a row, just before this one, have expired nothing for want of the highest tiered offset. */
@@ -123,9 +130,12 @@ final class RetentionCycle {
 
     /** Records that Kafka asks for the list of an epoch, whether or not that list can be read. */
     void onListing(int epoch) {
-        // Kafka lists every epoch to add up sizes, and then again to select. It also repeats those that have just
-        // expired.
-        addsUpSizes |= !listedEpochs.add(epoch) && !hasTriedToDelete;
+        // Kafka lists every epoch to add up sizes, and then again to select. A repetition after a deletion
+        // means nothing, because Kafka then lists the epochs that the log start offset has passed.
+        boolean isRepeated = !listedEpochs.add(epoch);
+        if (isRepeated && !hasTriedToDelete) {
+            addsUpSizes = true;
+        }
     }
 
     /**
@@ -147,8 +157,15 @@ final class RetentionCycle {
         if (isLeftover(segment)) {
             return true;
         }
-        // Kafka 3.9 would count a segment in deletion beside the copy that has replaced it.
-        return segment.state() != DELETE_SEGMENT_STARTED && !hasFoundLeftovers && !waitsForHighestOffset();
+        if (hasFoundLeftovers || waitsForHighestOffset()) {
+            return false;
+        }
+        if (expiresSegmentsInDeletion && addsUpSizes) {
+            // Kafka 3.9 would count a segment in deletion beside the copy that has replaced it. Such segments can be
+            // hidden only once we know that Kafka adds up sizes, so the first sum may include them.
+            return hasAddedUpSizesBefore && segment.state() != DELETE_SEGMENT_STARTED;
+        }
+        return true;
     }
 
     private boolean isLeftover(RemoteLogSegmentMetadata segment) {

@@ -1,7 +1,9 @@
 package dev.shelfmark.plugin.broker;
 
 import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.retry.LogThrottle;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -33,6 +35,9 @@ public final class RetentionCycles {
     /** After so many cycles without the highest tiered offset, the copy task is probably not just late. */
     private static final int WAITS_UNTIL_WARNING = 10;
 
+    /** What a leader knows once it has asked, because all later uploads are its own. */
+    private static final long EVERY_OFFSET = Long.MAX_VALUE;
+
     private final String clusterId;
     private final LocalLogs logs;
     private final boolean expiresSegmentsInDeletion;
@@ -46,6 +51,7 @@ public final class RetentionCycles {
     @SuppressWarnings("ThreadLocalUsage") // Not static, because a JVM may run several brokers.
     private final ThreadLocal<@Nullable Task> currentTask = new ThreadLocal<>();
 
+    private final LogThrottle warnings = new LogThrottle(Duration.ofHours(1));
     private final AtomicReference<@Nullable String> firstUnknownThread = new AtomicReference<>();
 
     /** What a thread is working on. The cycle is null if the thread has an unknown name. */
@@ -136,36 +142,50 @@ public final class RetentionCycles {
         // Kafka cancels the task only after it has announced the end of a leadership.
         Leadership leadership = Objects.requireNonNullElseGet(led.get(partition), Leadership::new);
         String problem = null;
-        long logStartOffset = 0;
+        long logStartOffset = leadership.lastCycle.logStartOffset();
         try {
-            logStartOffset = logs.logStartOffset(partition.topic(), KafkaMapping.key(clusterId, partition));
+            LocalLogs.LogStart start = logs.logStart(partition.topic(), KafkaMapping.key(clusterId, partition));
+            logStartOffset = start.offset();
+            if (!start.isExact()) {
+                problem = warnOfUnknownLogStart(
+                        partition,
+                        "JMX does not show " + LogDirectories.LOG_START_MBEAN
+                                + "; check metrics.jmx.include and metrics.jmx.exclude");
+            }
         } catch (IOException e) {
-            problem = "the log start offset of " + partition.topicPartition() + " cannot be read from Kafka's files ("
-                    + e + "). If deletions fail, retention by size may delete more than retention.bytes requires";
+            problem = warnOfUnknownLogStart(partition, e.toString());
         }
-        long toldOffset = leadership.hasAsked ? Long.MAX_VALUE : lastAnswers.getOrDefault(partition, -1L);
+        long toldOffset = leadership.hasAsked ? EVERY_OFFSET : lastAnswers.getOrDefault(partition, -1L);
         RetentionCycle cycle = new RetentionCycle(leadership.lastCycle, logStartOffset, toldOffset);
         if (cycle.earlierWaits() >= WAITS_UNTIL_WARNING) {
             problem = "no tiered segment of " + partition.topicPartition() + " expires until this broker begins to copy"
                     + " the partition, because Kafka would count some segments twice towards retention.bytes."
                     + " If the topic has remote.log.copy.disable=true, set it to false for a few minutes";
-        }
-        if (problem != null && leadership.problem == null) {
-            LOG.warn("Cluster {}: {}", clusterId, problem);
+            if (cycle.earlierWaits() == WAITS_UNTIL_WARNING) {
+                LOG.warn("Cluster {}: {}", clusterId, problem);
+            }
         }
         leadership.problem = problem;
         leadership.lastCycle = cycle;
         return cycle;
     }
 
-    /**
-     * Records that the calling thread is about to list an epoch.
-     *
-     * @return whether the thread has listed the whole partition first. It is then not the copy task, whatever its name
-     */
-    public boolean onListing(TopicIdPartition partition, int epoch) {
-        cycleOver(partition).ifPresent(cycle -> cycle.onListing(epoch));
+    /** Returns the warning. It is logged seldom, because a JMX filter affects every partition in every cycle. */
+    private String warnOfUnknownLogStart(TopicIdPartition partition, String cause) {
+        String warning = "the plugin cannot be sure of the log start offset of " + partition.topicPartition() + " ("
+                + cause + "). If deletions fail, retention by size may delete more than retention.bytes requires";
+        warnings.log(LocalLogs.class, omitted -> LOG.warn("Cluster {}: {}", clusterId, warning));
+        return warning;
+    }
+
+    /** Whether the calling thread has listed this whole partition. It is then not the copy task, whatever its name. */
+    public boolean isRunningOn(TopicIdPartition partition) {
         return taskOver(partition).isPresent();
+    }
+
+    /** Records that the calling thread is about to list an epoch. */
+    public void onListing(TopicIdPartition partition, int epoch) {
+        cycleOver(partition).ifPresent(cycle -> cycle.onListing(epoch));
     }
 
     /** Returns the segments of an epoch that the calling thread may see. */
@@ -197,7 +217,7 @@ public final class RetentionCycles {
         return taskOver(partition).map(Task::cycle);
     }
 
-    /** Tells operators of a partition whose retention is unprotected or has stopped. The log names all such partitions. */
+    /** Tells operators of a partition whose retention is unprotected or has stopped. */
     public Optional<String> problemNote() {
         return led.values().stream()
                 .flatMap(leadership -> Stream.ofNullable(leadership.problem))

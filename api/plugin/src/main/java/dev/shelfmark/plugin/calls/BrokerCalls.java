@@ -124,8 +124,8 @@ public final class BrokerCalls {
     /** Lists the segments of a leader epoch. */
     public Iterator<RemoteLogSegmentMetadata> list(TopicIdPartition partition, int epoch)
             throws RemoteStorageException {
-        boolean isRetention = retention.onListing(partition, epoch);
-        if (!isRetention && LogStartProtection.appliesToCaller() && mustHideSegments(partition)) {
+        retention.onListing(partition, epoch);
+        if (!retention.isRunningOn(partition) && LogStartProtection.appliesToCaller() && mustHideSegments(partition)) {
             return Collections.emptyIterator();
         }
         Iterator<RemoteLogSegmentMetadata> segments = read(

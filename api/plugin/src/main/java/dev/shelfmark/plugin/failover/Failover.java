@@ -97,6 +97,7 @@ public final class Failover {
                 replay,
                 locks,
                 assignments,
+                logComparison::isGone,
                 this::invalidate,
                 this::permission,
                 replayThread,
@@ -206,15 +207,16 @@ public final class Failover {
             nextUpkeep = Deadline.in(UPKEEP_INTERVAL, ticker);
             journal.expire(assignments::isUnassigned);
             logComparison.retryFailures();
-            // Kafka does not read a deleted partition again, so we have to look for lost deletions ourselves.
-            scheduler.examineSoon(journal.partitionsWith(Kind.DELETIONS));
+            scheduler.examineDeletions();
         }
+        logComparison.repeatForReturned();
         scheduler.onPoll();
     }
 
     /** Empties the cache, because the database may have failed over. Only the polling thread calls this. */
     public void onServerChanged() {
         catalogue().invalidateCache();
+        scheduler.onServerChanged();
         nextUpkeep = Deadline.in(Duration.ZERO, ticker);
     }
 
@@ -311,6 +313,7 @@ public final class Failover {
     /** Stops the replay, and waits for the journal's last lines. */
     public void close() {
         replayThread.shutdownNow();
+        logComparison.close();
         journal.file().close();
     }
 }

@@ -4,6 +4,7 @@ import dev.shelfmark.plugin.broker.EpochOffset;
 import dev.shelfmark.plugin.config.StateDirectory;
 import dev.shelfmark.plugin.failover.JournalLine.Kind;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -162,6 +163,34 @@ final class Journal {
                     new JournalEntry.Position(
                             Watermark.of(version, lastRemote.epoch(), lastRemote.offset(), clock.instant())));
         }
+    }
+
+    /** Records that Kafka has dropped the records up to an offset without relying on the catalogue, which need not have them. */
+    synchronized void acceptDropped(PartitionKey key, EpochOffset lastDropped) {
+        Partition partition = partitions.get(key);
+        if (lastDropped.isAbove(partition == null ? EpochOffset.NONE : partition.highestRecorded)) {
+            append(key, new JournalEntry.Position(Watermark.NONE, Optional.of(lastDropped)));
+        }
+    }
+
+    /** Whether the last entry of a partition says that Kafka has stopped it. */
+    synchronized boolean isStopped(PartitionKey key) {
+        Partition partition = partitions.get(key);
+        return partition != null && partition.isStopped;
+    }
+
+    /**
+     * Says why a summary has not reached the watermark. The database is blamed only if this broker has seen the missing commit,
+     * because Kafka's files also raise a watermark, and they do not show whether the dropped records were ever uploaded.
+     */
+    String causeOfShortfall(PartitionKey key, PartitionSummary summary) {
+        List<JournalLine> uploads = lines(key, Kind.UPLOADS);
+        boolean hasSeenIt = summary.version() < watermark(key).minVersion()
+                || (!uploads.isEmpty()
+                        && !uploads.get(uploads.size() - 1).watermark().isReachedBy(summary));
+        return hasSeenIt
+                ? "the database has lost commits of partition " + key
+                : "the catalogue lacks offsets that this broker takes for tiered in partition " + key;
     }
 
     Watermark watermark(PartitionKey key) {

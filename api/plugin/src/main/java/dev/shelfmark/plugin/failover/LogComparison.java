@@ -1,5 +1,6 @@
 package dev.shelfmark.plugin.failover;
 
+import dev.shelfmark.plugin.broker.EpochOffset;
 import dev.shelfmark.plugin.broker.LocalLogs;
 import dev.shelfmark.store.PartitionKey;
 import java.io.IOException;
@@ -32,6 +33,13 @@ final class LogComparison {
     /** The partitions whose folder was read, or could not be read since the last {@link #retryFailures}. */
     private final Set<PartitionKey> tried = ConcurrentHashMap.newKeySet();
 
+    /**
+     * The partitions that Kafka has stopped and begun again, as when tiering is turned off and on. Kafka then still counts the
+     * deleted offsets as tiered, and may drop them before they are uploaded again. After a restart, that would look like uploads that
+     * the journal has missed, so their comparison is repeated while the journal is known to be current.
+     */
+    private final Set<PartitionKey> returned = ConcurrentHashMap.newKeySet();
+
     private final NavigableMap<PartitionKey, String> failures = new ConcurrentSkipListMap<>(Failover.KEY_ORDER);
 
     LogComparison(LocalLogs logs, Journal journal, Assignments assignments) {
@@ -50,12 +58,52 @@ final class LogComparison {
         }
         // Two threads may both get here. That is harmless, and cheaper than a lock that is held during disk reads.
         try {
-            journal.raiseToLocalLog(key, logs.lastRemoteOffset(topic, key));
+            compare(key, topic);
             failures.remove(key);
         } catch (IOException e) {
             onFailure(key, topic, e);
         }
         tried.add(key);
+    }
+
+    private void compare(PartitionKey key, String topic) throws IOException {
+        boolean hasReturned = journal.isStopped(key);
+        EpochOffset lastRemote = logs.lastRemoteOffset(topic, key);
+        if (returned.contains(key) || hasExpired(lastRemote, key, topic)) {
+            journal.acceptDropped(key, lastRemote);
+        } else {
+            journal.raiseToLocalLog(key, lastRemote);
+        }
+        if (hasReturned) {
+            returned.add(key);
+        }
+    }
+
+    /** The file of leader epochs may still cover an offset before the log start, as after the oldest files were removed by hand. */
+    private boolean hasExpired(EpochOffset lastRemote, PartitionKey key, String topic) throws IOException {
+        return !lastRemote.equals(EpochOffset.NONE)
+                && lastRemote.offset() < logs.logStart(topic, key).offset();
+    }
+
+    /** Makes the next call for each {@linkplain #returned returned} partition read its folder again. */
+    void repeatForReturned() {
+        tried.removeAll(returned);
+    }
+
+    /** Reads the folders of the {@linkplain #returned returned} partitions a last time, before the broker stops. */
+    void close() {
+        repeatForReturned();
+        returned.forEach(key -> compareOnce(key, assignments.topicNameOf(key)));
+    }
+
+    /** Whether a partition's folder is gone, as it is after its topic was deleted. */
+    boolean isGone(PartitionKey key, String topic) {
+        try {
+            logs.lastRemoteOffset(topic, key);
+            return false;
+        } catch (IOException notFound) {
+            return true;
+        }
     }
 
     private void onFailure(PartitionKey key, String topic, IOException cause) {
@@ -78,6 +126,7 @@ final class LogComparison {
     /** Forgets a partition that this broker no longer has. */
     void onStopped(PartitionKey key) {
         tried.remove(key);
+        returned.remove(key);
         failures.remove(key);
     }
 

@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -58,6 +59,7 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
     private final JournalReplay replay;
     private final RepairLocks locks;
     private final Assignments assignments;
+    private final BiPredicate<PartitionKey, String> isLogGone;
     private final Consumer<PartitionKey> onReplayed;
     private final Supplier<Permission> permission;
     private final Executor thread;
@@ -67,6 +69,10 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
     private final Set<PartitionKey> due = new ConcurrentSkipListSet<>(Failover.KEY_ORDER);
 
     private final Map<PartitionKey, Quarantine> quarantines = new ConcurrentHashMap<>();
+
+    /** The deleted partitions whose deletion this server was seen to have, and until when that counts. */
+    private final Map<PartitionKey, Deadline> confirmedDeletions = new ConcurrentHashMap<>();
+
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     private final AtomicBoolean isReviewDue = new AtomicBoolean();
     private volatile boolean isExamining;
@@ -94,6 +100,7 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
             JournalReplay replay,
             RepairLocks locks,
             Assignments assignments,
+            BiPredicate<PartitionKey, String> isLogGone,
             Consumer<PartitionKey> onReplayed,
             Supplier<Permission> permission,
             Executor thread,
@@ -103,6 +110,7 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
         this.replay = replay;
         this.locks = locks;
         this.assignments = assignments;
+        this.isLogGone = isLogGone;
         this.onReplayed = onReplayed;
         this.permission = permission;
         this.thread = thread;
@@ -137,6 +145,23 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
     void examineSoon(Collection<PartitionKey> partitions) {
         due.addAll(partitions);
         schedule();
+    }
+
+    /**
+     * Checks that the catalogue still has the journal's deletions, because no read of Kafka's would show that they are lost.
+     * A partition whose log is gone is read once on each server, and once more before its entries expire. Any other partition is
+     * read every time, because its tiering may be turned on again, and a restored snapshot looks like the same server.
+     */
+    void examineDeletions() {
+        confirmedDeletions.entrySet().removeIf(confirmed -> confirmed.getValue().passed());
+        examineSoon(journal.partitionsWith(JournalLine.Kind.DELETIONS).stream()
+                .filter(key -> assignments.isAssigned(key) || !confirmedDeletions.containsKey(key))
+                .toList());
+    }
+
+    /** Records that the database may have failed over. */
+    void onServerChanged() {
+        confirmedDeletions.clear();
     }
 
     /** Whether every partition that was due has been examined. */
@@ -208,6 +233,12 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
             return false;
         }
         Watermark watermark = journal.watermark(key);
+        // Entered before the read, so that a failover or a stop during the read takes it back.
+        boolean wasStopped = !assignments.isAssigned(key);
+        if (wasStopped) {
+            confirmedDeletions.put(key, Deadline.in(Journal.HORIZON, ticker));
+        }
+        boolean isConfirmed = false;
         try {
             PartitionSummary found = replay.readSummary(key);
             if (locks.isLockedAt(key, found)) {
@@ -219,12 +250,17 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
                 liftMark(key, found);
             } else {
                 recordOutcome(key, watermark, found, replay(key, watermark, found));
+                isConfirmed = wasStopped && isLogGone.test(key, found.topicName());
             }
         } catch (StoreException.Corrupt | StoreException.Unsupported | StoreException.PartialCommit damaged) {
-            quarantine(key, watermark.voidingVersion(), String.valueOf(damaged.getMessage()));
+            quarantine(key, watermark.voidingVersion(), "its rows cannot be read or written: " + damaged.getMessage());
         } catch (StoreException e) {
             LOG.debug("Cluster {}: partition {} cannot be replayed now", clusterId, key, e);
             return false;
+        } finally {
+            if (!isConfirmed) {
+                confirmedDeletions.remove(key);
+            }
         }
         return true;
     }
@@ -267,7 +303,7 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
                 quarantine(
                         key,
                         Math.max(watermark.voidingVersion(), Generations.firstVersionAfter(summary.version())),
-                        watermark.describeLoss(summary));
+                        journal.causeOfShortfall(key, summary) + ": " + watermark.describeLoss(summary));
                 return;
             }
         }
@@ -280,7 +316,7 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
     private void quarantine(PartitionKey key, long requiredVersion, String why) {
         if (assignments.isAssigned(key) && quarantines.put(key, Quarantine.rolledBack(requiredVersion)) == null) {
             LOG.warn(
-                    "Cluster {}: {}-{} ({}) is quarantined, because the database has lost commits that this broker cannot replay: {}."
+                    "Cluster {}: {}-{} ({}) is quarantined, because {}. This broker cannot replay what is missing."
                             + " Its tiered storage is paused on this broker, and other partitions are unaffected. Run 'shelfmark repair' (docs/guides/repair.md)",
                     clusterId,
                     assignments.topicNameOf(key),
@@ -299,6 +335,7 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
      * Ends the quarantine of a partition whose role has changed. The next read will quarantine it again if necessary.
      */
     void onRoleChanged(PartitionKey key) {
+        confirmedDeletions.remove(key);
         quarantines.remove(key);
     }
 

@@ -85,7 +85,7 @@ final class WatermarkGuard implements PartitionGuard {
     }
 
     private StoreException refusal(PartitionKey key, Watermark watermark, PartitionSummary summary) {
-        String what = "the database has lost commits of partition " + key + ": " + watermark.describeLoss(summary);
+        String what = journal.causeOfShortfall(key, summary) + ": " + watermark.describeLoss(summary);
         if (listener.onLostCommits(key, watermark, summary)) {
             return new StoreException.Unavailable(what + "; this broker is replaying them", null);
         }

@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.UUID;
 import javax.management.JMException;
 import javax.management.ObjectName;
+import javax.management.StandardMBean;
 import javax.management.timer.Timer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -75,16 +76,32 @@ class LogDirectoriesTest {
         return folder;
     }
 
+    /** Kafka's metrics have this shape. */
+    public interface GaugeMXBean {
+        long getValue();
+    }
+
     @Test
-    void theLogStartsWithItsFirstEpoch() throws IOException {
+    void theLogStartComesFromKafkasMetric() throws IOException, JMException {
+        log(first.resolve("measured-0"), ORDERS.topicId(), 260);
+        ObjectName name = new ObjectName("kafka.log:type=Log,name=LogStartOffset,topic=measured,partition=0");
+        ManagementFactory.getPlatformMBeanServer()
+                .registerMBean(new StandardMBean(() -> 40, GaugeMXBean.class, true), name);
+        registered.add(name);
+
+        assertThat(directories.logStart("measured", ORDERS)).isEqualTo(new LocalLogs.LogStart(40, true));
+    }
+
+    @Test
+    void withoutTheMetricTheLogStartsWithItsFirstEpoch() throws IOException {
         Path epochs = log(first.resolve("orders-0"), ORDERS.topicId(), 260).resolve("leader-epoch-checkpoint");
-        assertThat(directories.logStartOffset("orders", ORDERS)).isEqualTo(100);
+        assertThat(directories.logStart("orders", ORDERS)).isEqualTo(new LocalLogs.LogStart(100, false));
 
         Files.write(epochs, List.of("0", "0"));
-        assertThat(directories.logStartOffset("orders", ORDERS)).isZero();
+        assertThat(directories.logStart("orders", ORDERS).offset()).isZero();
 
         Files.write(epochs, List.of("0", "1", "two hundred"));
-        assertThatThrownBy(() -> directories.logStartOffset("orders", ORDERS)).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> directories.logStart("orders", ORDERS)).isInstanceOf(IOException.class);
     }
 
     private EpochOffset lastRemoteOffset() throws IOException {

@@ -59,7 +59,7 @@ final class RetentionCyclesTest {
     private String threadName = "";
     private long logStart;
 
-    /** Where the file of leader epochs begins if that is above the log start offset, as after a kill. */
+    /** If Kafka's metric is hidden, where the file of leader epochs begins. After a kill, that is above the log start offset. */
     private long fileStart;
 
     private boolean isFileReadable = true;
@@ -86,11 +86,11 @@ final class RetentionCyclesTest {
         }
 
         @Override
-        public long logStartOffset(String topic, PartitionKey key) throws IOException {
+        public LogStart logStart(String topic, PartitionKey key) throws IOException {
             if (!isFileReadable) {
                 throw new IOException("Input/output error");
             }
-            return Math.max(fileStart, logStart);
+            return new LogStart(Math.max(fileStart, logStart), fileStart == 0);
         }
     }
 
@@ -302,6 +302,7 @@ final class RetentionCyclesTest {
         fileStart = 2;
         limit = 10 * BYTES;
         assertThat(run(3)).isZero();
+        assertThat(cycles.problemNote()).get().asString().contains("orders-0", "metrics.jmx.exclude");
 
         limit = 6 * BYTES;
         deletionsUntilFailure = 0;
@@ -333,6 +334,38 @@ final class RetentionCyclesTest {
         limit = 5 * BYTES;
         deletionsUntilFailure = 0;
         assertThat(run(6)).isEqualTo(5);
+    }
+
+    @Test
+    void aFileThatBecomesUnreadableLeavesTheLastLogStartInForce() {
+        isDatabaseRefusing = true;
+        run(3);
+        isFileReadable = false;
+
+        assertThat(run(3)).isEqualTo(4);
+    }
+
+    @Test
+    void withoutALimitADeletionThatThePreviousLeaderHasBegunIsFinished() {
+        limit = UNLIMITED;
+        rows.remove(0);
+        add(0, DELETE_SEGMENT_STARTED);
+        tooOldBelow = 1;
+
+        run(1);
+
+        assertThat(rows).hasSize(9);
+    }
+
+    @Test
+    void segmentsInDeletionDoNotCountWhenALimitIsSetLater() {
+        limit = UNLIMITED;
+        add(7, DELETE_SEGMENT_STARTED);
+        add(8, DELETE_SEGMENT_STARTED);
+        run(3);
+        limit = 10 * BYTES;
+
+        assertThat(run(3)).isZero();
     }
 
     @Test
@@ -504,9 +537,9 @@ final class RetentionCyclesTest {
         Thread.currentThread().setName("pool-7-thread-1");
         logStart = 4;
 
-        assertThat(cycles.onListing(ORDERS, 0)).as("known not to be copying").isFalse();
+        assertThat(cycles.isRunningOn(ORDERS)).as("known not to be copying").isFalse();
         cycles.begin(ORDERS, rows.iterator()).forEachRemaining(segment -> {});
-        assertThat(cycles.onListing(ORDERS, 0)).as("known not to be copying").isTrue();
+        assertThat(cycles.isRunningOn(ORDERS)).as("known not to be copying").isTrue();
         assertThat(ofEpoch()).isEqualTo(rows);
         assertThat(cycles.unknownThreadNote()).get().asString().contains("pool-7-thread-1");
     }

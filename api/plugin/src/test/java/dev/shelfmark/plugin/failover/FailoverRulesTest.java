@@ -74,6 +74,7 @@ class FailoverRulesTest {
                 new JournalReplay(reads, journal, assignments, 1, () -> mayCommit, environment),
                 locks,
                 assignments,
+                (key, topic) -> false,
                 invalidated::add,
                 () -> permission,
                 replayThread.tasks::add,

@@ -11,6 +11,7 @@ import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import java.io.IOException;
@@ -360,6 +361,16 @@ class JournalTest {
         start().append(ORDERS, repair());
 
         assertThat(offsetsAfterStart(4, 9)).isEqualTo(Map.of(4, 9L));
+    }
+
+    @Test
+    void theDatabaseIsBlamedOnlyForCommitsThatTheBrokerHasSeen() throws IOException {
+        Journal journal = start();
+        journal.raiseToLocalLog(ORDERS, new EpochOffset(4, 9));
+        assertThat(journal.causeOfShortfall(ORDERS, PartitionSummary.NEW)).startsWith("the catalogue lacks");
+
+        journal.append(ORDERS, upload(10));
+        assertThat(journal.causeOfShortfall(ORDERS, PartitionSummary.NEW)).startsWith("the database has lost");
     }
 
     @Test

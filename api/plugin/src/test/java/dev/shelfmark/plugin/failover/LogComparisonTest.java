@@ -10,10 +10,13 @@ import dev.shelfmark.store.PartitionKey;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When a partition's folder is read, and what happens if that fails. */
 class LogComparisonTest {
@@ -25,6 +28,8 @@ class LogComparisonTest {
     private final LogComparison comparison;
     private boolean isReadable = true;
     private int reads;
+    private long logStart;
+    private EpochOffset lastRemote = new EpochOffset(4, 99);
 
     LogComparisonTest(@TempDir Path directory) throws IOException {
         journal = new Journal(
@@ -44,13 +49,61 @@ class LogComparisonTest {
             if (!isReadable) {
                 throw new IOException("Input/output error");
             }
-            return new EpochOffset(4, 99);
+            return lastRemote;
         }
 
         @Override
-        public long logStartOffset(String topic, PartitionKey key) {
-            return 0;
+        public LogStart logStart(String topic, PartitionKey key) {
+            return new LogStart(logStart, true);
         }
+    }
+
+    /** The journal survives, and the new process compares again. */
+    private Watermark watermarkAfterARestart() {
+        new LogComparison(new Logs(), journal, assignments).compareOnce(ORDERS, "orders");
+        return journal.watermark(ORDERS);
+    }
+
+    @Test
+    void recordsBeforeTheLogStartNeedNotBeTieredEvenIfAKillSetsItBack() {
+        logStart = 100;
+        comparison.compareOnce(ORDERS, "orders");
+        assertThat(journal.watermark(ORDERS)).isEqualTo(Watermark.NONE);
+
+        logStart = 0;
+        assertThat(watermarkAfterARestart()).isEqualTo(Watermark.NONE);
+    }
+
+    /** Offsets up to 99 were tiered, and all records are still on disk. */
+    private void turnTieringOffAndOn() {
+        journal.append(ORDERS, new JournalEntry.Position(Watermark.of(0, 4, 99, Instant.EPOCH)));
+        journal.onStopped(ORDERS);
+        comparison.onStopped(ORDERS);
+        lastRemote = EpochOffset.NONE;
+        comparison.compareOnce(ORDERS, "orders");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void whatKafkaDropsAfterTieringWasTurnedOffAndOnIsNoMissedUpload(boolean isKilled) {
+        turnTieringOffAndOn();
+        lastRemote = new EpochOffset(4, 99);
+        if (isKilled) {
+            comparison.repeatForReturned();
+            comparison.compareOnce(ORDERS, "orders");
+        } else {
+            comparison.close();
+        }
+
+        assertThat(watermarkAfterARestart()).isEqualTo(Watermark.NONE);
+    }
+
+    @Test
+    void aJournalThatHasMissedAllSinceTieringWasTurnedOnIsStillNoticed() {
+        turnTieringOffAndOn();
+        lastRemote = new EpochOffset(4, 99);
+
+        assertThat(watermarkAfterARestart().offsets()).isEqualTo(Map.of(4, 99L));
     }
 
     @Test

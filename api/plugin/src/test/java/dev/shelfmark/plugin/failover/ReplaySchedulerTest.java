@@ -70,6 +70,7 @@ class ReplaySchedulerTest {
                 new JournalReplay(reads, journal, assignments, 1, () -> true, environment),
                 new RepairLocks(),
                 assignments,
+                (key, topic) -> false,
                 key -> {},
                 () -> ReplayScheduler.Permission.COMMIT,
                 tasks::add,

@@ -56,7 +56,7 @@ public record Quarantine(Cause cause, long requiredVersion) {
     /** Describes the cause for people, as a sentence without a full stop. */
     public String describe() {
         return switch (cause) {
-            case ROLLED_BACK -> "the database has lost uploads that the partition's leader cannot replay";
+            case ROLLED_BACK -> "the catalogue lacks uploads that the partition's leader relies on, and cannot replay";
             case UNPROVED -> "a database failover may have lost changes that no running broker remembers";
             case UNDER_REPAIR -> "its repair has not finished";
             case DAMAGED -> "its rows are incomplete or cannot be read";

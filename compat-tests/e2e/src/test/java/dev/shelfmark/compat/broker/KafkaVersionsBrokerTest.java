@@ -83,6 +83,9 @@ final class KafkaVersionsBrokerTest {
                 tierMore(limited, ledger);
             }
             retentionIsExactWhileDeletionsFail(catalogue, limited);
+            assertThat(broker.logLines("cannot be sure of the log start offset"))
+                    .as("Kafka's metric is found")
+                    .isEmpty();
             assertThreadsAreRecognised(broker);
             topic.delete();
             TwoBrokers.eventually(
@@ -185,7 +188,7 @@ final class KafkaVersionsBrokerTest {
         LogDirectories logs = new LogDirectories(broker.data(), broker.id());
         PartitionKey key = new PartitionKey(topic.cluster().clusterId(), KafkaMapping.uuid(topic.id()), 0);
         assertThat(logs.lastRemoteOffset(topic.name(), key).offset()).isEqualTo(firstLocalOffset - 1);
-        assertThat(logs.logStartOffset(topic.name(), key)).isZero();
+        assertThat(logs.logStart(topic.name(), key).offset()).isZero();
         assertThat(logs.countTieredLogs()).isOne();
     }
 

@@ -50,7 +50,7 @@ final class RenamedThreadsBrokerTest {
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
                 TestCluster cluster = TestCluster.builder()
                         .brokers(replicas)
-                        .kafka(kafkaWith(threadName, newName, directory))
+                        .kafka(kafkaWith(threadName, newName, ".class", directory))
                         .catalogue(catalogue.brokerProperties())
                         .startAfter(catalogue::register)) {
             turnTieringOnDuringADeletion(
@@ -169,7 +169,9 @@ final class RenamedThreadsBrokerTest {
         }
     }
 
-    private static KafkaDistribution kafkaWith(String oldText, String newText, Path directory) throws IOException {
+    /** Returns a copy of Kafka in which a text is replaced in the class files whose names end as given. */
+    static KafkaDistribution kafkaWith(String oldText, String newText, String ending, Path directory)
+            throws IOException {
         Path original = KafkaDistribution.locate().directory();
         Path release = directory.resolve(original.getFileName());
         Path libs = Files.createDirectories(release.resolve("libs"));
@@ -177,18 +179,18 @@ final class RenamedThreadsBrokerTest {
             for (Path jar : jars.toList()) {
                 Path copy = Files.copy(jar, libs.resolve(jar.getFileName()));
                 if (jar.getFileName().toString().matches("kafka-(storage|metadata)-[0-9].*")) {
-                    replaceInClasses(copy, oldText, newText);
+                    replaceInClasses(copy, oldText, newText, ending);
                 }
             }
         }
         return new KafkaDistribution(release);
     }
 
-    private static void replaceInClasses(Path jar, String oldText, String newText) throws IOException {
+    private static void replaceInClasses(Path jar, String oldText, String newText, String ending) throws IOException {
         try (FileSystem archive = FileSystems.newFileSystem(jar, Map.of());
                 Stream<Path> entries = Files.walk(archive.getPath("/"))) {
             for (Path entry :
-                    entries.filter(path -> path.toString().endsWith(".class")).toList()) {
+                    entries.filter(path -> path.toString().endsWith(ending)).toList()) {
                 String bytes = Files.readString(entry, ISO_8859_1);
                 if (bytes.contains(oldText)) {
                     Files.writeString(entry, bytes.replace(oldText, newText), ISO_8859_1);

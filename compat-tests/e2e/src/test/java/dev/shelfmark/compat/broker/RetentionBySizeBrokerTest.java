@@ -42,8 +42,8 @@ final class RetentionBySizeBrokerTest {
                         .startAfter(catalogue::register)) {
             assertAll(
                     () -> deletedRowsComeBack(catalogue, tiered(cluster, TopicSpec.named("back", 1), version)),
-                    () -> theLeaderChangesInABatch(
-                            catalogue, tiered(cluster, TopicSpec.named("moved", 1, 2), version)));
+                    () -> theLeaderChangesInABatch(catalogue, tiered(cluster, TopicSpec.named("moved", 1, 2), version)),
+                    () -> aNewReplicaTakesOver(catalogue, tiered(cluster, TopicSpec.named("rebuilt", 1), version)));
         }
     }
 
@@ -106,6 +106,19 @@ final class RetentionBySizeBrokerTest {
                 .as("the log start under the new leader")
                 .isLessThan(logStart * 3 / 2);
         assertExpiresBySize(topic);
+    }
+
+    /** A replica that is built from the remote tier gets leader epochs that begin before its log start offset. */
+    private static void aNewReplicaTakesOver(JdbcCatalogue catalogue, TieredTopic topic) {
+        topic.cluster().broker(1).storage().failAt(StoragePoint.BEFORE_DELETE);
+        long logStart = giveUpAThird(topic);
+
+        topic.lead(0, 2, List.of(2, 1));
+
+        awaitNoRowsBelow(logStart, catalogue, topic);
+        assertThat(topic.offsets(0).start())
+                .as("the log start under the new replica")
+                .isEqualTo(logStart);
     }
 
     /** Returns the new log start offset. */
