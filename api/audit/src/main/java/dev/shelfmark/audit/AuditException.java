@@ -7,7 +7,7 @@ public final class AuditException extends RuntimeException {
 
     private static final long serialVersionUID = 1;
 
-    /** What has gone wrong. */
+    /** The kinds of failure. */
     public enum Kind {
         /** The settings are wrong, or the jar of their store is not on the class path. */
         SETTINGS,
@@ -31,7 +31,7 @@ public final class AuditException extends RuntimeException {
         this.kind = kind;
     }
 
-    /** Returns what has gone wrong. */
+    /** Returns the kind of failure. */
     public Kind kind() {
         return kind;
     }

@@ -56,10 +56,10 @@ public interface Catalogue extends AutoCloseable {
     }
 
     /**
-     * Connects to the catalogue that some settings describe. The setting {@code store} is {@code jdbc} or {@code dynamodb},
+     * Connects to a catalogue with the given settings. The setting {@code store} is {@code jdbc} or {@code dynamodb},
      * and the jar of that store must be on the class path. The store's own settings, such as {@code jdbc.url} or
-     * {@code dynamodb.table}, are the same as for a broker, with or without the prefix {@code rlmm.config.}. Values may use
-     * Kafka's config providers. Other settings are ignored.
+     * {@code dynamodb.table}, are the same as for a broker, with or without the prefix {@code rlmm.config.}. Values may
+     * use Kafka's config providers. Other settings are ignored.
      *
      * @throws AuditException if the settings are wrong, or if the store cannot be reached or read
      */
@@ -68,10 +68,10 @@ public interface Catalogue extends AutoCloseable {
     }
 
     /**
-     * Returns a view of this catalogue that passes each row that cannot be read to a handler, and then continues with the
-     * next row. The handler runs on the thread that asks or that consumes the stream. A {@linkplain #lookUp(Partition, long)
-     * lookup} still fails at such a row, as it does in a broker. The view shares this catalogue's connections, so closing
-     * either closes both.
+     * Returns a view of this catalogue that passes each row that cannot be read to a handler, and then continues with
+     * the next row. The handler runs on the thread that calls the method or consumes the stream. A
+     * {@linkplain #lookUp(Partition, long) lookup} still fails at such a row, as it does in a broker. The view shares
+     * this catalogue's connections, so closing either closes both.
      */
     Catalogue onUnreadable(Consumer<UnreadableRow> handler);
 
@@ -116,10 +116,11 @@ public interface Catalogue extends AutoCloseable {
      * Returns the segments that match the filter. Unless the filter names states, these are the <em>live</em> segments, whose
      * objects may exist: all except those that are {@link Segment.State#DELETE_SEGMENT_FINISHED}.
      *
-     * <p>The list of partitions is read at once, and the segments as you consume the stream, a few thousand at a time. The
-     * stream holds no connection between its requests, so you need not close it. The segments come in the order of their
-     * {@linkplain #partitions partitions}. Within a partition, the live segments come first, ordered by start offset. If you
-     * ask for deleted segments too, a segment that is deleted meanwhile may come twice, once in each state.
+     * <p>The list of partitions is read at once, and the segments as you consume the stream, a few thousand at a time.
+     * The stream holds no connection between its requests, so you need not close it. The segments come in the order of
+     * their {@linkplain #partitions partitions}. Within a partition, the live segments come first, ordered by start
+     * offset. If you ask for deleted segments too, a segment that is deleted meanwhile may appear twice, once in each
+     * state.
      */
     Stream<Segment> segments(Filter filter);
 
@@ -147,8 +148,8 @@ public interface Catalogue extends AutoCloseable {
     Lookup lookUpTime(Partition partition, Instant time, long fromOffset);
 
     /**
-     * Returns the recorded changes that match the filter, oldest first within each {@linkplain #partitions partition}. Like
-     * that of {@link #segments}, the stream reads as you consume it. Brokers keep each change for
+     * Returns the recorded changes that match the filter, oldest first within each {@linkplain #partitions partition}.
+     * As with {@link #segments}, rows are read as you consume the stream. Brokers keep each change for
      * {@code history.retention.ms}, which is 7 days by default, and imported segments start without a history. The
      * deletion mark is not recorded, so the deletion of a topic's segments appears only as their rows are changed.
      *

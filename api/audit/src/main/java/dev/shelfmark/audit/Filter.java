@@ -138,7 +138,7 @@ public final class Filter {
         return with(next -> next.olderThan = Optional.of(time));
     }
 
-    /** Returns the time before which all records of a selected segment lie; empty for any. */
+    /** Returns the time given to {@link #olderThan(Instant)}, if any. */
     public Optional<Instant> olderThan() {
         return conditions.olderThan;
     }
@@ -148,7 +148,7 @@ public final class Filter {
         return with(next -> next.since = Optional.of(time));
     }
 
-    /** Returns the earliest selected time of a change; empty for any. */
+    /** Returns the time given to {@link #since(Instant)}, if any. */
     public Optional<Instant> since() {
         return conditions.since;
     }
@@ -158,7 +158,7 @@ public final class Filter {
         return with(next -> next.until = Optional.of(time));
     }
 
-    /** Returns the time before which a selected change lies; empty for any. */
+    /** Returns the time given to {@link #until(Instant)}, if any. */
     public Optional<Instant> until() {
         return conditions.until;
     }
@@ -172,7 +172,7 @@ public final class Filter {
         return with(next -> next.fromOffset = OptionalLong.of(offset));
     }
 
-    /** Returns the lowest end offset of a selected segment; empty for any. */
+    /** Returns the offset given to {@link #fromOffset(long)}, if any. */
     public OptionalLong fromOffset() {
         return conditions.fromOffset;
     }

@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param id the segment's id, which storage plugins use in the keys of its objects
  * @param startOffset the first offset
  * @param endOffset the last offset
- * @param state how far its upload or its deletion has come
+ * @param state the stage of its upload or deletion
  * @param sizeInBytes the size of Kafka's log segment file, without indexes and before the storage plugin compresses it
  * @param maxTimestamp the timestamp of its newest record, by which Kafka applies {@code retention.ms}; empty if it is
  *     unknown. Producers set the timestamps, unless the topic has {@code message.timestamp.type=LogAppendTime}
@@ -66,7 +66,7 @@ public record Segment(
     }
 
     /**
-     * The offsets that a segment has of one leader epoch.
+     * The offsets of one leader epoch within a segment.
      *
      * @param epoch the leader epoch
      * @param startOffset the epoch's first offset in the segment

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What the selected segments of a partition or a topic add up to.
+ * The totals of the selected segments of a partition or a topic.
  *
  * @param segments the number of segments
  * @param bytes the sum of their {@link Segment#sizeInBytes}

@@ -50,7 +50,7 @@ public record CatalogueRows(CatalogueListing listing, Runnable beforeEachRequest
     /**
      * A partition with its segments.
      *
-     * @param segments is read as it is consumed
+     * @param segments a lazy stream, which reads from the store as it is consumed
      */
     public record PartitionRows(ListedPartition partition, Stream<SegmentRecord> segments) {}
 

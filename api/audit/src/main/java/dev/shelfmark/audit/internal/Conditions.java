@@ -77,7 +77,9 @@ final class Conditions {
                 && segmentId.map(segment.segmentId()::equals).orElse(true);
     }
 
-    /** A change of the whole partition has no segment and no segment's state, so only the times can select it. */
+    /**
+     * A change to the whole partition has neither a segment id nor a segment state, so a filter on either excludes it.
+     */
     boolean selects(RecordedChange recorded) {
         long recordedMs = recorded.recordedAt().toEpochMilli();
         if (recordedMs < criteria.minEventTimestampMs() || recordedMs > criteria.maxEventTimestampMs()) {

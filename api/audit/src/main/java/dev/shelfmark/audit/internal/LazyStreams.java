@@ -11,7 +11,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** Streams that read no further than their consumer has come. */
+/** Creates streams that only read what their consumer asks for. */
 final class LazyStreams {
 
     private LazyStreams() {}

@@ -51,9 +51,8 @@ public final class ListingCatalogue implements Catalogue {
     private final Clock clock;
 
     /**
-     * Creates a catalogue whose segments come from the rows.
-     *
-     * @param store is only asked what the brokers say about the catalogue, and is closed with the catalogue
+     * Creates a catalogue that reads its segments from {@code rows}. The store only provides the brokers' status for
+     * the warnings, and is closed with the catalogue.
      */
     public ListingCatalogue(CatalogueStore store, CatalogueRows rows, Clock clock) {
         this.store = store;

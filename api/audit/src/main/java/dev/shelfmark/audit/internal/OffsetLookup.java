@@ -28,7 +28,10 @@ record OffsetLookup(CatalogueListing listing, Partition partition) {
 
     private static final Lookup NOTHING = new Lookup(List.of());
 
-    /** Returns the segments that hold an offset, the answers first. Without an epoch, each is tried with its own. */
+    /**
+     * Returns the segments that hold an offset, the answers first. If no epoch is given, each segment is tried with the
+     * epoch that it has at that offset.
+     */
     Lookup ofOffset(long offset, @Nullable Integer epoch) {
         if (offset < 0 || (epoch != null && epoch < 0)) {
             throw new IllegalArgumentException("an offset or a leader epoch cannot be negative");
@@ -50,7 +53,7 @@ record OffsetLookup(CatalogueListing listing, Partition partition) {
                 .toList());
     }
 
-    /** As for a broker, a deleted partition has no answer. */
+    /** A deleted partition has no answer, just as in a broker. */
     private static boolean isDeleted(PartitionSummary summary) {
         return summary.deletion() == PartitionDeletion.DELETE_PARTITION_FINISHED;
     }
@@ -81,8 +84,8 @@ record OffsetLookup(CatalogueListing listing, Partition partition) {
     }
 
     /**
-     * Finds what Kafka's RemoteLogManager does: the first finished segment, by leader epoch and start offset, that has a
-     * record of this time or later and ends at or after an offset.
+     * Finds the same segment as Kafka's RemoteLogManager: the first finished segment, by leader epoch and start offset,
+     * that has a record of this time or later and ends at or after an offset.
      */
     Lookup ofTimestamp(Instant time, long offset) {
         PartitionKey key = Values.key(partition);

@@ -49,7 +49,7 @@ public final class SettingsFile {
         this.settings = settings;
     }
 
-    /** Reads a file in ISO 8859-1, as brokers do. Placeholders stay until somebody asks for the settings that have them. */
+    /** Reads a file in ISO 8859-1, as brokers do. A placeholder is only resolved when its setting is needed. */
     public static SettingsFile read(Path path) {
         Properties properties = new Properties();
         try (InputStream in = Files.newInputStream(path)) {
@@ -135,7 +135,7 @@ public final class SettingsFile {
     /**
      * Resolves placeholders such as {@code ${file:/secrets:password}} with this file's config providers. Loads only the
      * providers that these settings use: a broker's file may declare others, whose classes only the broker has. A
-     * placeholder of a provider that the file does not declare stays.
+     * placeholder is left as it is if the file does not declare its provider.
      */
     public Map<String, String> resolve(Map<String, String> wanted) {
         List<String> providers = Stream.of(settings.getOrDefault(PROVIDERS, "").split(","))

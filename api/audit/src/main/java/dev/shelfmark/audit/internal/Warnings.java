@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The reasons for which a cluster's rows may differ from what its brokers have uploaded and deleted. */
+/** Collects the reasons why a cluster's rows may differ from what its brokers have uploaded and deleted. */
 record Warnings(CatalogueStore store, ClusterRecord cluster, Filter filter, Instant now) {
 
     Stream<String> all() {
