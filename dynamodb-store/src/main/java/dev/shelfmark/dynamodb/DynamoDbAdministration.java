@@ -63,6 +63,13 @@ record DynamoDbAdministration(
     }
 
     @Override
+    public Optional<String> whyNothingIsPurged() {
+        return migratorForOneCall().lacksTimeToLive()
+                ? Optional.of("the time to live of the table " + table.name() + " is off, as it is after a restore")
+                : Optional.empty();
+    }
+
+    @Override
     public List<String> privileges() {
         SchemaMigrator migrator = migratorForOneCall();
         return AccessPolicy.lines(migrator.awaitActive().tableArn());

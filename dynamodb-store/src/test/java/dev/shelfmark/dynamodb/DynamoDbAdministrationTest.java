@@ -98,7 +98,9 @@ final class DynamoDbAdministrationTest {
         StoreAdministration administration = dynamoDb.administration(settings);
         String left = "removal of deleted segments by time to live";
         assertThat(administration.schema().pending()).containsExactly("enable " + left);
+        assertThat(administration.whyNothingIsPurged()).isPresent();
         assertThat(administration.migrate()).contains("enabled " + left);
+        assertThat(administration.whyNothingIsPurged()).isEmpty();
         assertThat(administration.migrate()).isEmpty();
     }
 

@@ -207,7 +207,9 @@ public final class DynamoDbTable implements AutoCloseable {
                     this + ": the table is " + status + "; wait until it is ACTIVE", cause);
         } catch (SdkException | IllegalStateException | RejectedExecutionException e) {
             cause.addSuppressed(e);
-            String next = "run 'shelfmark upgrade-schema', or check dynamodb.table and dynamodb.region";
+            // A table that is created now would take the name that its backup needs.
+            String next = "if it was deleted or is being restored, do not create it, and follow docs/guides/restore.md."
+                    + " Otherwise, check dynamodb.table and dynamodb.region, or run 'shelfmark upgrade-schema' for a new catalogue";
             return new StoreException.SchemaMismatch(withAddress() + ": there is no such table; " + next, cause);
         }
     }

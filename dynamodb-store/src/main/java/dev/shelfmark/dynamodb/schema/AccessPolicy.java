@@ -12,7 +12,7 @@ public enum AccessPolicy {
     /** A broker with the plugin. */
     BROKER("", "PutItem UpdateItem", ItemKeys.WRITTEN_BY_BROKERS),
     /** A read-only user. */
-    AUDITOR("", "", List.of()),
+    AUDITOR("DescribeTimeToLive", "", List.of()),
     /** The operator who runs the {@code shelfmark} command to create the table, register clusters or import. */
     OWNER(
             "BatchWriteItem CreateTable UpdateTable DescribeTimeToLive UpdateTimeToLive"

@@ -67,7 +67,7 @@ public final class SchemaMigrator {
 
     private List<Setting> settings() {
         return List.of(
-                new Setting("removal of deleted segments by time to live", this::hasTimeToLive, this::enableTimeToLive),
+                timeToLive(),
                 new Setting("point-in-time recovery", this::hasPointInTimeRecovery, this::enablePointInTimeRecovery),
                 new Setting("deletion protection", this::hasDeletionProtection, this::enableDeletionProtection));
     }
@@ -146,6 +146,15 @@ public final class SchemaMigrator {
         }
         settings().stream().filter(SchemaMigrator::isPending).forEach(step -> pending.add("enable " + step.name()));
         return new SchemaStatus(current, TableSchema.SUPPORTED, pending);
+    }
+
+    /** Returns whether the table's time to live is off, although the endpoint offers one. */
+    public boolean lacksTimeToLive() {
+        return isPending(timeToLive());
+    }
+
+    private Setting timeToLive() {
+        return new Setting("removal of deleted segments by time to live", this::hasTimeToLive, this::enableTimeToLive);
     }
 
     private static boolean isPending(Setting step) {

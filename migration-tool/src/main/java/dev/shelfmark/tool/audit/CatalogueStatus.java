@@ -85,7 +85,8 @@ record CatalogueStatus(List<Statement> ofCluster, Map<Integer, Statement> ofLead
                 "QUARANTINED: " + name(partitions) + ", because " + cause
                         + ". Uploads, remote deletions and reads of tiered data are paused there. Rows may be"
                         + " missing, so the remote figures below may be too low.",
-                "Run '" + QuarantineStatus.REPAIR_COMMAND + "' to restore the rows.",
+                "Run '" + QuarantineStatus.REPAIR_COMMAND
+                        + "' to restore the rows. If the database was restored from a backup, follow docs/guides/restore.md instead.",
                 partitions)));
         if (quarantineStatus.omitted() > 0) {
             statements.add(Statement.of(

@@ -4,6 +4,7 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.tool.audit.Statement.Subject;
 import dev.shelfmark.tool.audit.TopicExplanation.Preview;
+import dev.shelfmark.tool.check.CheckOptions;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.SelectionOptions;
 import dev.shelfmark.tool.support.cli.ToolCommand;
@@ -49,7 +50,8 @@ public final class ExplainCommand extends ToolCommand {
             Column.of("text", Statement::text),
             Column.of("next", Statement::next),
             Column.of("partitions", Statement::partitions),
-            Column.of("situation", Statement::situation));
+            Column.of("situation", Statement::situation),
+            Column.of("kind", Statement::kind));
     private static final List<Column<Preview>> PREVIEW = List.of(
             Column.of("partition", row -> row.cycle().partition()),
             Column.of("deletedSegments", row -> row.cycle().segments(), Form.COUNT),
@@ -80,7 +82,7 @@ public final class ExplainCommand extends ToolCommand {
     @Option(
             names = "--stalled-after",
             paramLabel = "DURATION",
-            description = "Treat an upload as stalled after this time. The default is 10m.")
+            description = "Treat uploads and deletions as stalled after this time. The default is 10m.")
     private Duration stalledAfter = UploadProgress.DEFAULT_STALLED_AFTER;
 
     @Mixin
@@ -116,8 +118,10 @@ public final class ExplainCommand extends ToolCommand {
             CatalogueStatus status = problemsOfCopy.isPresent()
                     ? CatalogueStatus.UNHINDERED
                     : CatalogueStatus.read(target().administration(), listing, found, brokers, now);
+            CheckOptions options = CheckOptions.stalledAfter(stalledAfter);
+            options.expect(target().retention());
             TopicExplanation explanation = new TopicExplainer(found, status, brokers, now, stalledAfter)
-                    .explain(listing, overrides, key -> showProgress(key, found));
+                    .explain(listing, options, overrides, key -> showProgress(key, found));
             return problemsOfCopy.map(explanation::fromMetadataTopic).orElse(explanation);
         }
     }

@@ -3,8 +3,6 @@ package dev.shelfmark.tool.audit;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.audit.Statement.Situation;
-import dev.shelfmark.tool.check.FindingType;
-import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.cluster.UploadProgress;
 import dev.shelfmark.tool.support.cluster.UploadProgress.Stall;
 import dev.shelfmark.tool.support.console.Formats;
@@ -14,7 +12,6 @@ import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -23,50 +20,6 @@ import org.jspecify.annotations.Nullable;
 record PartitionExplainer(PartitionFacts partition, Instant now, Duration stalledAfter) {
 
     private static final long DAY_MS = Duration.ofDays(1).toMillis();
-    private static final String RUN_CHECK = "Run 'shelfmark check'.";
-
-    Optional<PartitionNote> damage() {
-        if (!partition.damaged()) {
-            return Optional.empty();
-        }
-        return note(
-                Situation.DAMAGED,
-                0,
-                "DAMAGED: rows have been lost or edited manually, so the remote figures below may be wrong.",
-                RUN_CHECK);
-    }
-
-    /** Names the offsets that the leader counts as tiered, that no segment holds, and that are still on its disk. */
-    Optional<PartitionNote> onlyLocal(List<Coverage.Gap> gaps) {
-        return offsets(gaps.stream()
-                        .filter(gap -> gap.position() == Coverage.Position.LOCAL)
-                        .toList())
-                .flatMap(offsets -> note(
-                        Situation.ONLY_LOCAL,
-                        0,
-                        "AT RISK: the leader considers " + offsets
-                                + " to be tiered, but no segment contains them. It will not upload these records again,"
-                                + " and local retention will delete them.",
-                        FindingType.ONLY_LOCAL.advice()));
-    }
-
-    /** Names the offsets that neither a segment nor the leader's disk holds. */
-    Optional<PartitionNote> notCovered(List<Coverage.Gap> gaps) {
-        return offsets(gaps.stream()
-                        .filter(gap -> gap.position() != Coverage.Position.LOCAL)
-                        .toList())
-                .flatMap(offsets -> note(
-                        Situation.NOT_COVERED,
-                        0,
-                        "UNREADABLE: " + offsets
-                                + " are no longer on the leader's disk, and no tiered segment contains them.",
-                        "Run 'shelfmark check' with --bootstrap-server and --bucket."));
-    }
-
-    private static Optional<String> offsets(List<Coverage.Gap> gaps) {
-        String more = gaps.size() > 1 ? " and " + Formats.count(gaps.size() - 1L, "later range") : "";
-        return gaps.stream().findFirst().map(first -> "offsets " + first.start() + " to " + first.end() + more);
-    }
 
     /** Tells why the newest records are not tiered. Empty if damage or the topic's settings explain that. */
     Optional<PartitionNote> uploads(@Nullable Brokers brokers) {
@@ -184,32 +137,6 @@ record PartitionExplainer(PartitionFacts partition, Instant now, Duration stalle
             return "with the next record";
         }
         return "with the first record that arrives " + RelativeTime.after(firstMs, segmentMs, now) + " or later";
-    }
-
-    /** Names the finished segments that are left although tiering is off. */
-    Optional<PartitionNote> leftovers() {
-        PartitionLog log = partition.log();
-        int segments = partition.segmentsIn(SegmentState.COPY_SEGMENT_FINISHED).size();
-        if (log == null || !log.topic().isTieringOff() || segments == 0) {
-            return Optional.empty();
-        }
-        String text = "tiering is off, but Kafka has not deleted " + Formats.count(segments, "segment")
-                + " and will not try again.";
-        return note(Situation.LEFT_BEHIND, 0, text, RUN_CHECK);
-    }
-
-    /** Names the oldest deletion that takes too long. */
-    Optional<PartitionNote> unfinishedDeletion() {
-        return partition.segmentsIn(SegmentState.DELETE_SEGMENT_STARTED).stream()
-                .min(Comparator.comparingLong(SegmentRecord::eventTimestampMs))
-                .filter(segment ->
-                        segment.eventTimestampMs() < now.minus(stalledAfter).toEpochMilli())
-                .flatMap(segment -> note(
-                        Situation.DELETION_UNFINISHED,
-                        segment.eventTimestampMs(),
-                        "the deletion of " + offsets(segment) + " started "
-                                + RelativeTime.of(segment.eventTimestampMs(), now) + " and has not finished.",
-                        RUN_CHECK));
     }
 
     /** Tells what the topic's own retention deletes next. */

@@ -1,15 +1,14 @@
 package dev.shelfmark.tool.audit;
 
-import dev.shelfmark.catalogue.rules.DeletionMark;
-import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
-import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.CatalogueListing.Kept;
+import dev.shelfmark.tool.check.Finding;
+import dev.shelfmark.tool.check.FindingCause;
+import dev.shelfmark.tool.check.PartitionRows;
+import dev.shelfmark.tool.check.TopicCheck;
 import dev.shelfmark.tool.support.cluster.UploadProgress;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -28,17 +27,13 @@ record PartitionFacts(
         UploadProgress uploads,
         boolean damaged) {
 
-    static PartitionFacts read(CatalogueListing listing, PartitionKey key, @Nullable PartitionLog log) {
-
-        PartitionSummary summary = listing.summary(key);
-        List<SegmentRecord> rows = new ArrayList<>();
-        listing.segments(key, Kept.LIVE).forEach(row -> rows.add(DeletionMark.applyTo(row, summary)));
-        List<SegmentRecord> live = List.copyOf(rows);
-        listing.segments(key, Kept.DELETED).forEach(rows::add);
-        // A commit between the reads changes the count too.
-        boolean damaged =
-                summary.liveSegments() != live.size() && listing.summary(key).version() == summary.version();
-        return new PartitionFacts(key.partition(), log, summary, live, new UploadProgress(summary, rows, log), damaged);
+    static PartitionFacts of(int number, @Nullable PartitionLog log, TopicCheck.Checked checked) {
+        PartitionRows rows = checked.rows();
+        boolean damaged = checked.findings().stream()
+                .map(Finding::cause)
+                .anyMatch(cause -> cause == FindingCause.HEAD_MISMATCH || cause == FindingCause.UNREADABLE_ROW);
+        return new PartitionFacts(
+                number, log, rows.summary(), rows.live(), new UploadProgress(rows.summary(), rows.all(), log), damaged);
     }
 
     /** Returns the live segments in a state, by start offset. */

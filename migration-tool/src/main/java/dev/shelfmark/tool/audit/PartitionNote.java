@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.audit;
 
 import dev.shelfmark.tool.audit.Statement.Situation;
+import dev.shelfmark.tool.check.FindingType;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -8,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What {@code explain} has found in one partition.
@@ -15,10 +17,22 @@ import java.util.stream.Collectors;
  * @param sinceMs since when, in milliseconds since 1970; 0 if that is not known
  * @param next the next step; empty if there is none
  * @param variant tells apart notes of one situation that need different steps
+ * @param kind what {@code check} reports for it; null if it is not a finding
  */
-record PartitionNote(int partition, Situation situation, long sinceMs, String text, String next, String variant) {
+record PartitionNote(
+        int partition,
+        Situation situation,
+        long sinceMs,
+        String text,
+        String next,
+        String variant,
+        @Nullable FindingType kind) {
 
     private static final int NAMED_PARTITIONS = 8;
+
+    PartitionNote(int partition, Situation situation, long sinceMs, String text, String next, String variant) {
+        this(partition, situation, sinceMs, text, next, variant, situation.kind);
+    }
 
     /** Merges the notes of each situation into one statement about the oldest case, so that any topic fits a screen. */
     static List<Statement> merge(List<PartitionNote> notes) {
@@ -39,7 +53,8 @@ record PartitionNote(int partition, Situation situation, long sinceMs, String te
                 oldest.situation,
                 "Partition " + oldest.partition + ": " + oldest.text + similar(others),
                 oldest.next,
-                all);
+                all,
+                oldest.kind);
     }
 
     private static String similar(List<Integer> partitions) {

@@ -1,15 +1,27 @@
 package dev.shelfmark.tool.audit;
 
+import dev.shelfmark.tool.check.FindingType;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One answer of {@code explain}.
  *
  * @param next the next step; empty if there is none
  * @param partitions the partitions that it is about; empty if it is about the whole topic
+ * @param kind what {@code check} reports for it; null if it is not a finding
  */
-record Statement(Situation situation, String text, String next, List<Integer> partitions) {
+record Statement(
+        Situation situation,
+        String text,
+        String next,
+        List<Integer> partitions,
+        @Nullable FindingType kind) {
+
+    Statement(Situation situation, String text, String next, List<Integer> partitions) {
+        this(situation, text, next, partitions, situation.kind);
+    }
 
     static Statement of(Situation situation, String text) {
         return of(situation, text, "");
@@ -53,12 +65,12 @@ record Statement(Situation situation, String text, String next, List<Integer> pa
         METADATA_TOPIC_FAULTY(Subject.SOURCE),
         IDENTITY(Subject.TOPIC),
         DELETED(Subject.TOPIC),
-        REFUSED(Subject.CATALOGUE),
+        REFUSED(Subject.CATALOGUE, FindingType.CLOSED),
         CUTTING_OVER(Subject.CATALOGUE),
         ROLLING_BACK(Subject.CATALOGUE),
-        LEADER_UNAVAILABLE(Subject.CATALOGUE),
+        LEADER_UNAVAILABLE(Subject.CATALOGUE, FindingType.BROKER_NOT_TIERING),
 
-        QUARANTINED(Subject.CATALOGUE),
+        QUARANTINED(Subject.CATALOGUE, FindingType.QUARANTINED),
         DAMAGED(Subject.CATALOGUE),
         ENABLED(Subject.TIERING),
         DISABLED(Subject.TIERING),
@@ -66,7 +78,8 @@ record Statement(Situation situation, String text, String next, List<Integer> pa
         UNCLEAN_ELECTION_ENABLED(Subject.TIERING),
         ONLY_LOCAL(Subject.TIERING),
         NOT_COVERED(Subject.TIERING),
-        STALLED(Subject.TIERING),
+        STALLED(Subject.TIERING, FindingType.STALLED_UPLOAD),
+        FINDING(Subject.TIERING),
         NO_LEADER(Subject.TIERING),
         UPLOADING(Subject.TIERING),
         UPLOAD_FAILED(Subject.TIERING),
@@ -93,8 +106,15 @@ record Statement(Situation situation, String text, String next, List<Integer> pa
 
         private final Subject subject;
 
+        final @Nullable FindingType kind;
+
         Situation(Subject subject) {
+            this(subject, null);
+        }
+
+        Situation(Subject subject, @Nullable FindingType kind) {
             this.subject = subject;
+            this.kind = kind;
         }
     }
 }

@@ -1,16 +1,16 @@
 package dev.shelfmark.tool.audit;
 
-import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.tool.audit.Statement.Situation;
 import dev.shelfmark.tool.audit.TopicExplanation.Preview;
-import dev.shelfmark.tool.support.cluster.Coverage;
-import dev.shelfmark.tool.support.cluster.Expiry;
+import dev.shelfmark.tool.check.Advice;
+import dev.shelfmark.tool.check.CheckOptions;
+import dev.shelfmark.tool.check.Finding;
+import dev.shelfmark.tool.check.TopicCheck;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
-import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import java.time.Duration;
@@ -18,12 +18,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +38,10 @@ record TopicExplainer(
         Duration stalledAfter) {
 
     TopicExplanation explain(
-            CatalogueListing listing, RetentionCycle.Overrides overrides, Consumer<PartitionKey> beforeEachPartition) {
+            CatalogueListing listing,
+            CheckOptions options,
+            RetentionCycle.Overrides overrides,
+            Consumer<PartitionKey> beforeEachPartition) {
         TopicSizes sizes = new TopicSizes(now);
         List<PartitionNote> notes = new ArrayList<>();
         List<RetentionCycle> passes = new ArrayList<>();
@@ -50,16 +50,25 @@ record TopicExplainer(
         Map<TopicPartition, Map<Integer, Long>> replicaSizes =
                 brokers == null ? Map.of() : brokers.replicaSizes(topic.name());
 
+        TopicCheck check = new TopicCheck(listing, brokers, topic.name(), topic.logs(), options, now);
+        FindingExplainer findings = new FindingExplainer(Advice.of(listing));
         for (PartitionKey key : topic.keys()) {
             beforeEachPartition.accept(key);
-            PartitionFacts partition =
-                    PartitionFacts.read(listing, key, topic.logs().get(key));
+            PartitionLog log = topic.logs().get(key);
+            TopicCheck.Checked checked = check.check(key, tieredOffsets(log, latestTiered));
+            PartitionFacts partition = PartitionFacts.of(key.partition(), log, checked);
             sizes.add(partition);
-            notes.addAll(explainPartition(partition, gaps(listing, key, partition, latestTiered)));
+            notes.addAll(findings.notes(checked.findings().stream()
+                    .filter(finding -> isWorthStating(finding, log))
+                    .toList()));
+            notes.addAll(explainPartition(partition));
             notes.addAll(explainDisks(partition, replicaSizes));
             passes.add(RetentionCycle.of(partition, overrides, now));
         }
         statements.addAll(explainTopic(sizes));
+        List<Finding> last = check.finish();
+        statements.addAll(findings.ofTopic(last));
+        notes.addAll(findings.notes(last));
         statements.addAll(PartitionNote.merge(notes));
         return new TopicExplanation(
                 statements,
@@ -86,42 +95,31 @@ record TopicExplainer(
         }
     }
 
-    private List<Coverage.Gap> gaps(
-            CatalogueListing listing,
-            PartitionKey key,
-            PartitionFacts partition,
-            Map<TopicPartition, Long> latestTiered) {
-        PartitionLog log = partition.log();
-        if (brokers == null
-                || log == null
-                || partition.damaged()
-                || catalogue.mayLackRows(log)
-                || !latestTiered.containsKey(log.partition())) {
-            return List.of();
+    /** Returns null if the leader has not answered, or if the partition's rows cannot be compared with its answer. */
+    private @Nullable TieredOffsets tieredOffsets(@Nullable PartitionLog log, Map<TopicPartition, Long> latestTiered) {
+        if (log == null || catalogue.mayLackRows(log) || !latestTiered.containsKey(log.partition())) {
+            return null;
         }
-        TopicIdPartition id = new TopicIdPartition(KafkaMapping.uuid(key.topicId()), log.partition());
-        TieredOffsets ofLeader = new TieredOffsets(log.localStart(), latestTiered.get(log.partition()));
-        Function<LogRange, List<Coverage.Gap>> gapsIn = range ->
-                Coverage.gaps(id, range, Coverage.expectedBy(ofLeader, partition.summary(), range), partition.live());
-        if (gapsIn.apply(new LogRange(log.start(), -1, Long.MAX_VALUE)).isEmpty()) {
-            return List.of();
-        }
-        // Retention may have deleted the segments since the log start was asked for.
-        LogRange current = brokers.logRanges(Set.of(log.partition())).get(log.partition());
-        return current == null ? List.of() : Expiry.leaveOut(gapsIn.apply(current), brokers, listing, now);
+        return new TieredOffsets(log.localStart(), latestTiered.get(log.partition()));
     }
 
-    private List<PartitionNote> explainPartition(PartitionFacts partition, List<Coverage.Gap> gaps) {
+    /** Whether a finding adds something to what the catalogue's status and the notes about uploads already say. */
+    private boolean isWorthStating(Finding finding, @Nullable PartitionLog log) {
+        return catalogue.isSourceOfTruth()
+                && switch (finding.kind()) {
+                    case STALLED_UPLOAD -> false;
+                    case STALLED_DELETION -> !catalogue.blocksUploads(log);
+                    case GAP -> log == null || !catalogue.mayLackRows(log);
+                    default -> true;
+                };
+    }
+
+    private List<PartitionNote> explainPartition(PartitionFacts partition) {
         if (!catalogue.isSourceOfTruth()) {
             return List.of();
         }
         PartitionExplainer explainer = new PartitionExplainer(partition, now, stalledAfter);
         List<PartitionNote> notes = new ArrayList<>();
-        explainer.damage().ifPresent(notes::add);
-        explainer.onlyLocal(gaps).ifPresent(notes::add);
-        explainer.notCovered(gaps).ifPresent(notes::add);
-        explainer.unfinishedDeletion().ifPresent(notes::add);
-        explainer.leftovers().ifPresent(notes::add);
         explainer.retention().ifPresent(notes::add);
         if (!isDeleted() && !catalogue.blocksUploads(partition.log())) {
             explainer.uploads(brokers).ifPresent(notes::add);

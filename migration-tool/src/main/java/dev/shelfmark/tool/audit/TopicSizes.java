@@ -11,6 +11,7 @@ final class TopicSizes {
 
     private final Instant now;
     private final SegmentTotals remote;
+    private final SegmentTotals expired;
     private long lastUploadMs;
     private long newestRemoteOnlyMs = -1;
     private long localBytes;
@@ -20,12 +21,13 @@ final class TopicSizes {
     TopicSizes(Instant now) {
         this.now = now;
         this.remote = new SegmentTotals(now);
+        this.expired = new SegmentTotals(now);
     }
 
     void add(PartitionFacts partition) {
         PartitionLog log = partition.log();
         for (SegmentRecord segment : partition.segmentsIn(SegmentTotals.COUNTED_STATE)) {
-            remote.add(segment);
+            (log != null && segment.endOffset() < log.start() ? expired : remote).add(segment);
             lastUploadMs = Math.max(lastUploadMs, segment.eventTimestampMs());
             if (log != null && segment.endOffset() < log.localStart()) {
                 // A record is no newer than its upload, whatever its timestamp says.
@@ -42,8 +44,14 @@ final class TopicSizes {
     }
 
     Statement remote() {
+        String unreadable = expired.segments() == 0
+                ? ""
+                : " Below the log start offset, and no longer readable: " + Formats.bytes(expired.bytes()) + " in "
+                        + Formats.count(expired.segments(), "segment") + ".";
         if (remote.segments() == 0) {
-            return Statement.of(Situation.REMOTE_SIZE, "No segments.");
+            return Statement.of(
+                    Situation.REMOTE_SIZE,
+                    (unreadable.isEmpty() ? "No segments." : "No readable segments.") + unreadable);
         }
         String text = Formats.bytes(remote.bytes()) + " in " + Formats.count(remote.segments(), "segment");
         Instant oldest = remote.oldest();
@@ -51,7 +59,8 @@ final class TopicSizes {
             text += ", going back to at least " + Formats.time(oldest);
         }
         return Statement.of(
-                Situation.REMOTE_SIZE, text + ". The last upload finished " + RelativeTime.of(lastUploadMs, now) + ".");
+                Situation.REMOTE_SIZE,
+                text + ". The last upload finished " + RelativeTime.of(lastUploadMs, now) + "." + unreadable);
     }
 
     Statement local(CatalogueStatus catalogue) {

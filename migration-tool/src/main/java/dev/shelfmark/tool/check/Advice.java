@@ -62,9 +62,13 @@ public enum Advice {
             case GAP ->
                 "Run 'shelfmark check' with --bucket to look for the objects, and keep any that it"
                         + " finds. If they are gone, the command shows how to move consumers past the gap.";
+            case STALLED_DELETION ->
+                "First set retention.bytes=-1 on every tiered topic that has such a limit, until the deletions have"
+                        + " caught up (docs/design/kafka-retention-bug.md). " + kind.advice();
             case LEFTOVER_SEGMENT ->
                 "You pay for the objects until you delete them with your storage's own tools."
-                        + " First make sure that no copy of this cluster uses them." + LIST;
+                        + " First make sure that no copy of this cluster uses them." + LIST
+                        + " The finding ends when a check with --bucket sees that they are gone.";
             case INCOMPLETE_ROW ->
                 "Usually nothing needs to be done, because Kafka removes unfinished segments when"
                         + " retention reaches their offsets. Until then you pay for their objects.";

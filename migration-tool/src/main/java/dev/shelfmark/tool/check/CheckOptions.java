@@ -26,8 +26,9 @@ public final class CheckOptions {
             names = "--stalled-after",
             paramLabel = "DURATION",
             defaultValue = "10m",
-            description = "Report a partition as stalled if no upload has finished for this long. The default is"
-                    + " ${DEFAULT-VALUE}.")
+            description =
+                    "Report uploads and deletions as stalled if they have made no progress for this long. The default is"
+                            + " ${DEFAULT-VALUE}.")
     Duration stalledAfter = UploadProgress.DEFAULT_STALLED_AFTER;
 
     /** Whether excerpts of the partitions are enough. Only {@code check} sets this, because a repair needs every row. */
@@ -41,5 +42,12 @@ public final class CheckOptions {
         // Rows that were deleted before the setting was lowered may stay for the default time.
         purgeAfter =
                 Collections.max(List.of(purgeAfter, retention.deletedSegments().plus(PURGE_DELAY)));
+    }
+
+    /** Returns the default options, but with this {@code --stalled-after}. */
+    public static CheckOptions stalledAfter(Duration limit) {
+        CheckOptions options = new CheckOptions();
+        options.stalledAfter = limit;
+        return options;
     }
 }

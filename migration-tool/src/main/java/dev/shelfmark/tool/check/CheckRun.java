@@ -63,7 +63,8 @@ public final class CheckRun {
     private final Topics topics;
     private final CheckScope scope;
     private final SnapshotReader reader;
-    private final @Nullable StalledUploadCheck stalledUploads;
+    private final @Nullable StallCheck stalls;
+    private final @Nullable AbandonedEpochCheck epochs;
 
     private final Set<CheckSummary.Omission> omissions = new HashSet<>();
     private final Set<String> hiddenTopics = new TreeSet<>();
@@ -72,27 +73,41 @@ public final class CheckRun {
     private long partitions;
     private long segments;
 
-    /** @param stalledUploads null if the run does not look for stalled uploads */
-    CheckRun(ConsistencyChecker checker, CheckScope scope, @Nullable StalledUploadCheck stalledUploads) {
+    /** @param stalls null if the run is for a repair, which can help neither with stalls nor with abandoned epochs */
+    CheckRun(ConsistencyChecker checker, CheckScope scope, @Nullable StallCheck stalls) {
         this.sources = checker.sources();
         this.topics = checker.topics();
         this.scope = scope;
-        this.reader = stalledUploads == null
+        this.reader = stalls == null
                 ? new SnapshotReader(checker, scope)
                 : new SnapshotReader(
                         checker,
                         scope,
-                        key -> stalledUploads.localStart(checker.topics().partition(key)));
-        this.stalledUploads = stalledUploads;
+                        key -> stalls.localStart(checker.topics().partition(key)));
+        this.stalls = stalls;
+        Brokers brokers = sources.brokers();
+        this.epochs =
+                stalls == null || brokers == null || checker.options().quick ? null : new AbandonedEpochCheck(brokers);
     }
 
     /** Checks each partition, and passes its findings to the consumer, ordered by cause. */
     CheckSummary run(Consumer<List<Finding>> found) {
         forEachPartition(partition -> found.accept(partition.findings()));
         unreadableSummaries(reportedAsDamaged).forEach(summary -> found.accept(List.of(summary)));
+        checkEpochs(found);
         recordHiddenTopics();
         reader.whySizesWereNotCompared().ifPresent(reason -> omit(Unexamined.SIZES, reason));
         return new CheckSummary(partitions, segments, omissions);
+    }
+
+    private void checkEpochs(Consumer<List<Finding>> found) {
+        try {
+            if (epochs != null) {
+                epochs.finish(found);
+            }
+        } catch (CommandException e) {
+            omit(Unexamined.COVERAGE, "records may be missing after an unclean election: " + e.getMessage());
+        }
     }
 
     /** Checks each partition, and passes the result to the consumer. */
@@ -151,8 +166,11 @@ public final class CheckRun {
         if (!snapshot.rows().unreadable().isEmpty() || findings.stream().anyMatch(Finding::needsRecovery)) {
             reportedAsDamaged.add(snapshot.key());
         }
-        if (stalledUploads != null) {
-            findings = stalledUploads.withStall(snapshot, findings);
+        if (stalls != null) {
+            findings = stalls.withStalls(snapshot, findings);
+        }
+        if (epochs != null) {
+            epochs.add(snapshot);
         }
         return new CheckedPartition(
                 snapshot.place(),

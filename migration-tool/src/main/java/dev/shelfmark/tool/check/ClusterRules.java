@@ -2,6 +2,7 @@ package dev.shelfmark.tool.check;
 
 import com.google.common.collect.Maps;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
@@ -19,6 +20,7 @@ import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
@@ -71,6 +73,7 @@ final class ClusterRules {
             BrokerSafeguards.read(store, id, now).forEach(notice -> judge(notice, found, notes));
             judge(MarkerStatus.read(store, cluster, brokers), found, notes);
         }
+        checkPurging(store, found, notes);
         topics.quarantineStatus()
                 .describeUnlisted()
                 .ifPresent(why -> found.accept(
@@ -94,6 +97,16 @@ final class ClusterRules {
         copy.problems().forEach(problem -> findings.add(Finding.of(FindingCause.NOT_EXAMINED, place, problem)));
         topics.all().forEach((topicId, topic) -> checkCleanupPolicy(sources, topicId, topic.info(), findings));
         return findings;
+    }
+
+    private static void checkPurging(
+            StoreAdministration store, BiConsumer<FindingCause, String> found, Consumer<String> notes) {
+        try {
+            store.whyNothingIsPurged().ifPresent(why -> found.accept(FindingCause.PURGE_BACKLOG, why));
+        } catch (StoreException.AccessDenied | StoreException.SchemaMismatch e) {
+            // An auditor's policy from an earlier release does not allow the question.
+            notes.accept("could not find out whether deleted segments are purged: " + e.getMessage());
+        }
     }
 
     private static @Nullable Set<Integer> running(@Nullable Brokers brokers) {
@@ -130,15 +143,20 @@ final class ClusterRules {
 
     private static void checkCleanupPolicy(
             ConsistencyChecker.Sources sources, UUID id, @Nullable TopicInfo topic, List<Finding> into) {
-        if (topic != null
-                && topic.tiered()
-                && topic.cleanupPolicy().isEmpty()
-                && (topic.retentionMs() >= 0 || topic.retentionBytes() >= 0)
-                && sources.filter().selects(new PartitionKey(sources.clusterId(), id, 0), topic.name())) {
-            into.add(Finding.of(
-                    FindingCause.EMPTY_CLEANUP_POLICY,
-                    new Finding.Place(sources.clusterId(), topic.name(), TextualId.of(id), null),
-                    "retention.ms is " + topic.retentionMs() + " and retention.bytes is " + topic.retentionBytes()));
+        if (topic != null && sources.filter().selects(new PartitionKey(sources.clusterId(), id, 0), topic.name())) {
+            ofSettings(sources.clusterId(), id, topic).ifPresent(into::add);
         }
+    }
+
+    /** Returns what is wrong with a topic's settings. */
+    static Optional<Finding> ofSettings(String clusterId, UUID id, TopicInfo topic) {
+        boolean hasRetention = topic.retentionMs() >= 0 || topic.retentionBytes() >= 0;
+        if (!topic.tiered() || !topic.cleanupPolicy().isEmpty() || !hasRetention) {
+            return Optional.empty();
+        }
+        return Optional.of(Finding.of(
+                FindingCause.EMPTY_CLEANUP_POLICY,
+                new Finding.Place(clusterId, topic.name(), TextualId.of(id), null),
+                "retention.ms is " + topic.retentionMs() + " and retention.bytes is " + topic.retentionBytes()));
     }
 }

@@ -194,7 +194,10 @@ public final class ConsistencyChecker {
      *
      * @throws CommandException if the brokers or the bucket cannot be read, or the command is stopped
      */
-    public CheckSummary check(Consumer<List<Finding>> found) {
+    public CheckSummary check(Consumer<List<Finding>> reported) {
+        Consumer<List<Finding>> found = findings -> reported.accept(GapRules.withoutRepetitions(findings).stream()
+                .filter(this::canBeResolved)
+                .toList());
         List<Finding> ofCluster = clusterFindings();
         if (isCopyOfMetadataTopic()) {
             // Brokers deliberately do not use such a catalogue, and it lacks whatever they have done since the import.
@@ -215,7 +218,7 @@ public final class ConsistencyChecker {
             // Brokers that do not use the catalogue upload nothing, and do not answer questions about timestamps.
             return checkPartitions(found);
         }
-        StalledUploadCheck stalls = new StalledUploadCheck(sources.brokers(), topics);
+        StallCheck stalls = StallCheck.of(sources, topics);
         return run(new CheckRun(this, CheckScope.all(CatalogueMode.IN_USE), stalls), found);
     }
 
@@ -239,5 +242,17 @@ public final class ConsistencyChecker {
         CheckSummary summary = check.run(found);
         progress.end();
         return summary;
+    }
+
+    /**
+     * Kafka's metadata topic keeps the segments of a deleted topic forever, even after an operator has removed their objects.
+     * So that their alert can end, they do not count if the bucket shows that they are gone, nor in a quick check, which never looks.
+     */
+    private boolean canBeResolved(Finding finding) {
+        if (finding.kind() != FindingType.LEFTOVER_SEGMENT
+                || TopicCopy.of(sources.listing()).isEmpty()) {
+            return true;
+        }
+        return index == null ? !options.quick : finding.deletableBytes() > 0;
     }
 }

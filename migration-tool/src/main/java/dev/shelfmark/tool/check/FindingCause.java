@@ -93,6 +93,7 @@ public enum FindingCause {
     /** The row's leader epochs lie outside its offsets, or are out of order. Some lookups fail. */
     EPOCHS_OUTSIDE_SEGMENT(FindingType.DAMAGED_ROW, Severity.ERROR, Remedy.REWRITE),
     STALLED_UPLOAD(FindingType.STALLED_UPLOAD, Severity.ERROR, Remedy.BY_HAND),
+    STALLED_DELETION(FindingType.STALLED_DELETION, Severity.ERROR, Remedy.BY_HAND),
     EMPTY_CLEANUP_POLICY(FindingType.EMPTY_CLEANUP_POLICY, Severity.ERROR, Remedy.BY_HAND),
     /** The segment's topic was deleted. */
     DELETED_TOPIC(FindingType.LEFTOVER_SEGMENT, Severity.WARNING, Remedy.RETIRE),

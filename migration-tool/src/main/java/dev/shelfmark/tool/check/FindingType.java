@@ -41,7 +41,8 @@ public enum FindingType {
             "A partition is quarantined, so brokers have paused its uploads, remote deletions and"
                     + " reads of tiered data. Other partitions are not affected.",
             "Run a repair, which ends the quarantine once it has verified that the partition's rows"
-                    + " cover the leader's log."),
+                    + " cover the leader's log. However, if the database was restored from a backup, first pause"
+                    + " tiered storage, as docs/guides/restore.md describes."),
     DAMAGED_ROW(
             "A segment's row is unreadable or contradicts the segment, so lookups in its" + " partition may fail.",
             "A repair can rewrite the row from the segment's objects. However, if a newer release of"
@@ -54,9 +55,9 @@ public enum FindingType {
     MISSING_OBJECT(
             "A finished segment is missing one of its objects, so consumers get stuck when they"
                     + " reach the segment.",
-            "Check that the bucket and the prefix are correct, and restore the objects if you can."
-                    + " As a last resort, retire the row, which leaves a gap or permanently moves the log"
-                    + " start offset. 'shelfmark check' with --bucket shows whether that is possible."),
+            "Check that the bucket and the prefix are correct, and restore the objects from an earlier"
+                    + " version or a copy. As a last resort, move consumers past the segment's offsets and retire"
+                    + " the row, which leaves a gap or permanently moves the log start offset."),
     DAMAGED_SEGMENT(
             "A segment's objects are damaged or unreadable. Consumers that reach the segment may get"
                     + " stuck, skip records, or see aborted records.",
@@ -91,6 +92,12 @@ public enum FindingType {
     STALLED_UPLOAD(
             "A partition's uploads are hanging, failing or not starting, so the brokers'" + " disks will fill up.",
             "Run 'shelfmark explain' on the topic for details."),
+    STALLED_DELETION(
+            "A partition's remote deletions are hanging or failing, so expired records stay in the bucket. With"
+                    + " Kafka's own manager, retention.bytes then also deletes records that are within the limit.",
+            "Search the leader's log for 'RLMExpirationTask' to see the storage's error, and check that the"
+                    + " brokers may delete objects. Kafka tries again by itself. If the deletion hangs, restart the"
+                    + " broker or move the leader."),
     EMPTY_CLEANUP_POLICY(
             "A tiered topic has an empty cleanup.policy, which should mean unlimited retention."
                     + " However, Kafka still deletes its tiered segments.",

@@ -1,5 +1,8 @@
 package dev.shelfmark.tool.check;
 
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentRecord.EpochRange;
 import dev.shelfmark.tool.support.cluster.Coverage;
@@ -33,6 +36,25 @@ final class GapRules {
         return gaps.stream()
                 .map(gap -> isProvedLost(snapshot, coverage, gap) ? gap.withAction(new Finding.MoveConsumers()) : gap)
                 .toList();
+    }
+
+    /**
+     * Leaves out the gaps that only repeat the findings about lost objects. A repair needs both, because a gap remains
+     * after the rows are retired, but an operator should hear of one loss once.
+     */
+    static List<Finding> withoutRepetitions(List<Finding> findings) {
+        RangeSet<Long> lost = TreeRangeSet.create();
+        findings.stream()
+                .filter(finding -> finding.cause() == FindingCause.ROW_WITHOUT_OBJECT)
+                .forEach(finding -> lost.add(offsetsOf(finding)));
+        return findings.stream()
+                .filter(finding -> finding.kind() != FindingType.GAP || !lost.encloses(offsetsOf(finding)))
+                .toList();
+    }
+
+    private static Range<Long> offsetsOf(Finding finding) {
+        return Range.closedOpen(
+                Objects.requireNonNull(finding.startOffset()), Objects.requireNonNull(finding.endOffset()) + 1);
     }
 
     /**

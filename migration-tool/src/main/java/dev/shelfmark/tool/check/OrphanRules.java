@@ -74,7 +74,7 @@ public final class OrphanRules {
                         FindingCause.OBJECT_OF_UNKNOWN_TOPIC,
                         objects,
                         "its topic is not known to belong to this cluster");
-            case UNCERTAIN, RECENTLY_DELETED -> Optional.empty();
+            case UNCERTAIN, RECENTLY_DELETED, DELETION_ABANDONED -> Optional.empty();
         };
     }
 

@@ -119,11 +119,11 @@ public record PartitionRows(
                 && excerpt.omits(start, end);
     }
 
-    Collection<SegmentRecord> all() {
+    public Collection<SegmentRecord> all() {
         return byId.values();
     }
 
-    List<SegmentRecord> live() {
+    public List<SegmentRecord> live() {
         List<SegmentRecord> live = new ArrayList<>(all());
         live.removeIf(row -> !row.state().live());
         return live;

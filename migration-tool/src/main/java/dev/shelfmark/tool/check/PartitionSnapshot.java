@@ -124,7 +124,7 @@ record PartitionSnapshot(
         return objects != null
                 && !topic.shared()
                 && topic.existence() != TopicExistence.UNCERTAIN
-                && topic.existence() != TopicExistence.RECENTLY_DELETED
+                && !topic.existence().isRecentlyDeleted()
                 && !isLeaderless()
                 && rows.unreadable().isEmpty();
     }

@@ -26,6 +26,13 @@ final class SegmentRules {
             // No consumer needs the topic's segments, but Kafka may still be deleting them.
             return List.of();
         }
+        if (snapshot.topic().existence() == TopicExistence.DELETION_ABANDONED) {
+            String detail =
+                    "the segment's topic no longer exists; its deletion is more recent than --age, so the segment cannot be retired yet";
+            return snapshot.rows().live().stream()
+                    .map(row -> snapshot.leftover(FindingCause.DELETED_TOPIC, row, detail))
+                    .toList();
+        }
         if (snapshot.isTieringOff()) {
             return evaluateUntieredTopic(snapshot);
         }

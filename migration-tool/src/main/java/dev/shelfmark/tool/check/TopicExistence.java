@@ -1,5 +1,9 @@
 package dev.shelfmark.tool.check;
 
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.tool.support.cluster.Actor;
+import java.time.Instant;
+
 /** Whether a topic exists, and whether it belongs to this cluster. */
 enum TopicExistence {
     /** The brokers have the topic. */
@@ -10,13 +14,34 @@ enum TopicExistence {
     DELETED,
     /** The brokers do not have the topic, but its deletion may be in progress, or a copy of the cluster may have it. */
     RECENTLY_DELETED,
+    /** Like {@link #RECENTLY_DELETED}, but the deletion has made no progress for {@code --stalled-after}. */
+    DELETION_ABANDONED,
     /** The brokers hide the topic from this login. */
     UNCERTAIN,
     /** Only the bucket has the topic. */
     UNKNOWN;
 
+    /** Tells from the last change that a broker has made to these rows how far the deletion of their topic has come. */
+    static TopicExistence ofDeletedTopic(Iterable<SegmentRecord> rows, CheckOptions options, Instant now) {
+        long changedMs = -1;
+        for (SegmentRecord row : rows) {
+            if (!Actor.isRepair(row.brokerId())) {
+                changedMs = Math.max(changedMs, row.eventTimestampMs());
+            }
+        }
+        if (changedMs < now.minus(options.age).toEpochMilli()) {
+            return DELETED;
+        }
+        return changedMs < now.minus(options.stalledAfter).toEpochMilli() ? DELETION_ABANDONED : RECENTLY_DELETED;
+    }
+
     boolean isDeleted() {
-        return this == DELETED || this == RECENTLY_DELETED;
+        return this == DELETED || isRecentlyDeleted();
+    }
+
+    /** Whether the topic is deleted, but a broker has changed its rows within {@code --age}, so they are left alone. */
+    boolean isRecentlyDeleted() {
+        return this == RECENTLY_DELETED || this == DELETION_ABANDONED;
     }
 
     boolean exists() {

@@ -11,7 +11,6 @@ import dev.shelfmark.store.admin.PartitionScan;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.tool.storage.bucket.ObjectName;
-import dev.shelfmark.tool.support.cluster.Actor;
 import dev.shelfmark.tool.support.cluster.DeletionMarks;
 import dev.shelfmark.tool.support.cluster.QuarantineStatus;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -95,7 +94,7 @@ public final class Topics {
         Brokers brokers = sources.brokers();
         if (brokers != null) {
             read.askBrokers(brokers);
-            read.classifyDeletedTopics(inBucket, now.minus(options.age));
+            read.classifyDeletedTopics(inBucket, options, now);
         }
         return read;
     }
@@ -116,14 +115,14 @@ public final class Topics {
         partitions.forEach((key, partition) -> put(key.topicId(), partition.topicName(), TopicExistence.ASSUMED));
     }
 
-    /** Finds out which deleted topics have left nothing behind, and which were changed after {@code lately}. */
-    private void classifyDeletedTopics(Set<PartitionKey> inBucket, Instant lately) {
+    /** Finds out which deleted topics have left nothing behind, and which were changed recently. */
+    private void classifyDeletedTopics(Set<PartitionKey> inBucket, CheckOptions options, Instant now) {
         deletedCompletely.addAll(findCompletelyDeleted(inBucket));
         List<PartitionKey> ofDeletedTopics = partitions.keySet().stream()
                 .filter(key -> isOfDeletedTopic(key) && !isDeletedCompletely(key))
                 .toList();
         new PartitionScan(sources.listing(), () -> {})
-                .readSegments(ofDeletedTopics, partition -> markRecentIfChanged(partition, lately));
+                .readSegments(ofDeletedTopics, partition -> markRecentIfChanged(partition, options, now));
     }
 
     private void addUnreadable(String clusterId, CatalogueListing.Unreadable<?> row) {
@@ -203,16 +202,19 @@ public final class Topics {
     }
 
     /** A recent change in any partition means that the deletion is in progress, or that a copy of the cluster has the topic. */
-    private void markRecentIfChanged(PartitionScan.Partition partition, Instant lately) {
+    private void markRecentIfChanged(PartitionScan.Partition partition, CheckOptions options, Instant now) {
+        List<SegmentRecord> rows = new ArrayList<>();
         ListedPartition summary = Objects.requireNonNull(partitions.get(partition.key()));
         for (Kept kept : Kept.values()) {
             for (SegmentRecord row : partition.segments(kept).onUnreadable(reportedLater -> {})) {
-                long changedMs = DeletionMarks.applyTo(row, summary).eventTimestampMs();
-                if (!Actor.isRepair(row.brokerId()) && changedMs >= lately.toEpochMilli()) {
-                    put(partition.key().topicId(), name(partition.key()), TopicExistence.RECENTLY_DELETED);
-                    return;
-                }
+                rows.add(DeletionMarks.applyTo(row, summary));
             }
+        }
+        PartitionKey key = partition.key();
+        TopicExistence existence = TopicExistence.ofDeletedTopic(rows, options, now);
+        // The partition that was changed last decides for the whole topic.
+        if (existence == TopicExistence.RECENTLY_DELETED || isOfDeletedTopic(key)) {
+            put(key.topicId(), name(key), existence);
         }
     }
 
@@ -353,7 +355,7 @@ public final class Topics {
      * Asks the leaders where logs begin and end. We identify the topics by id, because a name may have been reused for
      * another topic.
      */
-    Map<PartitionKey, LogRange> logs(Collection<PartitionKey> keys) {
+    public Map<PartitionKey, LogRange> logs(Collection<PartitionKey> keys) {
         Map<TopicPartition, PartitionKey> led = new HashMap<>();
         for (PartitionKey key : keys) {
             Topic topic = topics.get(key.topicId());

@@ -109,7 +109,7 @@ final class ExplainCommandTest {
         assertThat(situations()).doesNotContain(Situation.DAMAGED);
 
         AuditFixture.of(shell.store(), "orders", 0).summaryOf(4, 99, Map.of());
-        assertThat(explain("")).contains("Partition 0: DAMAGED", "shelfmark check");
+        assertThat(explain("")).contains("Partition 0: OUTDATED_ROWS", "shelfmark check");
         assertThat(situations()).doesNotContain(Situation.ACTIVE_SEGMENT);
     }
 
@@ -179,7 +179,7 @@ final class ExplainCommandTest {
         shell.brokers.latestTiered.put(new TopicPartition("orders", 0), 305L);
 
         assertThat(explain(""))
-                .contains("AT RISK: the leader considers offsets 300 to 305", "local.retention.bytes to -2");
+                .contains("ONLY_LOCAL: no readable segment holds offsets 300 to 305", "local.retention.bytes to -2");
     }
 
     @Test
@@ -187,7 +187,7 @@ final class ExplainCommandTest {
         setting = "remote.storage.enable=false";
         partition(0, 20);
 
-        assertThat(explain("")).contains("Kafka has not deleted 3 segments");
+        assertThat(explain("")).contains("LEFTOVER_SEGMENT (and 2 more)");
     }
 
     private String explain(String options) {

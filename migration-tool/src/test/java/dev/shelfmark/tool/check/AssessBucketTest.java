@@ -69,7 +69,7 @@ class AssessBucketTest extends TieredCluster {
             reportBegin(upload(at(Shell.NOW.minusSeconds(600 - i), segment(100, 199)), "log", "indexes"));
         }
         long bytes = 9L * (4711 + AivenObjects.INDEX_BYTES);
-        String assess = "assess" + BROKERS + " --prefix prod --bucket " + bucket;
+        String assess = "assess --stalled-after 1h" + BROKERS + " --prefix prod --bucket " + bucket;
 
         JsonNode old = Json.MAPPER.readTree(
                 shell.run(assess + " --age 1m --output json").out());

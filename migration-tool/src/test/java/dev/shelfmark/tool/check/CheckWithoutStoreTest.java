@@ -285,7 +285,9 @@ final class CheckWithoutStoreTest extends TieredCluster {
                 .hasSizeLessThan(100)
                 .anyMatch(line -> line.contains("old") && line.contains("10000"))
                 .anyMatch(line -> line.contains(TOPIC));
-        assertThat(shell.run("assess" + BROKERS).out()).contains("10,002 partitions", "1,429 new segments a day");
+        assertThat(shell.run("assess --output json" + BROKERS).out())
+                .containsPattern("\"partitions\" ?: 10002,")
+                .containsPattern("\"segmentsPerDay\" ?: 1429,");
     }
 
     @Test

@@ -223,6 +223,17 @@ final class StandstillTest extends TieredCluster {
     }
 
     @Test
+    void stateAndTheGuideGiveTheSameFirstStepAfterARestore() throws IOException {
+        QuarantinedPartition behind =
+                new QuarantinedPartition(orders.key(), TOPIC, Quarantine.rolledBack(3_000_000_000L));
+        report(1, BrokerStatus.of(ID).withQuarantine(new QuarantineNotice(List.of(behind), 0, 0)));
+        String step = "shelfmark state set CLUSTER restoring --yes --note recovery";
+
+        assertThat(Path.of("../docs/guides/restore.md")).content().contains(step);
+        assertThat(shell.runConfigured("state").err()).contains(step.replace("CLUSTER", Shell.CLUSTER));
+    }
+
+    @Test
     void stoppedBrokersAndAJustOpenedClusterAreNoFinding() throws IOException {
         heartbeat(1, 1, SEVEN_MINUTES_AGO);
         heartbeat(2, 1, SEVEN_MINUTES_AGO);

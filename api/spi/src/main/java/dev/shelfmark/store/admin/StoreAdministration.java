@@ -101,6 +101,16 @@ public interface StoreAdministration extends AutoCloseable {
         return Map.of();
     }
 
+    /**
+     * Returns why the rows of deleted segments and the history are never purged, as a clause for the operator. Empty if
+     * the back end is set up to purge them, or if the brokers do that. Needs an auditor's privileges.
+     *
+     * @throws StoreException.AccessDenied if this login may not read the back end's settings
+     */
+    default Optional<String> whyNothingIsPurged() {
+        return Optional.empty();
+    }
+
     /** Returns the records of all clusters, by cluster id. */
     List<ClusterRecord> clusters();
 

@@ -143,7 +143,7 @@ final class OnlyLocalBrokerTest {
                 () -> assertThat(run(topic, "check" + bucket(topic)).output())
                         .contains("x ONLY_LOCAL", "holds offsets 0 to ")
                         .doesNotContain(SKIP));
-        assertThat(run(topic, "explain orders").exits(0).output()).contains("AT RISK");
+        assertThat(run(topic, "explain orders").exits(0).output()).contains("ONLY_LOCAL");
     }
 
     private static AlterConfigOp set(String key, String value) {

@@ -29,10 +29,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "assess",
         description = {
-            "Assesses a cluster that uses Kafka's own manager. The command reads"
-                    + " __remote_log_metadata, and shows its size, the estimated heap use of each broker,"
-                    + " existing problems, the capacity that a catalogue would need, and any obstacles"
-                    + " to a migration.",
+            "Assesses a cluster that uses Kafka's own manager. The command reads __remote_log_metadata,"
+                    + " shows the problems that 'check' would find, and says whether a migration would be"
+                    + " worthwhile and whether anything stands in its way.",
             "This command is read-only, and works without a database or the plugin. The login needs"
                     + " Describe and DescribeConfigs on every topic, and Read on __remote_log_metadata. The"
                     + " exit code is 1 if an obstacle would prevent a migration."

@@ -5,6 +5,7 @@ import dev.shelfmark.tool.check.FindingType;
 import dev.shelfmark.tool.check.RecentLeftovers;
 import dev.shelfmark.tool.migrate.Obstacle;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What {@code assess} has found. The names of the components are the fields of its JSON, which docs/guides/assess.md explains.
@@ -32,7 +33,8 @@ record Assessment(
      * What the metadata topic holds.
      *
      * @param liveSegments the segments that are not deleted
-     * @param finishedSegments the segments that can be read, as {@code topics} counts them
+     * @param finishedSegments those whose upload has finished, as {@code topics} counts them
+     * @param expiredSegments the finished segments that lie below the log start offset, and so cannot be read
      * @param deadSegments the segments that are deleted, but whose events brokers still replay
      */
     record Counts(
@@ -43,9 +45,10 @@ record Assessment(
             long liveSegments,
             long finishedSegments,
             long finishedBytes,
+            long expiredSegments,
             long deadSegments) {}
 
-    /** The finished segments of a topic. */
+    /** The readable segments of a topic. */
     record TopicSize(String topic, String topicId, long segments, long bytes) {}
 
     /** A broker's estimated heap with Kafka's own manager, and its maximum heap with Shelfmark. */
@@ -63,6 +66,7 @@ record Assessment(
      * The findings with one cause.
      *
      * @param bytes the size of the objects that could be deleted
+     * @param topics the first few of the affected topics
      */
     record FindingCount(
             FindingType kind,
@@ -70,10 +74,17 @@ record Assessment(
             FindingCause.Severity severity,
             long count,
             long bytes,
-            String example) {
+            String example,
+            List<String> topics) {
+
+        static final int MOST_TOPICS = 10;
 
         FindingCount plus(FindingCount other) {
-            return new FindingCount(kind, cause, severity, count + other.count, bytes + other.bytes, example);
+            List<String> both = Stream.concat(topics.stream(), other.topics.stream())
+                    .distinct()
+                    .limit(MOST_TOPICS)
+                    .toList();
+            return new FindingCount(kind, cause, severity, count + other.count, bytes + other.bytes, example, both);
         }
     }
 }

@@ -1,6 +1,9 @@
 package dev.shelfmark.tool.migrate.assess;
 
 import dev.shelfmark.tool.audit.report.Report;
+import dev.shelfmark.tool.check.Advice;
+import dev.shelfmark.tool.check.FindingCause;
+import dev.shelfmark.tool.check.FindingType;
 import dev.shelfmark.tool.check.RecentLeftovers;
 import dev.shelfmark.tool.migrate.Obstacle;
 import dev.shelfmark.tool.support.console.Formats;
@@ -24,7 +27,8 @@ final class AssessmentPrinter {
     }
 
     void print(PrintWriter out) {
-        for (Report.Section section : sections()) {
+        // What a database would cost only interests those who are advised to get one.
+        for (Report.Section section : sections(!assessment.defaultSuffices())) {
             String label = section.title();
             for (String line : section.lines()) {
                 Formats.wrap(out, label + " ".repeat(LABEL_WIDTH - label.length()), LABEL_WIDTH + 2, " ", line);
@@ -33,16 +37,20 @@ final class AssessmentPrinter {
         }
     }
 
-    List<Report.Section> sections() {
-        return List.of(
+    /** Returns the sections, beginning with what is wrong. */
+    List<Report.Section> sections(boolean withCosts) {
+        List<Report.Section> sections = new ArrayList<>(List.of(
+                new Report.Section("Findings", findings()),
+                new Report.Section("Verdict", verdict()),
+                new Report.Section("Migration", migration()),
                 new Report.Section("Cluster", List.of(assessment.clusterId())),
                 new Report.Section("Metadata", metadata()),
                 new Report.Section("Largest", largestTopics()),
-                new Report.Section("Heap", heaps()),
-                new Report.Section("Catalogue", catalogue()),
-                new Report.Section("Findings", findings()),
-                new Report.Section("Migration", migration()),
-                new Report.Section("Verdict", verdict()));
+                new Report.Section("Heap", heaps())));
+        if (withCosts) {
+            sections.add(new Report.Section("Catalogue", catalogue()));
+        }
+        return sections;
     }
 
     private List<String> largestTopics() {
@@ -60,7 +68,11 @@ final class AssessmentPrinter {
                 Formats.count(counts.liveSegments(), "live segment") + " in "
                         + Formats.count(counts.partitions(), "partition") + "; "
                         + Formats.count(counts.finishedSegments()) + " are finished, with "
-                        + Formats.bytes(counts.finishedBytes()),
+                        + Formats.bytes(counts.finishedBytes())
+                        + (counts.expiredSegments() == 0
+                                ? ""
+                                : ", but " + Formats.count(counts.expiredSegments())
+                                        + " of those lie below the log start offset and cannot be read"),
                 Formats.count(counts.deadSegments(), "deleted segment")
                         + ", whose events brokers still replay at each start");
     }
@@ -97,24 +109,35 @@ final class AssessmentPrinter {
     private List<String> findings() {
         List<String> lines = new ArrayList<>();
         for (Assessment.FindingCount found : assessment.findings()) {
-            lines.add(Formats.count(found.count()) + " " + found.kind() + inBucket(found.bytes()) + ", such as "
+            lines.add(found.severity().name().toLowerCase(Locale.ROOT) + ": " + Formats.count(found.count()) + " "
+                    + found.kind() + inBucket(found.bytes()) + " in " + topicsOf(found) + ", such as "
                     + found.example());
+            // The detail of a stalled upload already ends with the step for its cause.
+            if (isSerious(found) && found.kind() != FindingType.STALLED_UPLOAD) {
+                lines.add("Next: " + Advice.WITHOUT_CATALOGUE.nextStep(found.kind()));
+            }
         }
+        assessment.notExamined().forEach(reason -> lines.add("not examined: " + reason));
+        lines.add(
+                lines.isEmpty() ? "none" : "'shelfmark check' with the same options lists and explains every finding");
         RecentLeftovers recent = assessment.recent();
         if (recent.segments() > 0) {
             lines.add(Formats.count(recent.segments(), "unfinished segment") + inBucket(recent.bytes())
                     + ", more recent than --age: these uploads or deletions are still in progress, or have failed");
         }
-        assessment.notExamined().forEach(reason -> lines.add("not examined: " + reason));
-        if (lines.isEmpty()) {
-            lines.add("none");
-        } else if (!assessment.findings().isEmpty()) {
-            lines.add("for explanations, use --report FILE or see docs/reference/findings.md");
-        }
         if (!assessment.bucketCompared()) {
             lines.add("the bucket was not compared; add --bucket to look for orphaned and missing objects");
         }
         return lines;
+    }
+
+    private static boolean isSerious(Assessment.FindingCount found) {
+        return found.severity() != FindingCause.Severity.WARNING;
+    }
+
+    private static String topicsOf(Assessment.FindingCount found) {
+        boolean isCut = found.topics().size() == Assessment.FindingCount.MOST_TOPICS;
+        return String.join(", ", found.topics()) + (isCut ? " and possibly more topics" : "");
     }
 
     private static String inBucket(long bytes) {
@@ -135,10 +158,12 @@ final class AssessmentPrinter {
 
     private List<String> verdict() {
         String advice = assessment.defaultSuffices()
-                ? "Kafka's default is sufficient at this size. Migrate only if you want queries, audits,"
-                        + " or the ability to restore from the bucket."
+                ? verdictForSmallCluster()
                 : "Shelfmark would reduce the brokers' heap use or their startup time. See"
                         + " docs/guides/migration.md for the steps.";
+        if (assessment.findings().stream().anyMatch(AssessmentPrinter::isSerious)) {
+            advice = "Tiered storage needs attention now, so deal with the findings above first. " + advice;
+        }
         if (assessment.topicsWithRetentionBytes() == 0) {
             return List.of(advice);
         }
@@ -148,5 +173,12 @@ final class AssessmentPrinter {
                         + Formats.count(assessment.topicsWithRetentionBytes(), "tiered topic")
                         + ". If remote deletions keep failing, Kafka with its own manager can delete all of their tiered records. Shelfmark"
                         + " prevents that (docs/design/kafka-retention-bug.md).");
+    }
+
+    private String verdictForSmallCluster() {
+        String size = assessment.findings().stream().anyMatch(AssessmentPrinter::isSerious)
+                ? "The cluster's size is no reason to migrate."
+                : "Kafka's default is sufficient at this size.";
+        return size + " Migrate only if you want queries, audits, or the ability to restore from the bucket.";
     }
 }

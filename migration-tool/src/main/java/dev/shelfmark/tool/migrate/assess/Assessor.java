@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.migrate.assess;
 
+import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.audit.CatalogueReader;
 import dev.shelfmark.tool.audit.report.Report;
@@ -16,6 +17,7 @@ import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
+import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,15 +80,20 @@ final class Assessor {
         ConsistencyChecker checker = checker(options, bucket);
         FindingTally findings = FindingTally.of(checker);
         RecentLeftovers recent = RecentLeftovers.of(checker);
-        trial.lostRecords().ifPresent(findings::omit);
+
         trial.unreadableRecords().ifPresent(obstacles::add);
 
+        Map<PartitionKey, LogRange> logs =
+                checker.topics().logs(checker.topics().listed().keySet());
         List<PartitionTotals> partitions = new ArrayList<>();
         // Read the store directly, without catching up, so that the totals agree with the counts of events.
         copy.store()
                 .listing()
                 .partitions(kafka.clusterId())
-                .forEach(partition -> partitions.add(PartitionTotals.read(copy.store(), partition)));
+                .forEach(partition -> partitions.add(PartitionTotals.read(
+                        copy.store(),
+                        partition,
+                        logs.getOrDefault(partition.key(), LogRange.UNKNOWN).start())));
         Assessment.Counts counts = counts(partitions, readTime);
         List<Assessment.BrokerHeap> heaps = Estimates.heaps(kafka.clusterId(), layout, partitions);
         Assessment assessment = new Assessment(
@@ -129,6 +136,9 @@ final class Assessor {
                 live,
                 partitions.stream().mapToLong(PartitionTotals::finished).sum(),
                 partitions.stream().mapToLong(PartitionTotals::finishedBytes).sum(),
+                partitions.stream()
+                        .mapToLong(each -> each.finished() - each.readable())
+                        .sum(),
                 events.uploads() - live);
     }
 
@@ -139,8 +149,8 @@ final class Assessor {
                 .map(topic -> new Assessment.TopicSize(
                         topic.get(0).topic(),
                         TextualId.of(topic.get(0).key().topicId()),
-                        topic.stream().mapToLong(PartitionTotals::finished).sum(),
-                        topic.stream().mapToLong(PartitionTotals::finishedBytes).sum()))
+                        topic.stream().mapToLong(PartitionTotals::readable).sum(),
+                        topic.stream().mapToLong(PartitionTotals::readableBytes).sum()))
                 .filter(topic -> topic.segments() > 0)
                 .sorted(Comparator.comparingLong(Assessment.TopicSize::bytes)
                         .reversed()
@@ -152,7 +162,7 @@ final class Assessor {
     /** Writes the HTML report about the copy. */
     void writeReport(Result result, ResultFile file) {
         Report report = result.report();
-        new AssessmentPrinter(result.assessment()).sections().forEach(report::summarize);
+        new AssessmentPrinter(result.assessment()).sections(true).forEach(report::summarize);
         report.warn("This is a copy of Kafka's metadata topic, made by 'shelfmark assess'.");
         report.write(file, new CatalogueReader(copy.store().listing(), context, progress), kafka, context.now());
     }

@@ -6,7 +6,9 @@ import dev.shelfmark.tool.check.CheckSummary;
 import dev.shelfmark.tool.check.ConsistencyChecker;
 import dev.shelfmark.tool.check.Finding;
 import dev.shelfmark.tool.check.FindingCause;
+import dev.shelfmark.tool.check.FindingType;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -21,12 +23,16 @@ final class FindingTally {
     /** Runs the checker, and collects its findings. */
     static FindingTally of(ConsistencyChecker checker) {
         FindingTally tally = new FindingTally();
-        CheckSummary summary = checker.checkPartitions(found -> found.forEach(tally::add));
+        CheckSummary summary = checker.check(found -> found.forEach(tally::add));
         summary.warnings().forEach(tally::omit);
         return tally;
     }
 
     private void add(Finding finding) {
+        if (finding.kind() == FindingType.NOT_EXAMINED) {
+            omit(finding.detail());
+            return;
+        }
         Finding.Place place = finding.place();
         String where = place.partition() == null ? place.topic() : place.topic() + "-" + place.partition();
         Assessment.FindingCount one = new Assessment.FindingCount(
@@ -35,18 +41,22 @@ final class FindingTally {
                 finding.cause().severity(),
                 1,
                 finding.deletableBytes(),
-                where + ": " + finding.detail());
+                where + ": " + finding.detail(),
+                List.of(place.topic()));
         counts.merge(finding.cause(), one, Assessment.FindingCount::plus);
         report.add(finding);
     }
 
-    void omit(String reason) {
+    private void omit(String reason) {
         notExamined.add(reason);
         report.warn("Not everything was examined: " + reason + ".");
     }
 
+    /** The most severe come first. */
     List<Assessment.FindingCount> counts() {
-        return List.copyOf(counts.values());
+        return counts.values().stream()
+                .sorted(Comparator.comparing(Assessment.FindingCount::severity))
+                .toList();
     }
 
     List<String> notExamined() {

@@ -25,6 +25,7 @@ import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import dev.shelfmark.tool.support.kafka.TopicStatus;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,6 +38,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +61,7 @@ public final class MetadataTopicCopy implements TopicCopy {
     private final CatalogueListing imported;
     private final EventCounter events;
     private final RecentDeletions deletions;
+    private final Map<UUID, Long> firstDeletionAttemptsMs = new HashMap<>();
     private final TrialImport trial;
     private final boolean topicExists;
     private boolean hasHistory;
@@ -74,8 +79,20 @@ public final class MetadataTopicCopy implements TopicCopy {
         this.deletions = new RecentDeletions(context.now());
         this.trial = new TrialImport(kafka, store, context, progress, deletions::add, (record, event) -> {
             counter.count(record, event);
+            noteDeletionAttempt(event, firstDeletionAttemptsMs);
             heap.check(counter.events());
         });
+    }
+
+    private static void noteDeletionAttempt(RemoteLogMetadata event, Map<UUID, Long> firstAttemptsMs) {
+        if (event instanceof RemoteLogSegmentMetadataUpdate update) {
+            UUID id = KafkaMapping.uuid(update.remoteLogSegmentId().id());
+            if (update.state() == RemoteLogSegmentState.DELETE_SEGMENT_STARTED) {
+                firstAttemptsMs.putIfAbsent(id, update.eventTimestampMs());
+            } else if (update.state() == RemoteLogSegmentState.DELETE_SEGMENT_FINISHED) {
+                firstAttemptsMs.remove(id);
+            }
+        }
     }
 
     /**
@@ -175,6 +192,11 @@ public final class MetadataTopicCopy implements TopicCopy {
                                 .map(found -> found.problem() + ". Kafka's own manager stops at such a record"))
                 .flatMap(Optional::stream)
                 .toList();
+    }
+
+    @Override
+    public Map<UUID, Long> firstDeletionAttemptsMs() {
+        return Collections.unmodifiableMap(firstDeletionAttemptsMs);
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.util.Objects;
 /**
  * The live segments of one partition, added up.
  *
+ * @param readable how many of the finished segments reach the log start offset
  * @param withCustomMetadata how many of them have the storage plugin's custom metadata
  */
 record PartitionTotals(
@@ -21,14 +22,19 @@ record PartitionTotals(
         long live,
         long finished,
         long finishedBytes,
+        long readable,
+        long readableBytes,
         long withCustomMetadata,
         long customMetadataBytes) {
 
-    static PartitionTotals read(CatalogueStore store, ListedPartition partition) {
+    static PartitionTotals read(CatalogueStore store, ListedPartition partition, long logStart) {
         List<SegmentRecord> live = new ArrayList<>();
         store.read(partition.key(), new Selection.All(), live::add);
         List<SegmentRecord> finished =
                 live.stream().filter(SegmentRecord::finished).toList();
+        List<SegmentRecord> readable = finished.stream()
+                .filter(segment -> segment.endOffset() >= logStart)
+                .toList();
         List<CustomMetadata> custom = live.stream()
                 .map(SegmentRecord::customMetadata)
                 .filter(Objects::nonNull)
@@ -39,6 +45,8 @@ record PartitionTotals(
                 live.size(),
                 finished.size(),
                 finished.stream().mapToLong(SegmentRecord::sizeInBytes).sum(),
+                readable.size(),
+                readable.stream().mapToLong(SegmentRecord::sizeInBytes).sum(),
                 custom.size(),
                 custom.stream().mapToLong(CustomMetadata::size).sum());
     }

@@ -183,7 +183,7 @@ public final class StateCommand extends ToolCommand {
 
         quarantineStatus.describeQuarantines(target().listing()).ifPresent(which -> {
             err().println("warning  " + clusterId + ": " + which);
-            err().println("next     " + clusterId + ": run '" + QuarantineStatus.REPAIR_COMMAND + "'");
+            err().println("next     " + clusterId + ": " + quarantineStatus.nextStep(clusterId, target().listing()));
         });
     }
 

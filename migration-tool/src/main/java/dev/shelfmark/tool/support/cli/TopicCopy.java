@@ -5,7 +5,9 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * A copy of Kafka's metadata topic in memory, which stands in for the catalogue when a command works without a database.
@@ -27,6 +29,12 @@ public interface TopicCopy extends CatalogueListing {
 
     /** Returns the {@link #problems} of what has been read, without asking the brokers. */
     List<String> problemsSoFar();
+
+    /**
+     * Returns when Kafka first tried to delete each segment whose deletion has not finished, in milliseconds since 1970
+     * by segment id. A catalogue has this in its history.
+     */
+    Map<UUID, Long> firstDeletionAttemptsMs();
 
     /** Implemented by the top command, so that this package need not depend on the {@code migrate} package. */
     interface Opener {

@@ -130,6 +130,24 @@ public final class QuarantineStatus {
                 + (more == 0 ? "" : " and " + Formats.count(more) + " more"));
     }
 
+    /**
+     * Returns what ends the quarantines, without a full stop. A broker cannot tell a restored backup from a failover. After
+     * a restore, the partitions without a quarantine may be out of date too, so only a recovery of all of them will do.
+     */
+    public String nextStep(String clusterId, CatalogueListing listing) {
+        String repair = "run '" + REPAIR_COMMAND + "'";
+        boolean lostUploads = named.keySet().stream()
+                .flatMap(key -> readQuarantines(listing, key).stream())
+                .anyMatch(quarantine -> quarantine.cause() == Quarantine.Cause.ROLLED_BACK);
+        if (!lostUploads) {
+            return repair;
+        }
+        return "the database may be older than the brokers' logs. If it was restored from a backup, first pause tiered"
+                + " storage with 'shelfmark state set " + clusterId
+                + " restoring --yes --note recovery', and then follow"
+                + " docs/guides/restore.md. Otherwise, " + repair;
+    }
+
     /** Says that any partition may be quarantined, if a broker has more quarantines than it can list; otherwise empty. */
     public Optional<String> describeUnlisted() {
         return omitted == 0

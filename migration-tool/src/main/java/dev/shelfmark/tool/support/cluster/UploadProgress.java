@@ -6,6 +6,7 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
+import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -160,7 +161,7 @@ public final class UploadProgress {
         if (lastAttempt != null) {
             return stallOfAttempts(lastAttempt, dueMs);
         }
-        if (log == null || brokers == null || !recordsWait() || log.topic().copyLagMs() < 0) {
+        if (log == null || brokers == null || !recordsWait()) {
             return Optional.empty();
         }
         return stallOfBacklog(log, brokers, now, dueMs);
@@ -168,18 +169,20 @@ public final class UploadProgress {
 
     /** Handles the situation in which no upload has begun, by looking for proof that a closed segment is waiting. */
     private Optional<Stall> stallOfBacklog(PartitionLog log, Brokers brokers, Instant now, long dueMs) {
-        // Twice the size, because one segment may have closed a moment ago.
-        if (log.topic().copyLagMs() == 0 && waitingBytes() > 2 * log.topic().segmentBytes()) {
-            long firstMs = firstWaitingMs(brokers);
-            if (firstMs > dueMs && !isInTheFuture(firstMs, now)) {
-                return Optional.empty();
-            }
+        TopicInfo topic = log.topic();
+        // Kafka uploads a segment as soon as one of its two limits is reached.
+        boolean byTime = topic.copyLagMs() >= 0
+                && isOverdue(log, brokers, now, dueMs - topic.copyLagMs(), 0).orElse(topic.copyLagMs() == 0);
+        if (byTime
+                || (topic.copyLagBytes() > 0
+                        && isOverdue(log, brokers, now, dueMs, topic.copyLagBytes())
+                                .orElse(true))) {
             return notStarted(
                     log,
                     null,
                     Formats.bytes(waitingBytes()) + " are waiting to be uploaded from offset " + nextOffset());
         }
-        long closedMs = closedByTimeMs(log, brokers);
+        long closedMs = topic.copyLagMs() < 0 ? -1 : closedByTimeMs(log, brokers);
         if (closedMs < 0 || closedMs > dueMs - log.topic().copyLagMs()) {
             return Optional.empty();
         }
@@ -187,6 +190,33 @@ public final class UploadProgress {
                 log,
                 Instant.ofEpochMilli(closedMs),
                 "the records from offset " + nextOffset() + " span more than segment.ms");
+    }
+
+    /**
+     * Returns whether a whole segment was already waiting at some time, with at least {@code lagBytes} after it. Empty if
+     * enough is waiting now, but the records' timestamps do not tell since when.
+     *
+     * <p>The age of the first record would not do. A segment may take hours to fill, and a burst may then close several
+     * segments just before the leader's next round of uploads.
+     */
+    private Optional<Boolean> isOverdue(PartitionLog log, Brokers brokers, Instant now, long timeMs, long lagBytes) {
+        long segmentBytes = log.topic().segmentBytes();
+        // Twice the size, because one segment may have closed a moment ago.
+        if (waitingBytes() - lagBytes <= 2 * segmentBytes) {
+            return Optional.of(false);
+        }
+        if (log.newestMs() <= timeMs) {
+            return Optional.of(true);
+        }
+        // Asking for a time that the tiered segments reach would cause a remote read.
+        boolean isDatable = !isInTheFuture(log.newestMs(), now) && max(tiered, SegmentRecord::maxTimestampMs) <= timeMs;
+        long offset = isDatable ? brokers.firstOffsetSince(log.partition(), timeMs + 1) : -1;
+        return offset < 0 ? Optional.empty() : Optional.of(waitingBytesBefore(offset, log) - lagBytes > segmentBytes);
+    }
+
+    /** Estimates the size of the waiting records before an offset from their average size. */
+    private double waitingBytesBefore(long offset, PartitionLog log) {
+        return (double) (offset - nextOffset()) / (log.end() - nextOffset()) * waitingBytes();
     }
 
     /** Returns whether a record's timestamp, in milliseconds, is further ahead than clocks usually differ. */
@@ -260,8 +290,7 @@ public final class UploadProgress {
         if (log == null || log.stable() < 0 || log.stable() >= log.end() || !recordsWait() || !attempts.isEmpty()) {
             return false;
         }
-        double shareBefore = (double) (log.stable() - nextOffset()) / (log.end() - nextOffset());
-        return shareBefore * waitingBytes() <= log.topic().segmentBytes();
+        return waitingBytesBefore(log.stable(), log) <= log.topic().segmentBytes();
     }
 
     /** Whether {@code segment.ms} has closed a segment that waits for its upload, however small that segment is. */

@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -114,6 +115,18 @@ public interface Brokers extends AutoCloseable {
      * or if the leader does not answer.
      */
     long firstTimestampSince(TopicPartition partition, long timestampMs);
+
+    /** Like {@link #firstTimestampSince}, but returns the record's offset. */
+    long firstOffsetSince(TopicPartition partition, long timestampMs);
+
+    /**
+     * Returns the offset after the last record of each leader epoch that has ended earlier than expected, as it does after an
+     * unclean election. Needs only Describe on the topics.
+     *
+     * @param expected for each partition a leader epoch, and the offset up to which it is expected to last
+     * @throws CommandException if a leader does not answer
+     */
+    Map<TopicPartition, Long> earlierEpochEnds(Map<TopicPartition, OffsetAndMetadata> expected);
 
     /** Where the logs of partitions begin and end, without those of partitions that do not exist any more. */
     Map<TopicPartition, LogRange> logRanges(Set<TopicPartition> partitions);

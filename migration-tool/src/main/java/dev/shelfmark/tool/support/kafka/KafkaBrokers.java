@@ -30,11 +30,15 @@ import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.admin.TopicListing;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.LogTruncationException;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
@@ -133,7 +137,16 @@ public final class KafkaBrokers implements Brokers {
 
     @Override
     public long firstTimestampSince(TopicPartition partition, long timestampMs) {
-        return logs.firstTimestampSince(partition, timestampMs);
+        return logs.firstRecordSince(partition, timestampMs)
+                .map(ListOffsetsResultInfo::timestamp)
+                .orElse(-1L);
+    }
+
+    @Override
+    public long firstOffsetSince(TopicPartition partition, long timestampMs) {
+        return logs.firstRecordSince(partition, timestampMs)
+                .map(ListOffsetsResultInfo::offset)
+                .orElse(-1L);
     }
 
     @Override
@@ -252,6 +265,37 @@ public final class KafkaBrokers implements Brokers {
             }
         });
         return old;
+    }
+
+    /** The admin client cannot ask where an epoch ends, but a consumer does so to validate its position, before it fetches. */
+    @Override
+    public Map<TopicPartition, Long> earlierEpochEnds(Map<TopicPartition, OffsetAndMetadata> expected) {
+        Map<TopicPartition, Long> ends = new HashMap<>();
+        try (KafkaConsumer<byte[], byte[]> consumer = connection.consumer(Map.of())) {
+            consumer.assign(expected.keySet());
+            expected.forEach(consumer::seek);
+            for (TopicPartition partition : expected.keySet()) {
+                awaitValidation(consumer, partition, expected.size(), ends);
+            }
+        } catch (KafkaException e) {
+            throw BrokerErrors.translate(connection, "ask where leader epochs end", e);
+        }
+        return ends;
+    }
+
+    /** The wait for one partition may be ended by the truncation of any other, but only once for each of them. */
+    private static void awaitValidation(
+            KafkaConsumer<?, ?> consumer, TopicPartition partition, int partitions, Map<TopicPartition, Long> ends) {
+        for (int attempt = 0; attempt <= partitions; attempt++) {
+            try {
+                consumer.position(partition);
+                return;
+            } catch (LogTruncationException e) {
+                e.divergentOffsets().forEach((truncated, end) -> ends.put(truncated, end.offset()));
+                // A position without an epoch is not validated again.
+                e.partitions().forEach(truncated -> consumer.seek(truncated, 0));
+            }
+        }
     }
 
     @Override

@@ -70,21 +70,23 @@ final class PartitionLogs {
                                     offset(stable, partition),
                                     offset(ends, partition),
                                     sizes.getOrDefault(partition, Map.of()).getOrDefault(leader, -1L),
-                                    timestamp("list offsets", newest, partition)));
+                                    timestamp(newest, partition)));
         }));
         return logs;
     }
 
     /** See {@link Brokers#firstTimestampSince}. */
-    long firstTimestampSince(TopicPartition partition, long timestampMs) {
+    Optional<ListOffsetsResultInfo> firstRecordSince(TopicPartition partition, long timestampMs) {
         // A broker on which tiered storage is paused lets each such request time out, so none is sent after the first
         // failure.
         String action = "look up timestamps";
         if (failed.contains(action)) {
-            return -1;
+            return Optional.empty();
         }
         OffsetSpec since = OffsetSpec.forTimestamp(timestampMs);
-        return timestamp(action, list(Set.of(partition), since, IsolationLevel.READ_UNCOMMITTED), partition);
+        return answer(
+                action,
+                list(Set.of(partition), since, IsolationLevel.READ_UNCOMMITTED).partitionResult(partition));
     }
 
     /** See {@link Brokers#replicaSizes}. */
@@ -131,8 +133,8 @@ final class PartitionLogs {
                 .orElse(-1L);
     }
 
-    private long timestamp(String action, ListOffsetsResult answers, TopicPartition partition) {
-        return answer(action, answers.partitionResult(partition))
+    private long timestamp(ListOffsetsResult answers, TopicPartition partition) {
+        return answer("list offsets", answers.partitionResult(partition))
                 .map(ListOffsetsResultInfo::timestamp)
                 .orElse(-1L);
     }

@@ -39,6 +39,12 @@ public record TopicInfo(String name, Config config) {
         return lag.equals("-1") ? localRetentionMs() : Long.parseLong(lag);
     }
 
+    /** How many bytes of newer records make a closed segment due for its upload; -1 if its size plays no part. */
+    public long copyLagBytes() {
+        String lag = text(TopicConfig.REMOTE_COPY_LAG_BYTES_CONFIG);
+        return lag.equals("-1") ? localRetentionBytes() : number(TopicConfig.REMOTE_COPY_LAG_BYTES_CONFIG);
+    }
+
     /** Returns how many replicas must be in sync for a write that waits for all of them. */
     public long minInSyncReplicas() {
         return Math.max(1, number(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG));

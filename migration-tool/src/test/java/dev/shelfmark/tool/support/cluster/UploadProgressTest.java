@@ -108,12 +108,31 @@ final class UploadProgressTest {
     }
 
     @Test
-    void aBacklogIsNoStallBeforeItsFirstRecordHasWaitedLongEnough() {
+    void aBacklogIsNoStallBeforeAWholeSegmentHasWaitedLongEnough() {
         PartitionLog log = new PartitionLog(PARTITION, topic, 2, 0, 21, 71, 71, 3 * GIB, ago(0));
-        brokers.timestamps.put(PARTITION, new TreeSet<>(Set.of(ago(5))));
-        assertThat(stall(log)).isEmpty();
-        brokers.timestamps.put(PARTITION, new TreeSet<>(Set.of(ago(11))));
+        brokers.timestamps.put(PARTITION, new TreeSet<>(Set.of(ago(600), ago(0))));
+        brokers.offsetsByTimestamp.putAll(Map.of(ago(600), 21L, ago(0), 25L));
+        assertThat(stall(log)).as("a burst after a quiet night").isEmpty();
+        brokers.offsetsByTimestamp.put(ago(0), 50L);
         assertThat(stall(log)).isPresent();
+    }
+
+    @Test
+    void aDelayedUploadIsStalledAfterItsDelay() {
+        topic = MemoryBrokers.tiered("orders", "remote.copy.lag.ms=3600000");
+        PartitionLog log = new PartitionLog(PARTITION, topic, 2, 0, 21, 25, 71, 3 * GIB, ago(0));
+        brokers.offsetsByTimestamp.putAll(Map.of(ago(90), 21L, ago(69), 30L, ago(0), 70L));
+        assertThat(stall(log)).as("the first segment is still young").isEmpty();
+        brokers.offsetsByTimestamp.put(ago(69), 50L);
+        assertThat(stall(log).map(Stall::cause)).contains(Cause.OPEN_TRANSACTION);
+    }
+
+    @Test
+    void anUploadThatIsDelayedBySizeIsStalledBeyondThatSize() {
+        topic = MemoryBrokers.tiered(
+                "orders", "remote.copy.lag.ms=-1", "remote.copy.lag.bytes=" + 5 * GIB, "local.retention.ms=-1");
+        assertThat(stall(log(2, 6 * GIB))).isEmpty();
+        assertThat(stall(log(2, 8 * GIB)).map(Stall::cause)).contains(Cause.NOT_STARTED);
     }
 
     @Test

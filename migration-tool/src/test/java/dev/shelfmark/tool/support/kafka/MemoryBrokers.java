@@ -34,6 +34,7 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.MockConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
@@ -317,6 +318,30 @@ public final class MemoryBrokers implements Brokers {
     @Override
     public Map<TopicPartition, Map<Integer, Long>> replicaSizes(String topic) {
         return replicaSizes;
+    }
+
+    /** The offset after the last record of each leader epoch that has ended. */
+    public final Map<Integer, Long> epochEnds = new HashMap<>();
+
+    @Override
+    public Map<TopicPartition, Long> earlierEpochEnds(Map<TopicPartition, OffsetAndMetadata> expected) {
+        Map<TopicPartition, Long> earlier = new HashMap<>();
+        expected.forEach((partition, position) -> {
+            long end = epochEnds.getOrDefault(position.leaderEpoch().orElseThrow(), Long.MAX_VALUE);
+            if (end < position.offset()) {
+                earlier.put(partition, end);
+            }
+        });
+        return earlier;
+    }
+
+    /** The offset of the first record with each timestamp. */
+    public final NavigableMap<Long, Long> offsetsByTimestamp = new TreeMap<>();
+
+    @Override
+    public long firstOffsetSince(TopicPartition partition, long timestampMs) {
+        Map.Entry<Long, Long> first = offsetsByTimestamp.ceilingEntry(timestampMs);
+        return first == null ? -1 : first.getValue();
     }
 
     @Override

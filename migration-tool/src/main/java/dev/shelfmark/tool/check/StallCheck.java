@@ -3,6 +3,8 @@ package dev.shelfmark.tool.check;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
 
 import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.tool.support.cluster.DeletionProgress;
 import dev.shelfmark.tool.support.cluster.UploadProgress;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.Brokers;
@@ -10,21 +12,30 @@ import dev.shelfmark.tool.support.kafka.PartitionLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
-/** Finds partitions whose uploads hang, fail or do not begin. It may ask the leaders for timestamps. */
-final class StalledUploadCheck {
+/** Finds partitions whose uploads or deletions make no progress. It may ask the leaders for timestamps, and read a history. */
+final class StallCheck {
 
+    private final CatalogueListing listing;
     private final @Nullable Brokers brokers;
     private final Map<TopicIdPartition, PartitionLog> logs;
 
     /** Asks the brokers, if there are any, for the logs of the selected topics. */
-    StalledUploadCheck(@Nullable Brokers brokers, Topics topics) {
+    static StallCheck of(ConsistencyChecker.Sources sources, Topics topics) {
+        Brokers brokers = sources.brokers();
+        return new StallCheck(
+                sources.listing(), brokers, brokers == null ? Map.of() : brokers.logs(topics.selectedNames()));
+    }
+
+    StallCheck(CatalogueListing listing, @Nullable Brokers brokers, Map<TopicIdPartition, PartitionLog> logs) {
+        this.listing = listing;
         this.brokers = brokers;
-        this.logs = brokers == null ? Map.of() : brokers.logs(topics.selectedNames());
+        this.logs = logs;
     }
 
     /** Returns the first offset on the leader's disk from which this check counts the waiting records, or -1. */
@@ -33,14 +44,35 @@ final class StalledUploadCheck {
         return log == null ? -1 : log.localStart();
     }
 
-    /**
-     * Returns a partition's findings. If its uploads have stalled, one finding for the stall replaces the findings for
-     * the unfinished attempts.
-     */
-    List<Finding> withStall(PartitionSnapshot snapshot, List<Finding> findings) {
+    /** Returns a partition's findings. The finding for a stall replaces the findings for its unfinished attempts. */
+    List<Finding> withStalls(PartitionSnapshot snapshot, List<Finding> findings) {
         if (!snapshot.topic().existence().exists() || findings.stream().anyMatch(Finding::needsRecovery)) {
             return findings;
         }
+        return withStalledDeletion(snapshot, withStalledUpload(snapshot, findings));
+    }
+
+    private List<Finding> withStalledDeletion(PartitionSnapshot snapshot, List<Finding> findings) {
+        if (snapshot.isTieringOff()) {
+            return findings;
+        }
+        DeletionProgress.Stall stall = new DeletionProgress(
+                        listing, snapshot.key(), snapshot.rows().all(), logs.get(snapshot.partition()))
+                .stall(snapshot.now(), snapshot.options().stalledAfter)
+                .orElse(null);
+        if (stall == null) {
+            return findings;
+        }
+        Finding stalled = snapshot.finding(FindingCause.STALLED_DELETION, stall.segment(), stall.detail())
+                .withSince(stall.since());
+        List<Finding> merged = new ArrayList<>(findings);
+        merged.removeIf(finding -> finding.cause() == FindingCause.DANGLING_DELETE
+                && Objects.equals(finding.segmentId(), stalled.segmentId()));
+        merged.add(stalled);
+        return merged;
+    }
+
+    private List<Finding> withStalledUpload(PartitionSnapshot snapshot, List<Finding> findings) {
         UploadProgress uploads =
                 new UploadProgress(snapshot.rows().summary(), snapshot.rows().all(), logs.get(snapshot.partition()));
 

@@ -1,0 +1,112 @@
+package dev.shelfmark.tool.check;
+
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentRecord.EpochRange;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.LogRange;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Finds offsets that only the segments of an abandoned leader epoch hold.
+ *
+ * <p>Suppose that offsets 0 to 99 were tiered in epoch 0, and an unclean election then let epoch 1 begin at offset 88. If
+ * the next upload starts at 100, the rows seem to have no gap. However, brokers look for offsets 88 to 99 in epoch 1, and
+ * find nothing. Only the leader knows where an epoch really ended, unless a segment holds both that epoch and a later one.
+ * So the check collects the doubtful ends while the partitions are read, and then asks for all of them together.
+ */
+final class AbandonedEpochCheck {
+
+    /**
+     * An epoch that the rows show to last until {@code end}, which is exclusive.
+     *
+     * @param end no later than the first offset that a later epoch's segment or the leader's disk holds
+     */
+    private record Doubt(Finding.Place place, TopicPartition partition, int epoch, long end) {}
+
+    private final Brokers brokers;
+
+    /** A request can name one epoch of each partition, so a partition's second doubt is in the second round. */
+    private final List<List<Doubt>> rounds = new ArrayList<>();
+
+    AbandonedEpochCheck(Brokers brokers) {
+        this.brokers = brokers;
+    }
+
+    /** Notes the doubtful epochs of a partition, all of whose rows were read. */
+    void add(PartitionSnapshot snapshot) {
+        if (!snapshot.hasLeaderOffsets() || snapshot.isPaused()) {
+            return;
+        }
+        Map<Integer, Long> starts = new HashMap<>();
+        NavigableMap<Integer, Long> ends = new TreeMap<>();
+        Set<Integer> provedEnds = new HashSet<>();
+        for (SegmentRecord row : snapshot.rows().in(SegmentState.COPY_SEGMENT_FINISHED)) {
+            for (EpochRange range : row.epochRanges()) {
+                starts.merge(range.epoch(), range.start(), Math::min);
+                ends.merge(range.epoch(), range.end() + 1, Math::max);
+                if (range.epoch() != row.leaderEpochs().lastEpoch()) {
+                    provedEnds.add(range.epoch());
+                }
+            }
+        }
+        long heldFrom = Objects.requireNonNull(snapshot.tiered()).localStart();
+        int round = 0;
+        for (Map.Entry<Integer, Long> epoch : ends.descendingMap().entrySet()) {
+            long end = Math.min(epoch.getValue(), heldFrom);
+            if (!provedEnds.contains(epoch.getKey()) && end > snapshot.log().start()) {
+                if (round == rounds.size()) {
+                    rounds.add(new ArrayList<>());
+                }
+                rounds.get(round++)
+                        .add(new Doubt(snapshot.place(), snapshot.partition().topicPartition(), epoch.getKey(), end));
+            }
+            heldFrom = Math.min(heldFrom, Objects.requireNonNull(starts.get(epoch.getKey())));
+        }
+    }
+
+    /** Asks the leaders, and passes on each gap. */
+    void finish(Consumer<List<Finding>> found) {
+        for (List<Doubt> round : rounds) {
+            Map<TopicPartition, Long> realEnds = brokers.earlierEpochEnds(round.stream()
+                    .collect(Collectors.toMap(
+                            Doubt::partition,
+                            doubt -> new OffsetAndMetadata(doubt.end(), Optional.of(doubt.epoch()), ""))));
+            for (Doubt doubt : round) {
+                Long realEnd = realEnds.get(doubt.partition());
+                if (realEnd != null) {
+                    gap(doubt, realEnd).ifPresent(gap -> found.accept(List.of(gap)));
+                }
+            }
+        }
+    }
+
+    private Optional<Finding> gap(Doubt doubt, long realEnd) {
+        // Retention may have deleted the later epoch's segments while the rows were read.
+        LogRange log = brokers.logRanges(Set.of(doubt.partition())).get(doubt.partition());
+        long start = log == null ? doubt.end() : Math.max(realEnd, log.start());
+        long end = doubt.end() - 1;
+        if (start > end) {
+            return Optional.empty();
+        }
+        String detail = "no readable segment holds offsets " + start + " to " + end
+                + ". They are only in segments of leader epoch " + doubt.epoch()
+                + ", which an unclean election has ended before offset " + realEnd;
+        return Optional.of(Finding.of(FindingCause.GAP, doubt.place(), detail)
+                .withOffsets(start, end, null)
+                .withAction(new Finding.MoveConsumers()));
+    }
+}

@@ -1,0 +1,143 @@
+package dev.shelfmark.tool.support.cluster;
+
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
+
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.StateChange;
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.RecordedChange;
+import dev.shelfmark.tool.support.cli.TopicCopy;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.kafka.PartitionLog;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether the remote deletions of a partition are stalled.
+ *
+ * <p>Kafka ends a retention cycle at the first deletion that fails, and tries the same segment again in the next cycle.
+ * Each attempt renews the time in the segment's row, so a deletion that has failed for days looks like one that has just
+ * begun. Only the partition's history tells them apart. It is read if a deletion is under way and none has finished
+ * lately, which is rare in a healthy partition because a deletion takes a moment.
+ *
+ * @param rows in any order, with the deleted ones
+ * @param log null if the brokers were not asked
+ */
+public record DeletionProgress(
+        CatalogueListing listing,
+        PartitionKey key,
+        Collection<SegmentRecord> rows,
+        @Nullable PartitionLog log) {
+
+    /** Without a history, an attempt that has not finished after this time is taken for a failed one. */
+    private static final Duration ONE_ATTEMPT = Duration.ofSeconds(5);
+
+    /**
+     * Stalled deletions.
+     *
+     * @param segment the segment that the leader cannot delete
+     * @param since when the first attempt began
+     * @param detail the facts, without a full stop
+     */
+    public record Stall(SegmentRecord segment, Instant since, String detail) {}
+
+    /** Returns how the deletions are stalled, if they have been for longer than {@code stalledAfter}. */
+    public Optional<Stall> stall(Instant now, Duration stalledAfter) {
+        long dueMs = now.minus(stalledAfter).toEpochMilli();
+        // Kafka also deletes each failed upload, which shows nothing about retention.
+        List<SegmentRecord> deleted = rows.stream()
+                .filter(row -> row.state() == DELETE_SEGMENT_FINISHED && row.finishedVersion() != 0)
+                .toList();
+        long lastDeletionMs = deleted.stream()
+                .mapToLong(SegmentRecord::eventTimestampMs)
+                .max()
+                .orElse(-1);
+        if (lastDeletionMs > dueMs) {
+            return Optional.empty();
+        }
+        List<SegmentRecord> suspects = rows.stream()
+                .filter(row -> row.state() == DELETE_SEGMENT_STARTED && !Actor.isRepair(row.brokerId()))
+                .filter(row -> row.eventTimestampMs() > dueMs || hangs(row, lastDeletionMs))
+                .toList();
+        Map<UUID, Long> firstAttemptsMs = firstAttemptsMs(suspects);
+        return suspects.stream()
+                .flatMap(row -> since(row, firstAttemptsMs.get(row.segmentId()), now, dueMs).stream()
+                        .map(since -> new Stall(row, since, describe(row, dueMs))))
+                .min(Comparator.comparing(Stall::since));
+    }
+
+    /** Whether an old attempt still occupies the leader. Otherwise it was abandoned, and holds nothing up. */
+    private boolean hangs(SegmentRecord row, long lastDeletionMs) {
+        return log != null
+                && log.leader() == row.brokerId()
+                && row.endOffset() < log.start()
+                && row.eventTimestampMs() > lastDeletionMs;
+    }
+
+    private static Optional<Instant> since(SegmentRecord row, @Nullable Long firstAttemptMs, Instant now, long dueMs) {
+        long lastAttemptMs = row.eventTimestampMs();
+        long sinceMs = Objects.requireNonNullElse(firstAttemptMs, lastAttemptMs);
+        boolean failedWithoutHistory = firstAttemptMs == null
+                && row.finishedVersion() != 0
+                && lastAttemptMs < now.minus(ONE_ATTEMPT).toEpochMilli();
+        return sinceMs <= dueMs || failedWithoutHistory ? Optional.of(Instant.ofEpochMilli(sinceMs)) : Optional.empty();
+    }
+
+    /** Returns when the deletion of each segment began, in milliseconds since 1970, as far as that is recorded. */
+    private Map<UUID, Long> firstAttemptsMs(List<SegmentRecord> segments) {
+        Set<UUID> wanted = segments.stream().map(SegmentRecord::segmentId).collect(Collectors.toSet());
+        if (wanted.isEmpty()) {
+            return Map.of();
+        }
+        if (listing instanceof TopicCopy copy) {
+            return copy.firstDeletionAttemptsMs();
+        }
+        Map<UUID, Long> first = new HashMap<>();
+        // An unreadable entry can only make a deletion look more recent than it is.
+        for (RecordedChange entry : listing.history(key).onUnreadable(skipped -> {})) {
+            if (entry.change() instanceof StateChange.OfSegment change
+                    && change.to() == DELETE_SEGMENT_STARTED
+                    && wanted.contains(change.segmentId())) {
+                first.putIfAbsent(change.segmentId(), change.eventTimestampMs());
+                if (first.size() == wanted.size()) {
+                    break;
+                }
+            }
+        }
+        return first;
+    }
+
+    private String describe(SegmentRecord row, long dueMs) {
+        String deletion = "the deletion of offsets " + row.startOffset() + " to " + row.endOffset()
+                + (row.eventTimestampMs() > dueMs ? " keeps failing" : " is hanging") + " on broker " + row.brokerId();
+        if (log == null) {
+            return deletion;
+        }
+        List<SegmentRecord> expired = rows.stream()
+                .filter(other -> other.state().live() && other.endOffset() < log.start())
+                .toList();
+        String waiting = expired.isEmpty()
+                ? ""
+                : ". Waiting below the log start offset " + log.start() + ", and no longer readable: "
+                        + Formats.count(expired.size(), "segment");
+        boolean deletesTooMuch = listing instanceof TopicCopy && log.topic().retentionBytes() >= 0;
+        String danger = deletesTooMuch
+                ? ". DANGER: the topic has retention.bytes, so Kafka advances the log start offset in every cycle,"
+                        + " until no tiered record is left. Set retention.bytes=-1 now"
+                : "";
+        return deletion + waiting + danger;
+    }
+}
