@@ -239,9 +239,9 @@ tests:
         values: 1x4
       - series: shelfmark_findings{cluster="c",kind="ONLY_LOCAL",severity="loss"}
         values: _ _ 1x2
-      - series: shelfmark_findings{cluster="c",kind="OF_A_LATER_RELEASE",severity="error",scope="quick"}
+      - series: shelfmark_findings{cluster="c",kind="SAFEGUARD_OFF",severity="error",scope="quick"}
         values: _ _ 1x2
-      - series: shelfmark_findings{cluster="c",kind="OF_A_LATER_RELEASE",severity="error",scope="full"}
+      - series: shelfmark_findings{cluster="c",kind="SAFEGUARD_OFF",severity="error",scope="full"}
         values: _ _ 1x2
     alert_rule_test:
       - {eval_time: 1m, alertname: ShelfmarkCheckFoundLoss, exp_alerts: []}
@@ -257,11 +257,11 @@ tests:
       - eval_time: 2m
         alertname: ShelfmarkCheckFoundError
         exp_alerts:
-          - exp_labels: {severity: critical, cluster: c, kind: OF_A_LATER_RELEASE}
+          - exp_labels: {severity: critical, cluster: c, kind: SAFEGUARD_OFF}
             exp_annotations:
-              summary: "Cluster c: tiered storage does not work as it should (OF_A_LATER_RELEASE)"
-              description: "'shelfmark check --only OF_A_LATER_RELEASE' with the same options names the broker or partition, and the next step."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#of_a_later_release"
+              summary: "Cluster c: tiered storage does not work as it should (SAFEGUARD_OFF)"
+              description: "'shelfmark check --only SAFEGUARD_OFF' with the same options names the broker or partition, and the next step."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#safeguard_off"
   - name: a safeguard that stays off, and a partition that has no leader during one check
     interval: 1m
     input_series:

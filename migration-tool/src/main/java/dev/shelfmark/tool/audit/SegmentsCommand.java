@@ -6,6 +6,7 @@ import dev.shelfmark.audit.Lookup.Candidate;
 import dev.shelfmark.audit.Partition;
 import dev.shelfmark.audit.Segment;
 import dev.shelfmark.store.TextualId;
+import dev.shelfmark.tool.storage.bucket.BucketOptions;
 import dev.shelfmark.tool.storage.bucket.SegmentLayout;
 import dev.shelfmark.tool.storage.bucket.SegmentName;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
@@ -18,11 +19,14 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** {@code shelfmark segments}: lists segments with all their fields. */
 @Command(
@@ -95,8 +99,15 @@ public final class SegmentsCommand extends InspectCommand {
         layout = SegmentLayout.named(name);
     }
 
-    @Option(names = "--prefix", paramLabel = "PREFIX", description = "The storage plugin's key.prefix.")
-    private String prefix = "";
+    @Option(
+            names = "--prefix",
+            paramLabel = "PREFIX",
+            description =
+                    "The storage plugin's key.prefix. The default is the prefix of the bucket in the configuration file.")
+    private @Nullable String prefix;
+
+    @Spec
+    private CommandSpec command = CommandSpec.create();
 
     private @Nullable SegmentLayout layout;
 
@@ -123,6 +134,12 @@ public final class SegmentsCommand extends InspectCommand {
     @Override
     protected void run(CatalogueReader reader) {
         validate();
+        if (layout != null && prefix == null) {
+            prefix = BucketOptions.prefixInFile(command).orElse(null);
+            if (prefix == null) {
+                printNote("the keys lack the storage plugin's key.prefix. If it has one, add --prefix");
+            }
+        }
         try (Table<Row> rows = output.table(COLUMNS, out())) {
             if (isLookup()) {
                 printLookup(reader, rows);
@@ -212,7 +229,8 @@ public final class SegmentsCommand extends InspectCommand {
         Partition partition = segment.partition();
         SegmentName name = new SegmentName(
                 TextualId.parse(partition.topicId()), partition.number(), TextualId.parse(segment.id()));
-        String common = prefix + layout.segmentPrefix(partition.topic(), name, segment.startOffset());
+        String common = Objects.requireNonNullElse(prefix, "")
+                + layout.segmentPrefix(partition.topic(), name, segment.startOffset());
         return layout.required().stream().map(common::concat).toList();
     }
 

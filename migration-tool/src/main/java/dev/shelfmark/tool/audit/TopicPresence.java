@@ -8,14 +8,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/** Whether topics still exist. Kafka does not report a topic's deletion to the catalogue, so only the brokers know. */
+/** Whether topics still exist, and where their logs start. Kafka reports neither to the catalogue, so only the brokers know. */
 public final class TopicPresence {
 
     private final String clusterId;
     private final Map<Uuid, TopicStatus> statuses;
+    private final Map<Partition, Long> logStarts = new HashMap<>();
 
     private TopicPresence(String clusterId, Map<Uuid, TopicStatus> statuses) {
         this.clusterId = clusterId;
@@ -34,15 +36,37 @@ public final class TopicPresence {
                 names.put(Uuid.fromString(partition.topicId()), partition.topic());
             }
         }
-        return new TopicPresence(clusterId, brokers.topicStatuses(names));
+        TopicPresence presence = new TopicPresence(clusterId, brokers.topicStatuses(names));
+        presence.askForLogStarts(brokers, partitions);
+        return presence;
+    }
+
+    private void askForLogStarts(Brokers brokers, List<Partition> partitions) {
+        Map<TopicPartition, Partition> led = new HashMap<>();
+        for (Partition partition : partitions) {
+            statusOf(partition)
+                    .filter(status -> status.leaders().containsKey(partition.number()))
+                    .ifPresent(status -> led.put(new TopicPartition(partition.topic(), partition.number()), partition));
+        }
+        if (!led.isEmpty()) {
+            brokers.logRanges(led.keySet()).forEach((id, log) -> logStarts.put(led.get(id), log.start()));
+        }
+    }
+
+    /** Returns a partition's log start offset, below which no consumer can read; -1 if no leader has told it. */
+    public long logStart(Partition partition) {
+        return logStarts.getOrDefault(partition, -1L);
     }
 
     /** Returns what the brokers have said of a partition's topic; empty if its cluster was not asked. */
     public Optional<Presence> of(Partition partition) {
+        return statusOf(partition).map(TopicStatus::presence);
+    }
+
+    private Optional<TopicStatus> statusOf(Partition partition) {
         if (!partition.cluster().equals(clusterId)) {
             return Optional.empty();
         }
-        return Optional.ofNullable(statuses.get(Uuid.fromString(partition.topicId())))
-                .map(TopicStatus::presence);
+        return Optional.ofNullable(statuses.get(Uuid.fromString(partition.topicId())));
     }
 }

@@ -168,7 +168,13 @@ public final class TopicsCommand extends InspectCommand {
                         opened + " does not contain any segments; check --bucket, --prefix and --layout");
             }
             List<Topic> topics = withStoredSizes(reader, selected, sizes);
-            output.print(COLUMNS, rows(reader, topics, cluster), out());
+            List<Row> rows = rows(reader, topics, cluster);
+            // A deleted topic has no finished segments, but all that it has left behind is still billed.
+            rows.stream()
+                    .filter(row -> !segments.given() && row.presence.equals(Optional.of(TopicStatus.Presence.GONE)))
+                    .flatMap(row -> row.partitions.stream())
+                    .forEach(each -> storedBytes.put(each.partition(), sizes.totalOf(each.partition())));
+            output.print(COLUMNS, rows, out());
             long uncounted = partitionsOf(topics).stream()
                     .mapToLong(partition -> sizes.totalOf(partition) - storedBytes.getOrDefault(partition, 0L))
                     .sum();
@@ -197,12 +203,38 @@ public final class TopicsCommand extends InspectCommand {
         }
         progress().end();
         TopicPresence presence = TopicPresence.ask(cluster, partitionsOf(topics));
+        if (!segments.given()) {
+            noteExpired(reader, topics, presence);
+        }
         return topics.stream()
                 .flatMap(topic -> byPartition
                         ? topic.partitions().stream().map(each -> new Row(List.of(each), each.totals(), presence))
                         : Stream.of(new Row(topic.partitions(), topic.totals(), presence)))
                 .sorted(Comparator.comparingLong((Row row) -> -row.totals.bytes()))
                 .toList();
+    }
+
+    /** Such segments still cost money, so they stay in the figures, but nobody should take them for readable. */
+    private void noteExpired(CatalogueReader reader, List<Topic> topics, TopicPresence presence) {
+        long count = 0;
+        long bytes = 0;
+        for (PartitionTotals each :
+                topics.stream().flatMap(topic -> topic.partitions().stream()).toList()) {
+            long logStart = presence.logStart(each.partition());
+            if (each.totals().startOffset().orElse(Long.MAX_VALUE) < logStart) {
+                count += each.totals().segments();
+                bytes += each.totals().bytes();
+                for (Topic readable :
+                        catalogue(reader).topics(Filter.of(each.partition()).fromOffset(logStart))) {
+                    count -= readable.totals().segments();
+                    bytes -= readable.totals().bytes();
+                }
+            }
+        }
+        if (count > 0) {
+            printNote("the figures include " + Formats.bytes(bytes) + " in " + Formats.count(count, "segment")
+                    + " below the log start offset, which no consumer can read. If they remain, run 'shelfmark check'");
+        }
     }
 
     private static List<Partition> partitionsOf(List<Topic> topics) {

@@ -12,7 +12,8 @@ public enum Advice {
     WITH_CATALOGUE,
     WITHOUT_CATALOGUE;
 
-    private static final String LIST = " Run 'shelfmark segments --layout NAME' to see the object keys.";
+    private static final String LIST =
+            " Run 'shelfmark segments --layout aiven --prefix PREFIX' with your key.prefix to see the object keys.";
 
     /** Returns the advice for findings in this listing. */
     public static Advice of(CatalogueListing listing) {

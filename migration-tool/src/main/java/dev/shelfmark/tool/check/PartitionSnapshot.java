@@ -135,7 +135,9 @@ record PartitionSnapshot(
 
     /** A finding about a row whose objects {@code clean} deletes once the row is retired. */
     Finding leftover(FindingCause cause, SegmentRecord row, String detail) {
-        return finding(cause, row, detail).withDeletableBytes(storedBytes(row));
+        BucketIndex.Segment found = objectsOf(row);
+        return finding(cause, row, found == null ? detail : detail + ": " + found.firstKey())
+                .withDeletableBytes(storedBytes(row));
     }
 
     /** The size of a row's objects; 0 if no bucket was named. */

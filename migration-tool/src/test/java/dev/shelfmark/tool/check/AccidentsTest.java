@@ -21,6 +21,7 @@ import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -41,6 +42,7 @@ final class AccidentsTest extends TieredCluster {
         shell.registered();
         heartbeat(1, 1);
         heartbeat(3, 1);
+        shell.brokers.registered.put(3, true);
     }
 
     /** Reports changes of a segment to both managers. */
@@ -80,6 +82,8 @@ final class AccidentsTest extends TieredCluster {
         List<String> kinds = Json.MAPPER
                 .readTree(shell.runConfigured("check" + options).out())
                 .findValuesAsText("kind");
+        // A real cluster would have either a catalogue or a metadata topic without the cutover marker.
+        kinds.removeIf("SAFEGUARD_OFF"::equals);
         assertThat(Json.MAPPER.readTree(shell.run("check" + options).out()).findValuesAsText("kind"))
                 .as("with Kafka's own manager")
                 .isEqualTo(kinds);
@@ -116,6 +120,12 @@ final class AccidentsTest extends TieredCluster {
         assertThat(shell.run("explain orders" + BROKERS).out())
                 .containsIgnoringWhitespaces(
                         "4.6 KiB in 1 segment, going back", "no longer readable: 4.6 KiB in 1 segment");
+
+        assertThat(shell.run("topics" + BROKERS).err())
+                .containsIgnoringWhitespaces("include 4.6 KiB in 1 segment below");
+        Path report = directory.resolve("report.html");
+        shell.run("assess --report " + report + BROKERS);
+        assertThat(report).content().contains("leave out 4.6 KiB in 1 segment below");
 
         report(first, 0, DELETE_SEGMENT_FINISHED);
         report(second, 0, DELETE_SEGMENT_STARTED);
@@ -185,6 +195,7 @@ final class AccidentsTest extends TieredCluster {
         assertThat(kinds()).containsExactly("LEFTOVER_SEGMENT");
 
         report(only, 540, DELETE_SEGMENT_STARTED);
+        shell.brokers.topics.remove(partition.topicId());
         assertThat(kinds()).isEmpty();
     }
 
@@ -215,5 +226,29 @@ final class AccidentsTest extends TieredCluster {
 
         assertThat(causes()).containsExactly("ROW_WITHOUT_OBJECT", "GAP");
         assertThat(check("").out()).contains("offsets 300 to 399");
+    }
+
+    @Test
+    void theLeftoversOfADeletedTopicHaveWholeKeysAndASizeUntilTheyAreGone() throws IOException {
+        SegmentRecord only = upload(report(tier(0), 601, DELETE_SEGMENT_STARTED));
+        shell.topic(UUID.randomUUID(), "other", -1);
+        shell.brokers.topics.remove(partition.topicId());
+        String withBucket = BROKERS + " --prefix prod --bucket " + bucket + " --output json";
+        String key = bucket.relativize(object(orders, only, "indexes")).toString();
+        Path file = Files.writeString(
+                directory.resolve("bucket.properties"), "bucket=" + bucket + "\nbucket.prefix=prod\n");
+
+        assertThat(shell.run("check" + withBucket).exits(1).out()).contains(key);
+        assertThat(shell.run("segments --layout aiven --output json --config " + file + BROKERS)
+                        .out())
+                .contains('"' + key + '"');
+        assertThat(Long.parseLong(
+                        shell.run("topics" + withBucket).values("storedBytes").get(0)))
+                .isGreaterThan(4711);
+
+        for (String suffix : List.of("log", "indexes", "rsm-manifest")) {
+            Files.delete(object(orders, only, suffix));
+        }
+        shell.run("check --trust-bucket" + withBucket).exits(0);
     }
 }

@@ -57,6 +57,11 @@ public final class Report {
                 brokers, partitions.stream().map(Values::partition).toList());
         ReportFigures figures = new ReportFigures(now, partitions.size(), presence, findings);
         reader.readLiveSegments(partitions, figures::add);
+        if (figures.expired().segments() > 0) {
+            warn("The figures leave out " + Formats.bytes(figures.expired().bytes()) + " in "
+                    + Formats.count(figures.expired().segments(), "segment")
+                    + " below the log start offset, which no consumer can read.");
+        }
         if (reader.unreadableRows() > 0) {
             warn("The figures are incomplete: " + Formats.count(reader.unreadableRows(), "row") + " cannot be read.");
         }

@@ -52,6 +52,7 @@ final class ReportFigures {
     private final ReportFindings findings;
     private final int mapCells;
     private final SegmentTotals totals;
+    private final SegmentTotals expired;
     private final Multiset<SegmentState> states = HashMultiset.create();
     private final Map<TopicKey, Topic> topics = new LinkedHashMap<>();
     private final NavigableMap<LocalDate, Long> bytesByDay = new TreeMap<>();
@@ -62,6 +63,7 @@ final class ReportFigures {
         this.findings = findings;
         this.mapCells = partitions > MANY_PARTITIONS ? COARSE_MAP_CELLS : MAP_CELLS;
         this.totals = new SegmentTotals(now);
+        this.expired = new SegmentTotals(now);
         for (int i = 0; i < DAYS; i++) {
             bytesByDay.put(Formats.day(now).minusDays(i), 0L);
         }
@@ -74,7 +76,12 @@ final class ReportFigures {
                 topics.computeIfAbsent(new TopicKey(key.clusterId(), key.topicId()), unused -> newTopic(partition));
         CoverageMap map = new CoverageMap(mapCells);
         SegmentTotals own = new SegmentTotals(now);
+        long logStart = presence.logStart(Values.partition(partition));
         for (SegmentRecord segment : live) {
+            if (segment.state() == SegmentTotals.COUNTED_STATE && segment.endOffset() < logStart) {
+                expired.add(segment);
+                continue;
+            }
             map.add(segment);
             states.add(segment.state());
             if (segment.state() == SegmentTotals.COUNTED_STATE) {
@@ -113,6 +120,11 @@ final class ReportFigures {
 
     SegmentTotals totals() {
         return totals;
+    }
+
+    /** The finished segments below their log start offsets, which the other figures leave out. */
+    SegmentTotals expired() {
+        return expired;
     }
 
     int segmentsIn(SegmentState state) {

@@ -309,4 +309,9 @@ public final class Bucket implements AutoCloseable {
     public String toString() {
         return storage + "/" + prefix;
     }
+
+    /** Returns exactly what the storage plugin puts before every key. */
+    public String prefix() {
+        return prefix;
+    }
 }

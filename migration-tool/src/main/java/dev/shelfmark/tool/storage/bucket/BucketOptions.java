@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -269,5 +270,17 @@ public final class BucketOptions {
     private static String exactPrefix(String given, ObjectStorage storage) {
         boolean withoutSlash = !given.isEmpty() && !given.endsWith("/");
         return withoutSlash && storage.list(given + "/").findAny().isPresent() ? given + "/" : given;
+    }
+
+    /** Returns the prefix of the bucket in a command's configuration file; empty if the file names no bucket. */
+    public static Optional<String> prefixInFile(CommandSpec command) {
+        BucketOptions ofFile = new BucketOptions();
+        ofFile.spec = command;
+        if (!ofFile.given()) {
+            return Optional.empty();
+        }
+        try (Bucket opened = ofFile.open()) {
+            return Optional.of(opened.prefix());
+        }
     }
 }
