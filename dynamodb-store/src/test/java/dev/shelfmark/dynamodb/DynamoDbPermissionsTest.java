@@ -152,6 +152,7 @@ final class DynamoDbPermissionsTest {
         readEverything(store, Commits.partition());
         StoreAdministration administration = dynamoDb.administration(Map.of(), called);
         administration.clusters();
+        administration.whyNothingIsPurged();
 
         assertThat(allowed(AccessPolicy.AUDITOR)).containsAll(called.names);
     }
@@ -174,7 +175,7 @@ final class DynamoDbPermissionsTest {
 
         assertThat(called.names)
                 .as("a missing table is described as well")
-                .isEqualTo(without(allowed(AccessPolicy.AUDITOR), "DescribeTable"));
+                .isEqualTo(without(without(allowed(AccessPolicy.AUDITOR), "DescribeTable"), "DescribeTimeToLive"));
     }
 
     @Test
