@@ -207,7 +207,7 @@ public final class DynamoDbTable implements AutoCloseable {
                     this + ": the table is " + status + "; wait until it is ACTIVE", cause);
         } catch (SdkException | IllegalStateException | RejectedExecutionException e) {
             cause.addSuppressed(e);
-            // A table that is created now would take the name that its backup needs.
+            // Creating the table now would occupy the name that is needed to restore its backup.
             String next = "if it was deleted or is being restored, do not create it, and follow docs/guides/restore.md."
                     + " Otherwise, check dynamodb.table and dynamodb.region, or run 'shelfmark upgrade-schema' for a new catalogue";
             return new StoreException.SchemaMismatch(withAddress() + ": there is no such table; " + next, cause);

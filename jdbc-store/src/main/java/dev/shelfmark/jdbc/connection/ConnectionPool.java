@@ -158,8 +158,9 @@ final class ConnectionPool implements AutoCloseable {
     }
 
     /**
-     * Waits until a request that is not a poll may borrow a connection. The caller must {@link #endTurn} afterwards. A broker
-     * keeps one connection for its polls, because it would otherwise take a locked table for an unreachable database.
+     * Waits until a request that is not a poll may borrow a connection. The caller must {@link #endTurn} afterwards. A
+     * broker keeps one connection for its polls, because it would otherwise mistake a locked table for an unreachable
+     * database.
      */
     void takeTurn() throws ConnectionFailedException {
         try {

@@ -14,7 +14,7 @@ import org.postgresql.PGConnection;
  * promotion.
  *
  * @param writable whether the server is a primary that accepts changes
- * @param readOnlyLogin whether the server is no standby, and only this login's own setting forbids changes
+ * @param readOnlyLogin whether the server is a primary, but this login's own setting forbids changes
  * @param pooled whether the connection goes through a pooler
  */
 record ServerStatus(boolean writable, boolean readOnlyLogin, boolean pooled) {
@@ -29,7 +29,10 @@ record ServerStatus(boolean writable, boolean readOnlyLogin, boolean pooled) {
             where name operator(pg_catalog.=) 'default_transaction_read_only'
             """;
 
-    /** The sources of a setting that ALTER ROLE or the connection's options have made, rather than a switchover. */
+    /**
+     * The sources that show that a setting comes from ALTER ROLE or the connection's options, and not from a
+     * switchover.
+     */
     private static final Set<String> OF_LOGIN = Set.of("user", "database user", "client");
 
     /** Asks the server, with one round trip, or with two if it is read-only. */

@@ -73,7 +73,7 @@ public final class CheckRun {
     private long partitions;
     private long segments;
 
-    /** @param stalls null if the run is for a repair, which can help neither with stalls nor with abandoned epochs */
+    /** @param stalls null if the run is for a repair, which cannot fix stalls or abandoned epochs */
     CheckRun(ConsistencyChecker checker, CheckScope scope, @Nullable StallCheck stalls) {
         this.sources = checker.sources();
         this.topics = checker.topics();

@@ -245,8 +245,9 @@ public final class ConsistencyChecker {
     }
 
     /**
-     * Kafka's metadata topic keeps the segments of a deleted topic forever, even after an operator has removed their objects.
-     * So that their alert can end, they do not count if the bucket shows that they are gone, nor in a quick check, which never looks.
+     * Kafka's metadata topic keeps the segments of a deleted topic forever, even after an operator has removed their
+     * objects. Their alert would then never end, so they are ignored once the bucket shows that the objects are gone. A
+     * quick check does not list the bucket, and always ignores them.
      */
     private boolean canBeResolved(Finding finding) {
         if (finding.kind() != FindingType.LEFTOVER_SEGMENT

@@ -76,7 +76,7 @@ public final class TopicCheck {
     /**
      * Reads and checks a partition.
      *
-     * @param tiered what the leader has said before this call; null if it has not answered
+     * @param tiered the leader's offsets, fetched before this call; null if the leader did not answer
      */
     public Checked check(PartitionKey key, @Nullable TieredOffsets tiered) {
         PartitionLog log = logs.get(key);

@@ -21,7 +21,7 @@ enum TopicExistence {
     /** Only the bucket has the topic. */
     UNKNOWN;
 
-    /** Tells from the last change that a broker has made to these rows how far the deletion of their topic has come. */
+    /** Judges the progress of a topic's deletion by the last time that a broker changed one of its rows. */
     static TopicExistence ofDeletedTopic(Iterable<SegmentRecord> rows, CheckOptions options, Instant now) {
         long changedMs = -1;
         for (SegmentRecord row : rows) {

@@ -60,7 +60,8 @@ final class WithoutStoreTest extends MigratingCluster {
         // Without the remedies, which differ on purpose.
         String check =
                 "check --each --output csv --columns cause,topic,partition,segmentId,startOffset,endOffset,detail";
-        String explain = "explain " + history.partitions().get(0).topic() + " --output csv --columns subject,text,kind,situation";
+        String explain = "explain " + history.partitions().get(0).topic()
+                + " --output csv --columns subject,text,kind,situation";
         String findings = shell.run(check + BROKERS).exits(1).out();
         String explanation = shell.run(explain + BROKERS).exits(0).out();
         brokers.time = Shell.NOW;

@@ -170,7 +170,9 @@ public final class RetentionCycles {
         return cycle;
     }
 
-    /** Returns the warning. It is logged seldom, because a JMX filter affects every partition in every cycle. */
+    /**
+     * Returns the warning. It is logged only occasionally, because a JMX filter affects every partition in every cycle.
+     */
     private String warnOfUnknownLogStart(TopicIdPartition partition, String cause) {
         String warning = "the plugin cannot be sure of the log start offset of " + partition.topicPartition() + " ("
                 + cause + "). If deletions fail, retention by size may delete more than retention.bytes requires";

@@ -34,9 +34,10 @@ final class LogComparison {
     private final Set<PartitionKey> tried = ConcurrentHashMap.newKeySet();
 
     /**
-     * The partitions that Kafka has stopped and begun again, as when tiering is turned off and on. Kafka then still counts the
-     * deleted offsets as tiered, and may drop them before they are uploaded again. After a restart, that would look like uploads that
-     * the journal has missed, so their comparison is repeated while the journal is known to be current.
+     * The partitions that Kafka has stopped and started again, as when tiering is turned off and on. Kafka then still
+     * counts the deleted offsets as tiered, and may drop them before they are uploaded again. After a restart, that
+     * would look like uploads that the journal has missed, so their comparison is repeated while the journal is known
+     * to be current.
      */
     private final Set<PartitionKey> returned = ConcurrentHashMap.newKeySet();
 

@@ -77,7 +77,8 @@ public record CoordinationState(
         List<QuarantinedPartition> listed = new ArrayList<>(repairLock.partitions());
         statuses().forEach((id, status) -> {
             for (QuarantinedPartition partition : status.quarantine().partitions()) {
-                // No version ends a quarantine for damage, and a broker that has stopped cannot withdraw it.
+                // A quarantine for damage does not end at any version, and a broker that has stopped cannot withdraw
+                // it.
                 if (partition.quarantine().cause() != Quarantine.Cause.DAMAGED || isRunning(id)) {
                     listed.add(partition);
                 }

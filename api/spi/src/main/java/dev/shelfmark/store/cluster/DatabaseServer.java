@@ -1,7 +1,7 @@
 package dev.shelfmark.store.cluster;
 
 /**
- * The server that has answered a request.
+ * The server that answered a request.
  *
  * @param id changes with a failover, and differs between a database and its copy. It stays the same when the server
  *     restarts, or is reached by another name. Empty if the store cannot tell

@@ -27,7 +27,7 @@ final class AssessmentPrinter {
     }
 
     void print(PrintWriter out) {
-        // What a database would cost only interests those who are advised to get one.
+        // The cost of a database only matters if we recommend one.
         for (Report.Section section : sections(!assessment.defaultSuffices())) {
             String label = section.title();
             for (String line : section.lines()) {
