@@ -72,7 +72,7 @@ final class PacedListingTest {
 
     @Test
     void theStoreRestsAsLongAsItHasWorkedAndTheCallersWorkCounts() {
-        AtomicLong latency = new AtomicLong(30);
+        AtomicLong latency = new AtomicLong(PacedListing.NANOS_WITHOUT_REST);
         List<Long> pauses = new ArrayList<>();
         CatalogueListing slow = (CatalogueListing) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {CatalogueListing.class}, (proxy, method, arguments) -> {
@@ -85,6 +85,9 @@ final class PacedListingTest {
         });
 
         paced.partitions("c", null, 1);
+        latency.set(30);
+        paced.partitions("c", new TopicPattern("t"), null, 1);
+        assertThat(pauses).isEmpty();
         latency.set(500);
         paced.excerpts(List.of(new Excerpt.Request(KEY, -1, Long.MAX_VALUE)));
         paced.prefetch(List.of(KEY), Prefetched.Scope.LIVE_SEGMENTS);

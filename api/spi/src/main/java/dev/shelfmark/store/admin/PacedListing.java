@@ -9,6 +9,7 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A listing that leaves the store's capacity to the brokers. After each request it lets the store rest for as long as that
  * request took, so it keeps one connection busy for at most half of the time. It therefore reads quickly from an idle
- * store, and slows down by itself when the store does. The caller's own work between two requests counts as rest.
+ * store, and slows down by itself when the store does. The caller's own work between two requests counts as rest. The first
+ * three seconds of work need no rest, because so little cannot starve the brokers, and a short question then never waits.
  *
  * <p>The rows per second can be limited as well. Each request then counts as at least {@link #ROWS_OF_A_REQUEST} rows, which
  * is about its fixed cost. Both limits apply to all threads together.
@@ -32,6 +34,9 @@ public final class PacedListing implements CatalogueListing {
 
     private static final double NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    static final long NANOS_WITHOUT_REST = TimeUnit.SECONDS.toNanos(3);
+
+    private final AtomicLong workedNanos = new AtomicLong();
     private final CatalogueListing listing;
     private final double rowsPerSecond;
     private final LongSupplier nanoTime;
@@ -147,7 +152,8 @@ public final class PacedListing implements CatalogueListing {
         awaitTurn(about);
         long began = nanoTime.getAsLong();
         T result = request.get();
-        long workAndRest = 2 * (nanoTime.getAsLong() - began);
+        long work = nanoTime.getAsLong() - began;
+        long workAndRest = workedNanos.addAndGet(work) > NANOS_WITHOUT_REST ? 2 * work : work;
         long byRows = (long) (Math.max(ROWS_OF_A_REQUEST, rows.applyAsInt(result)) * NANOS / rowsPerSecond);
         charge(began, Math.max(workAndRest, byRows));
         return result;

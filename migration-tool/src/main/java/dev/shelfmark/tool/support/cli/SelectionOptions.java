@@ -35,7 +35,7 @@ public final class SelectionOptions {
             names = "--rows-per-second",
             paramLabel = "N",
             description = "Read at most N rows per second. Each request counts as at least 100 rows. Even without"
-                    + " this limit, the command keeps the database busy for at most half of the time, and reads"
+                    + " this limit, a long run keeps the database busy for at most half of the time, and reads"
                     + " at most 20000 rows per second from DynamoDB, unless every cluster is restoring.")
     private @Nullable Double rowsPerSecond;
 
