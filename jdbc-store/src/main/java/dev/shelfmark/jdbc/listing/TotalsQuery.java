@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Lets the server add up live segments. A statement covers either several small partitions, or a range of start offsets
  * of a large one. A segment's start offset never changes, so each segment is counted once even while brokers change it.
  */
-final class TotalsQuery {
+public final class TotalsQuery {
 
     /**
      * In a catalogue that is larger than the server's memory, each row may be on another page. This many pages can be read
@@ -44,7 +44,7 @@ final class TotalsQuery {
             """;
 
     /** Selects the start offset at which a range is full, or nothing if the rest of the partition fits into the range. */
-    private static final String END_OF_RANGE =
+    public static final String END_OF_RANGE =
             """
             select live.start_offset
             from <schema>.topic_partition p
@@ -76,8 +76,11 @@ final class TotalsQuery {
             and s.max_timestamp_ms <= :maxTimestampMs and s.end_offset >= :minEndOffset
             """;
 
-    /** {@code offset 0} keeps the planner from copying the two conditions into each aggregate. */
-    private static final String TOTALS = """
+    /**
+     * The order makes the planner use the indexes by start offset, which read only the range. It also keeps the planner from
+     * copying the two conditions into each aggregate.
+     */
+    public static final String TOTALS = """
             select total.*
             from unnest(:topicIds, :partitions) with ordinality as wanted (topic_id, partition, ordinal)
             left join lateral (
@@ -102,7 +105,7 @@ final class TotalsQuery {
             + liveInRange(
                     "s.segment_id, s.state, s.start_offset, s.end_offset, s.size_in_bytes, s.max_timestamp_ms,"
                             + " s.event_timestamp_ms, " + READABLE + " as readable, " + SELECTED + " as selected",
-                    "offset 0")
+                    "order by s.start_offset")
             + """
               ) live
             ) total

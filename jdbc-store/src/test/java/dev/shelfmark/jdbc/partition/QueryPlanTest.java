@@ -10,6 +10,7 @@ import dev.shelfmark.jdbc.fixture.TestDatabase;
 import dev.shelfmark.jdbc.fixture.TestServer;
 import dev.shelfmark.jdbc.listing.ExcerptQuery;
 import dev.shelfmark.jdbc.listing.JdbcListing;
+import dev.shelfmark.jdbc.listing.TotalsQuery;
 import dev.shelfmark.store.StoreContext.Role;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -152,6 +153,36 @@ final class QueryPlanTest {
         }
         values.put("lastOffset", values.get("offset"));
         return values;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void addingUpARangeOfALargePartitionReadsOnlyThatRange(boolean generic) {
+        String[] range = {
+            "topicIds", "array['00000000-0000-0000-0000-000000000001']::uuid[]",
+            "partitions", "array[0]::int[]",
+            "first", "2500000::bigint",
+            "last", "2510000::bigint",
+            "states", "array[1]::int[]",
+            "minEventTimestampMs", "0::bigint",
+            "maxEventTimestampMs", "0::bigint",
+            "maxTimestampMs", "0::bigint",
+            "minEndOffset", "0::bigint",
+            "newSinceMs", "0::bigint"
+        };
+        Explained totals = explain(TotalsQuery.TOTALS, generic, range);
+        Explained end = explain(
+                TotalsQuery.END_OF_RANGE,
+                generic,
+                "first",
+                "2500000::bigint",
+                "last",
+                Long.MAX_VALUE + "::bigint",
+                "rows",
+                "100::int");
+
+        assertThat(totals.pages()).as(totals.toString()).isLessThan(150);
+        assertThat(end.pages()).as(end.toString()).isLessThan(150);
     }
 
     @ParameterizedTest
