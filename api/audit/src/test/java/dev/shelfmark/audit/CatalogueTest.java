@@ -76,6 +76,7 @@ final class CatalogueTest {
     private final Catalogue catalogue = ListingCatalogue.of(store, new WatchedListing(), CLOCK);
 
     private int pagesOfSegments;
+    private int pagesOfPartitions;
     private UnaryOperator<CatalogueListing.Listed<SegmentRecord>> damage = UnaryOperator.identity();
 
     @BeforeEach
@@ -277,6 +278,17 @@ final class CatalogueTest {
     }
 
     @Test
+    void theFilterOfOnePartitionDoesNotSearchTheCluster() {
+        fill();
+        Partition partition = catalogue.partitions(ORDERS).get(1);
+        pagesOfPartitions = 0;
+
+        assertThat(starts(Filter.of(partition))).containsExactly(100L);
+        assertThat(pagesOfPartitions).isZero();
+        assertThat(catalogue.partitions(Filter.of(partition).partition(9))).isEmpty();
+    }
+
+    @Test
     void anUnreadableRowFailsTheCallUnlessAHandlerTakesIt() {
         fill();
         damage = item -> item instanceof CatalogueListing.Found<SegmentRecord> found
@@ -395,6 +407,7 @@ final class CatalogueTest {
 
         @Override
         public Page<ListedPartition> partitions(String clusterId, @Nullable String after, int limit) {
+            pagesOfPartitions++;
             return store.listing().partitions(clusterId, after, limit);
         }
 

@@ -41,10 +41,12 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The audit API, the command and the views give the same answers, to an auditor whose login is read-only. */
+@Tag("integration")
 final class AuditApiAgreesTest {
 
     private static final Instant DATE = Instant.parse("2026-01-01T00:00:00Z");

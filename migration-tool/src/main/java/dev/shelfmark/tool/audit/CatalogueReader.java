@@ -15,8 +15,10 @@ import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.failure.CommandException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -85,22 +87,26 @@ public final class CatalogueReader {
      * partitions listed, to suggest the topic that was meant.
      */
     void explainEmptyResult(PartitionFilter selection) {
-        if (unreadableRows > 0 || !rows.partitions(filter(selection)).isEmpty()) {
+        // An unreadable summary may be that of the wanted partition. The command's own listing reports it.
+        List<UnreadableRow> unreadable = new ArrayList<>();
+        CatalogueRows quiet = new CatalogueRows(listing(), this::countRequest, unreadable::add);
+        if (!quiet.partitions(filter(selection)).isEmpty() || !unreadable.isEmpty()) {
             return;
         }
-        Set<String> names = rows.partitions(filter(new PartitionFilter(selection.cluster(), null, Set.of()))).stream()
+        Set<String> names = quiet.partitions(filter(new PartitionFilter(selection.cluster(), null, Set.of()))).stream()
                 .map(ListedPartition::topicName)
                 .collect(Collectors.toSet());
-        if (!names.isEmpty() && unreadableRows == 0) {
+        if (!names.isEmpty()) {
             throw selection.noMatch(names);
         }
     }
 
-    /** Passes on each partition, in the given order, with its live segments, which can be iterated once. */
+    /** Passes on each partition, in the given order, with its live segments. */
     public void readLiveSegments(
-            List<ListedPartition> partitions, BiConsumer<ListedPartition, Iterable<SegmentRecord>> each) {
+            List<ListedPartition> partitions, BiConsumer<ListedPartition, Iterator<SegmentRecord>> each) {
         rows.segments(partitions, false)
-                .forEachRemaining(found -> each.accept(found.partition(), found.segments()::iterator));
+                .forEachRemaining(
+                        found -> each.accept(found.partition(), found.segments().iterator()));
     }
 
     private void countUnreadable(UnreadableRow row) {

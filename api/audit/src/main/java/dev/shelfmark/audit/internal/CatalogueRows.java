@@ -27,6 +27,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
@@ -79,15 +80,38 @@ public record CatalogueRows(CatalogueListing listing, Runnable beforeEachRequest
         List<ListedPartition> selected = new ArrayList<>();
         for (ClusterRecord cluster : clusters(filter)) {
             String id = cluster.clusterId();
-            Pages<ListedPartition> pages = conditions
-                    .topics()
-                    .map(topics -> listing.partitions(id, topics))
-                    .orElseGet(() -> listing.partitions(id));
-            reporting(pages, "cluster " + id).beforeEachPage(beforeEachRequest).forEach(selected::add);
+            Iterable<ListedPartition> found = readByKey(id, conditions).orElseGet(() -> listed(id, conditions));
+            found.forEach(selected::add);
         }
         selected.removeIf(partition -> !conditions.selectsNumber(partition.key()));
         selected.sort(ORDER);
         return selected;
+    }
+
+    private Iterable<ListedPartition> listed(String clusterId, Conditions conditions) {
+        Pages<ListedPartition> pages = conditions
+                .topics()
+                .map(topics -> listing.partitions(clusterId, topics))
+                .orElseGet(() -> listing.partitions(clusterId));
+        return reporting(pages, "cluster " + clusterId).beforeEachPage(beforeEachRequest);
+    }
+
+    /**
+     * Reads a single partition that is named by its topic's id, so that a loop over {@link Filter#of} does not search the
+     * cluster each time. A partition that is missing or damaged is left to the listing, which knows how to report it.
+     */
+    private Optional<Iterable<ListedPartition>> readByKey(String clusterId, Conditions conditions) {
+        return conditions.onlyKey(clusterId).flatMap(key -> {
+            try {
+                beforeEachRequest.run();
+                PartitionSummary summary = listing.read(key, new Selection.SummaryOnly(), segment -> {});
+                return summary.version() == 0
+                        ? Optional.empty()
+                        : Optional.of(List.of(ListedPartition.of(key, summary)));
+            } catch (StoreException.Corrupt | StoreException.PartialCommit reportedByListing) {
+                return Optional.empty();
+            }
+        });
     }
 
     /**

@@ -55,6 +55,14 @@ final class Conditions {
         return topics;
     }
 
+    /** Returns the key of the selected partition, if the filter names one number and a topic's id. */
+    Optional<PartitionKey> onlyKey(String clusterId) {
+        return topics.flatMap(TopicPattern::id)
+                .filter(id -> filter.partitions().size() == 1)
+                .map(id -> new PartitionKey(
+                        clusterId, id, filter.partitions().iterator().next()));
+    }
+
     SegmentCriteria criteria() {
         return criteria;
     }

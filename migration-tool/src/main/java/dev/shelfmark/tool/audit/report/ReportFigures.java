@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,14 +71,15 @@ final class ReportFigures {
     }
 
     /** Adds a partition with its live segments, by start offset. */
-    void add(ListedPartition partition, Iterable<SegmentRecord> live) {
+    void add(ListedPartition partition, Iterator<SegmentRecord> live) {
         PartitionKey key = partition.key();
         Topic topic =
                 topics.computeIfAbsent(new TopicKey(key.clusterId(), key.topicId()), unused -> newTopic(partition));
         CoverageMap map = new CoverageMap(mapCells);
         SegmentTotals own = new SegmentTotals(now);
         long logStart = presence.logStart(Values.partition(partition));
-        for (SegmentRecord segment : live) {
+        while (live.hasNext()) {
+            SegmentRecord segment = live.next();
             if (segment.state() == SegmentTotals.COUNTED_STATE && segment.endOffset() < logStart) {
                 expired.add(segment);
                 continue;
