@@ -24,7 +24,9 @@ import java.util.stream.Stream;
  * <h2>While brokers write</h2>
  *
  * The catalogue is read in many small requests, so an answer is not a snapshot of one moment. A segment that matches the
- * filter throughout a call is returned, or counted, exactly once. A segment that is uploaded or deleted meanwhile may or
+ * filter throughout a call is returned, or counted, exactly once, unless the filter combines
+ * {@link Segment.State#DELETE_SEGMENT_FINISHED} with other states: a segment that is deleted meanwhile may then be included
+ * once in each state. A segment that is uploaded or deleted meanwhile may or
  * may not be included. To leave capacity for the brokers, the catalogue pauses between its requests.
  *
  * <h2>Deleted topics</h2>
@@ -38,6 +40,7 @@ import java.util.stream.Stream;
  * Every method, and every stream while you consume it, throws an {@link AuditException} if it cannot give a complete
  * answer. That includes a row that cannot be read, unless you have asked to be {@linkplain #onUnreadable told of such
  * rows} instead. Each request has the time limits that are configured for the store.
+ * A stream that has failed keeps failing, so to retry, call the method again.
  *
  * <p>A catalogue is thread-safe, and holds a pool of connections until you close it. A later release may add methods to
  * this interface, so do not implement it outside your tests.
@@ -117,7 +120,8 @@ public interface Catalogue extends AutoCloseable {
      * objects may exist: all except those that are {@link Segment.State#DELETE_SEGMENT_FINISHED}.
      *
      * <p>The list of partitions is read at once, and the segments as you consume the stream, a few thousand at a time.
-     * The stream holds no connection between its requests, so you need not close it. The segments come in the order of
+     * The stream holds no connection between its requests, so you need not close it, but you must consume it before you
+     * close the catalogue. The segments come in the order of
      * their {@linkplain #partitions partitions}. Within a partition, the live segments come first, ordered by start
      * offset. If you ask for deleted segments too, a segment that is deleted meanwhile may appear twice, once in each
      * state.
@@ -125,7 +129,7 @@ public interface Catalogue extends AutoCloseable {
     Stream<Segment> segments(Filter filter);
 
     /**
-     * Finds the segment that holds an offset, in any leader epoch. This takes a single request, however many segments the
+     * Finds the segment that holds an offset, in any leader epoch. This reads only a few rows, however many segments the
      * partition has.
      *
      * @throws IllegalArgumentException if the offset is negative

@@ -77,6 +77,7 @@ final class CatalogueTest {
 
     private int pagesOfSegments;
     private int pagesOfPartitions;
+    private int mostIdsBetweenCommits = Integer.MAX_VALUE;
     private UnaryOperator<CatalogueListing.Listed<SegmentRecord>> damage = UnaryOperator.identity();
 
     @BeforeEach
@@ -318,6 +319,41 @@ final class CatalogueTest {
     }
 
     @Test
+    void aStreamThatHasFailedDoesNotContinueWithoutAPartition() {
+        fill();
+        Iterator<Segment> segments = catalogue.segments(ORDERS).iterator();
+        damage = item -> {
+            throw new StoreException.Unavailable("the server has gone", null);
+        };
+        assertFails(Kind.UNAVAILABLE, segments::hasNext);
+        damage = UnaryOperator.identity();
+
+        assertFails(Kind.UNAVAILABLE, segments::hasNext);
+        assertThat(starts(ORDERS)).hasSize(5);
+    }
+
+    @Test
+    void aStreamOfAClosedCatalogueIsAMistakeRatherThanAnOutage() {
+        fill();
+        Iterator<Segment> segments =
+                catalogue.onUnreadable(row -> {}).segments(ORDERS).iterator();
+        catalogue.close();
+
+        assertThatThrownBy(segments::hasNext).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(catalogue::clusters).isInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
+    void theHistoryOfABusyPartitionIsReadInSmallerPieces() {
+        fill();
+        mostIdsBetweenCommits = 2;
+
+        assertThat(catalogue.history(ORDERS))
+                .hasSize(14)
+                .allMatch(change -> change.segment().isPresent());
+    }
+
+    @Test
     void anUnknownClusterIsNotAnEmptyOne() {
         assertThat(catalogue.clusters()).containsExactly(new Cluster("c", "ready", NOW, true));
         assertFails(Kind.UNKNOWN_CLUSTER, () -> catalogue.topics(Filter.all().cluster("other")));
@@ -418,6 +454,10 @@ final class CatalogueTest {
 
         @Override
         public PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
+            if (selection instanceof Selection.ById wanted
+                    && wanted.segmentIds().size() > mostIdsBetweenCommits) {
+                throw new StoreException.PartialCommit("a commit fell into each attempt");
+            }
             return store.read(key, selection, segments);
         }
 

@@ -20,7 +20,9 @@ public record StoreContext(
         /** A broker. Kafka repeats a call that has failed. */
         BROKER,
         /** The {@code shelfmark} command, or any other client that has only one try. */
-        COMMAND
+        COMMAND,
+        /** Like {@link #COMMAND}, for a client that changes neither the store nor the tiered data because of its answers. */
+        READER
     }
 
     /** Creates the context of a {@link Role#COMMAND}. */

@@ -63,6 +63,7 @@ final class AuditApiAgreesTest {
             Map<String, String> login = database.settings(PostgresDatabase.AUDITOR);
             Path file = write(directory.resolve("auditor.properties"), login);
 
+            assertThat(command(file, "state")).hasSize(1);
             try (Catalogue catalogue = Catalogue.open(file)) {
                 assertThat(catalogue
                                 .segments(Filter.all().olderThan(DATE))

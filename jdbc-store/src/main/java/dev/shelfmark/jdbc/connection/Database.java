@@ -200,7 +200,7 @@ public final class Database implements AutoCloseable {
         PGConnection driver = session.driverConnection();
         boolean reported = "on".equals(driver.getParameterStatus("default_transaction_read_only"))
                 || "on".equals(driver.getParameterStatus("in_hot_standby"));
-        if (reported && !ServerStatus.of(session.handle().getConnection()).isPrimaryFor(context.role())) {
+        if (reported && !ServerStatus.of(session.handle().getConnection()).isPrimaryFor(context.role(), config.url())) {
             throw new SQLException(
                     "the server has become read-only, so its answer may be out of date", SqlErrors.READ_ONLY);
         }

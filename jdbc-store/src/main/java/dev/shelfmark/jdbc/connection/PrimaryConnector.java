@@ -24,6 +24,7 @@ final class PrimaryConnector {
 
     private final Driver driver = DriverWithoutDefaults.create();
     private final Role client;
+    private final PostgresUrl url;
     private final List<String> hosts;
     private final Properties urlParameters;
     private final Duration loginTimeout;
@@ -50,7 +51,7 @@ final class PrimaryConnector {
 
     PrimaryConnector(JdbcStoreConfig config, Role client) {
         this.client = client;
-        PostgresUrl url = config.url();
+        this.url = config.url();
         this.hosts = url.hosts();
         this.urlParameters = url.parsed();
         this.loginTimeout = config.duration(JdbcStoreConfig.LOGIN_TIMEOUT);
@@ -101,8 +102,12 @@ final class PrimaryConnector {
 
     private void prepare(Connection connection, String host) throws SQLException {
         ServerStatus server = ServerStatus.of(connection);
-        if (!server.isPrimaryFor(client)) {
-            throw new SQLException(host + " is a standby or read-only", NO_PRIMARY);
+        if (!server.isPrimaryFor(client, url)) {
+            String why = server.readOnlyLogin()
+                    ? " is read-only for this login (default_transaction_read_only), which is accepted only for commands that"
+                            + " change nothing, and only if the URL has a single host"
+                    : " is a standby or read-only";
+            throw new SQLException(host + why, NO_PRIMARY);
         }
         if (server.pooled()) {
             statements.makeSafe(connection);

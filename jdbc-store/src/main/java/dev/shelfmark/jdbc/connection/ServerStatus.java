@@ -57,9 +57,10 @@ record ServerStatus(boolean writable, boolean readOnlyLogin, boolean pooled) {
 
     /**
      * Whether a client may take the server for the primary. A read-only login hides whether a switchover has also fenced the
-     * server, so a broker refuses it. The command accepts it, and cannot change anything through it.
+     * server. So it is accepted only from a client that deletes nothing, and only if the URL offers no other server.
      */
-    boolean isPrimaryFor(Role client) {
-        return writable || (readOnlyLogin && client != Role.BROKER);
+    boolean isPrimaryFor(Role client, PostgresUrl url) {
+        return writable
+                || (readOnlyLogin && client == Role.READER && url.hosts().size() == 1);
     }
 }

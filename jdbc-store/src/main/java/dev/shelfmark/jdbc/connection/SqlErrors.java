@@ -162,7 +162,7 @@ public final class SqlErrors {
             case LOCK_TIMED_OUT -> "it waited longer than " + JdbcStoreConfig.LOCK_TIMEOUT + " for a lock";
             case READ_ONLY ->
                 "the server is read-only, perhaps because it is a standby: " + JdbcStoreConfig.URL
-                        + " must lead to the primary, and the login must not have default_transaction_read_only";
+                        + " must lead to the primary";
             case "40001", "40P01" -> "it conflicted with other transactions several times";
             case "53000", "53200", "53300", "53400" -> "the server is short of resources";
             case "26000", "42P05" ->

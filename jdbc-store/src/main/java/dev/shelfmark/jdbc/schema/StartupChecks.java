@@ -195,7 +195,7 @@ public final class StartupChecks {
                 database.config().duration(JdbcStoreConfig.STATEMENT_TIMEOUT).toMillis();
         long actualMillis = server.getLong("statement_timeout_ms");
         // The command's role deliberately has a longer timeout.
-        boolean fits = actualMillis == statementTimeoutMillis || (client == Role.COMMAND && actualMillis > 0);
+        boolean fits = actualMillis == statementTimeoutMillis || (client != Role.BROKER && actualMillis > 0);
         if (statementTimeoutMillis > 0 && !fits) {
             risks.put(
                     Safeguard.STATEMENT_TIMEOUT,

@@ -12,6 +12,7 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreContext;
+import dev.shelfmark.store.StoreContext.Role;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.CatalogueListing;
@@ -36,11 +37,30 @@ final class ReadOnlyLoginTest {
                 "alter role " + role + " in database " + database.name() + " set default_transaction_read_only = on");
     }
 
+    private CatalogueListing open(Role role, String... settings) {
+        JdbcStoreProvider provider = new JdbcStoreProvider();
+        return provider.open(new StoreContext(
+                        provider.configDef().parse(database.settings("auditor", settings)),
+                        Retention.NONE,
+                        role,
+                        "shelfmark-test",
+                        StoreListener.NONE))
+                .listing();
+    }
+
+    private void assertRefused(Role role, String... settings) {
+        try (CatalogueListing listing = open(role, settings)) {
+            assertThatThrownBy(listing::verify)
+                    .isInstanceOf(StoreException.Unavailable.class)
+                    .hasMessageContaining("read-only");
+        }
+    }
+
     @Test
-    void anAuditorReads() {
+    void aClientThatOnlyReadsGetsItsAnswers() {
         makeReadOnly("auditor");
 
-        try (CatalogueListing listing = database.listing("auditor")) {
+        try (CatalogueListing listing = open(Role.READER)) {
             listing.verify();
             assertThat(listing.partitions(key.clusterId())).hasSize(1);
             assertThat(listing.read(key, new Selection.All(), row -> {}).version())
@@ -48,39 +68,27 @@ final class ReadOnlyLoginTest {
         }
     }
 
+    /** The login's setting would hide a switchover, and both a broker and {@code clean} delete by what they read. */
     @Test
-    void aCommandChangesNothing() {
-        makeReadOnly("broker");
+    void clientsThatMayDeleteDoNotEvenRead() {
+        makeReadOnly("auditor");
 
-        try (CatalogueStore store = database.store()) {
-            assertThatThrownBy(() -> Fixtures.commit(store, key, 1)).isInstanceOf(StoreException.Unavailable.class);
-            assertThat(store.listing().summary(key).version()).isEqualTo(1);
-        }
+        assertRefused(Role.BROKER);
+        assertRefused(Role.COMMAND);
     }
 
-    /** The login's setting would hide that a switchover has fenced the server, and a broker must never read from there. */
     @Test
-    void aBrokerDoesNotEvenRead() {
-        makeReadOnly("broker");
-        JdbcStoreProvider provider = new JdbcStoreProvider();
-        StoreContext context = new StoreContext(
-                provider.configDef().parse(database.settings("broker")),
-                Retention.NONE,
-                StoreContext.Role.BROKER,
-                "shelfmark-broker-1",
-                StoreListener.NONE);
+    void amongSeveralHostsThePrimaryCannotBeToldFromAFencedServer() {
+        makeReadOnly("auditor");
+        String host = "localhost:" + database.server().port();
 
-        try (CatalogueStore store = provider.open(context)) {
-            assertThatThrownBy(() -> store.cluster(key.clusterId())).isInstanceOf(StoreException.Unavailable.class);
-        }
+        assertRefused(Role.READER, JdbcStoreConfig.URL, database.url().replace(host, host + "," + host));
     }
 
     @Test
     void aDatabaseThatIsReadOnlyForEverybodyMayBeAFormerPrimary() {
         database.execute("alter database " + database.name() + " set default_transaction_read_only = on");
 
-        try (CatalogueListing listing = database.listing("auditor")) {
-            assertThatThrownBy(listing::verify).isInstanceOf(StoreException.Unavailable.class);
-        }
+        assertRefused(Role.READER);
     }
 }

@@ -92,6 +92,11 @@ public final class ExplainCommand extends ToolCommand {
     private final OutputOption output = new OutputOption();
 
     @Override
+    protected boolean onlyReads() {
+        return true;
+    }
+
+    @Override
     protected void run() {
         RetentionCycle.Overrides overrides = new RetentionCycle.Overrides(retention, retentionBytes);
         TopicExplanation explanation = explain(overrides);

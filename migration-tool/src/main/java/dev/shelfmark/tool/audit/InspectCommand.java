@@ -30,6 +30,11 @@ public abstract class InspectCommand extends ToolCommand {
     private boolean mayLackRows;
 
     @Override
+    protected boolean onlyReads() {
+        return true;
+    }
+
+    @Override
     protected final void run() {
         chooseSource();
         CatalogueListing listing = selection.openListing(target());

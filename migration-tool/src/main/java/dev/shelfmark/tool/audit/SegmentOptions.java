@@ -41,7 +41,7 @@ final class SegmentOptions {
             paramLabel = "TIME",
             description = "Include only segments in which every record is older than this time, such as"
                     + " 2026-05-03T10:15:00Z or '90d ago'. The next segment of each partition may also start"
-                    + " with some older records.")
+                    + " with some older records. Segments without a timestamp are included.")
     private @Nullable Instant olderThan;
 
     boolean given() {

@@ -75,6 +75,11 @@ public final class CheckCommand extends ToolCommand {
     private @Nullable Path metricsFile;
 
     @Override
+    protected boolean onlyReads() {
+        return true;
+    }
+
+    @Override
     protected void run() {
         options.validate();
         if (quick) {

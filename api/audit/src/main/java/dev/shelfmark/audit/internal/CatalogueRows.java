@@ -158,7 +158,7 @@ public record CatalogueRows(CatalogueListing listing, Runnable beforeEachRequest
         return reporting(listing.history(key), key).beforeEachPage(beforeEachRequest);
     }
 
-    /** Returns the segments that the store still has. After an unreadable row, other segments may be missing too. */
+    /** Returns the segments that the store still has. If one of them is unreadable, none is returned. */
     Map<UUID, SegmentRecord> segmentsById(PartitionKey key, Set<UUID> ids) {
         Map<UUID, SegmentRecord> segments = new HashMap<>();
         try {
@@ -168,7 +168,17 @@ public record CatalogueRows(CatalogueListing listing, Runnable beforeEachRequest
             return segments;
         } catch (StoreException.Corrupt e) {
             unreadable.accept(new UnreadableRow("a row of " + key, String.valueOf(e.getMessage())));
-            return segments;
+            return Map.of();
+        } catch (StoreException.PartialCommit busy) {
+            if (ids.size() < 2) {
+                throw busy;
+            }
+            // On DynamoDB, a read succeeds only between two commits, and a shorter read is more likely to fit there.
+            List<UUID> all = List.copyOf(ids);
+            Map<UUID, SegmentRecord> both =
+                    new HashMap<>(segmentsById(key, Set.copyOf(all.subList(0, all.size() / 2))));
+            both.putAll(segmentsById(key, Set.copyOf(all.subList(all.size() / 2, all.size()))));
+            return both;
         }
     }
 

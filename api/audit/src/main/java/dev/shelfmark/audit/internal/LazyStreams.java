@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 
 /** Creates streams that only read what their consumer asks for. */
 final class LazyStreams {
@@ -21,27 +22,56 @@ final class LazyStreams {
      * would not do, because it reads a whole part into memory if the consumer uses {@link Stream#iterator}.
      */
     static <P, T> Stream<T> flatten(Iterator<P> parts, Function<P, Iterator<T>> itemsOf) {
-        Spliterator<T> items =
-                new Spliterators.AbstractSpliterator<>(Long.MAX_VALUE, Spliterator.ORDERED | Spliterator.NONNULL) {
-                    private Iterator<T> current = Collections.emptyIterator();
+        return StreamSupport.stream(new Flattened<>(parts, itemsOf), false);
+    }
 
-                    @Override
-                    public boolean tryAdvance(Consumer<? super T> action) {
-                        boolean found = Failures.translating(this::findNext);
-                        if (found) {
-                            action.accept(current.next());
-                        }
-                        return found;
-                    }
+    private static final class Flattened<P, T> extends Spliterators.AbstractSpliterator<T> {
 
-                    private boolean findNext() {
-                        while (!current.hasNext() && parts.hasNext()) {
-                            current = itemsOf.apply(parts.next());
-                        }
-                        return current.hasNext();
-                    }
-                };
-        return StreamSupport.stream(items, false);
+        private final Iterator<P> parts;
+        private final Function<P, Iterator<T>> itemsOf;
+        private Iterator<T> current = Collections.emptyIterator();
+        private @Nullable RuntimeException failure;
+
+        Flattened(Iterator<P> parts, Function<P, Iterator<T>> itemsOf) {
+            super(Long.MAX_VALUE, ORDERED | NONNULL);
+            this.parts = parts;
+            this.itemsOf = itemsOf;
+        }
+
+        @Override
+        public boolean tryAdvance(Consumer<? super T> action) {
+            boolean found = findNextOrFail();
+            if (found) {
+                action.accept(current.next());
+            }
+            return found;
+        }
+
+        /** A failed request may have used up a part, so a consumer that asks again must not get the rest without it. */
+        private boolean findNextOrFail() {
+            if (failure != null) {
+                throw failure;
+            }
+            try {
+                return Failures.translating(this::findNext);
+            } catch (RuntimeException e) {
+                failure = e;
+                throw e;
+            }
+        }
+
+        private boolean findNext() {
+            while (!current.hasNext() && parts.hasNext()) {
+                current = itemsOf.apply(parts.next());
+            }
+            return current.hasNext();
+        }
+
+        /** A parallel stream would read ever larger batches into memory. */
+        @Override
+        public @Nullable Spliterator<T> trySplit() {
+            return null;
+        }
     }
 
     static <T> Stream<T> of(Iterable<T> items) {

@@ -32,7 +32,9 @@ import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigException;
@@ -50,14 +52,38 @@ public final class ListingCatalogue implements Catalogue {
     private final CatalogueRows rows;
     private final Clock clock;
 
+    /** Shared with the views that {@link #onUnreadable} returns. */
+    private final AtomicBoolean closed;
+
     /**
      * Creates a catalogue that reads its segments from {@code rows}. The store only provides the brokers' status for
      * the warnings, and is closed with the catalogue.
      */
     public ListingCatalogue(CatalogueStore store, CatalogueRows rows, Clock clock) {
+        this(store, rows, clock, new AtomicBoolean());
+    }
+
+    private ListingCatalogue(CatalogueStore store, CatalogueRows rows, Clock clock, AtomicBoolean closed) {
         this.store = store;
-        this.rows = rows;
         this.clock = clock;
+        this.closed = closed;
+        Runnable beforeEachRequest = () -> {
+            requireOpen(closed);
+            rows.beforeEachRequest().run();
+        };
+        this.rows = new CatalogueRows(rows.listing(), beforeEachRequest, rows.unreadable());
+    }
+
+    /** A closed store would report that it is unavailable, which invites a retry. */
+    private static void requireOpen(AtomicBoolean closed) {
+        if (closed.get()) {
+            throw new IllegalStateException("the catalogue is closed; consume its streams before you close it");
+        }
+    }
+
+    private <T> T ask(Supplier<T> question) {
+        requireOpen(closed);
+        return Failures.translating(question);
     }
 
     /** Opens the store that the settings name, and checks that it can be read. */
@@ -69,7 +95,8 @@ public final class ListingCatalogue implements Catalogue {
         Map<String, Object> values = settings.storeSettings(provider, Map.of());
         CatalogueStore store;
         try {
-            store = provider.open(new StoreContext(values, Retention.NONE, "shelfmark-audit", StoreListener.NONE));
+            store = provider.open(new StoreContext(
+                    values, Retention.NONE, StoreContext.Role.READER, "shelfmark-audit", StoreListener.NONE));
         } catch (ConfigException e) {
             throw new AuditException(AuditException.Kind.SETTINGS, settings + ": " + e.getMessage(), e);
         }
@@ -95,18 +122,18 @@ public final class ListingCatalogue implements Catalogue {
 
     @Override
     public Catalogue onUnreadable(Consumer<UnreadableRow> handler) {
-        return new ListingCatalogue(store, new CatalogueRows(rows.listing(), rows.beforeEachRequest(), handler), clock);
+        return new ListingCatalogue(
+                store, new CatalogueRows(rows.listing(), rows.beforeEachRequest(), handler), clock, closed);
     }
 
     @Override
     public List<Cluster> clusters() {
-        return Failures.translating(
-                () -> rows.listing().clusters().stream().map(Values::cluster).toList());
+        return ask(() -> rows.listing().clusters().stream().map(Values::cluster).toList());
     }
 
     @Override
     public List<String> warnings(Filter filter) {
-        return Failures.translating(() -> rows.clusters(filter).stream()
+        return ask(() -> rows.clusters(filter).stream()
                 .flatMap(cluster -> new Warnings(store, cluster, filter, clock.instant()).all())
                 .toList());
     }
@@ -117,17 +144,17 @@ public final class ListingCatalogue implements Catalogue {
     }
 
     private List<ListedPartition> listed(Filter filter) {
-        return Failures.translating(() -> rows.partitions(filter));
+        return ask(() -> rows.partitions(filter));
     }
 
     @Override
     public List<Topic> topics(Filter filter) {
-        return Failures.translating(() -> new TopicTotals(rows, filter, clock.instant()).fromStore());
+        return ask(() -> new TopicTotals(rows, filter, clock.instant()).fromStore());
     }
 
     @Override
     public List<Topic> topics(Filter filter, Consumer<Segment> counted) {
-        return Failures.translating(() -> new TopicTotals(rows, filter, clock.instant()).fromRows(counted));
+        return ask(() -> new TopicTotals(rows, filter, clock.instant()).fromRows(counted));
     }
 
     @Override
@@ -144,17 +171,17 @@ public final class ListingCatalogue implements Catalogue {
 
     @Override
     public Lookup lookUp(Partition partition, long offset) {
-        return Failures.translating(() -> new OffsetLookup(rows.listing(), partition).ofOffset(offset, null));
+        return ask(() -> new OffsetLookup(rows.listing(), partition).ofOffset(offset, null));
     }
 
     @Override
     public Lookup lookUp(Partition partition, long offset, int leaderEpoch) {
-        return Failures.translating(() -> new OffsetLookup(rows.listing(), partition).ofOffset(offset, leaderEpoch));
+        return ask(() -> new OffsetLookup(rows.listing(), partition).ofOffset(offset, leaderEpoch));
     }
 
     @Override
     public Lookup lookUpTime(Partition partition, Instant time, long fromOffset) {
-        return Failures.translating(() -> new OffsetLookup(rows.listing(), partition).ofTimestamp(time, fromOffset));
+        return ask(() -> new OffsetLookup(rows.listing(), partition).ofTimestamp(time, fromOffset));
     }
 
     @Override
@@ -190,6 +217,7 @@ public final class ListingCatalogue implements Catalogue {
 
     @Override
     public void close() {
+        closed.set(true);
         store.close();
     }
 }

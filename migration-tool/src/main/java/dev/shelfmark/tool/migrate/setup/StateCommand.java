@@ -76,6 +76,11 @@ public final class StateCommand extends ToolCommand {
     private boolean brokers;
 
     @Override
+    protected boolean onlyReads() {
+        return true;
+    }
+
+    @Override
     protected void run() {
         StoreAdministration administration = administrationOfCatalogue();
         List<ClusterRecord> clusters = administration.clusters();

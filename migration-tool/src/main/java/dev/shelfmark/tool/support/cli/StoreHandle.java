@@ -3,6 +3,7 @@ package dev.shelfmark.tool.support.cli;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.StoreContext;
+import dev.shelfmark.store.StoreContext.Role;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.store.admin.CatalogueListing;
@@ -38,11 +39,13 @@ public final class StoreHandle {
             StoreProvider provider,
             Map<String, Object> settings,
             Retention retention,
+            Role role,
             ToolContext context,
             PrintWriter err) {
         this(
                 provider.name(),
-                () -> provider.open(new StoreContext(settings, retention, "shelfmark-command", StoreListener.NONE)),
+                () -> provider.open(
+                        new StoreContext(settings, retention, role, "shelfmark-command", StoreListener.NONE)),
                 null,
                 retention,
                 context,

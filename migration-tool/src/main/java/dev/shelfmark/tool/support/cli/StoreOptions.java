@@ -3,6 +3,7 @@ package dev.shelfmark.tool.support.cli;
 import dev.shelfmark.audit.AuditException;
 import dev.shelfmark.audit.internal.SettingsFile;
 import dev.shelfmark.store.Retention;
+import dev.shelfmark.store.StoreContext.Role;
 import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.FileErrors;
@@ -60,7 +61,7 @@ final class StoreOptions {
 
     /** Returns the store that the options name, without connecting. */
     // --config is checked here: as a required option, picocli would demand it twice for a command with subcommands.
-    StoreHandle target(ConfigOption config, ToolContext context, PrintWriter err) {
+    StoreHandle target(ConfigOption config, Role role, ToolContext context, PrintWriter err) {
         ConfigFile file = config.file()
                 .orElseThrow(() -> CommandException.usage(NEEDS_CATALOGUE
                         + "no configuration file is named. Give --config FILE or set " + ConfigOption.VARIABLE
@@ -70,7 +71,7 @@ final class StoreOptions {
         try {
             Retention retention = new Retention(
                     retention(file, Retention.DELETED_SEGMENTS_SETTING), retention(file, Retention.HISTORY_SETTING));
-            return new StoreHandle(provider, settings, retention, context, err);
+            return new StoreHandle(provider, settings, retention, role, context, err);
         } catch (ConfigException e) {
             throw CommandException.usage(file + ": " + e.getMessage(), e);
         }

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.support.cli;
 
+import dev.shelfmark.store.StoreContext.Role;
 import dev.shelfmark.tool.support.console.EscapingWriter;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -34,6 +35,11 @@ public abstract class ToolCommand implements Callable<Integer> {
 
     /** Does the work. The store is closed afterwards. */
     protected abstract void run();
+
+    /** Whether the command changes neither the store nor the tiered data, so that a read-only login is safe for it. */
+    protected boolean onlyReads() {
+        return false;
+    }
 
     @Override
     public final Integer call() {
@@ -100,7 +106,7 @@ public abstract class ToolCommand implements Callable<Integer> {
     /** Returns the store that the options name, without connecting. */
     protected final StoreHandle target() {
         if (target == null) {
-            target = targetOptions.target(config, context(), err());
+            target = targetOptions.target(config, onlyReads() ? Role.READER : Role.COMMAND, context(), err());
         }
         return target;
     }
