@@ -7,10 +7,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Measures {@code topics} and {@code check}, without the rate limit and in 256 MB of heap. */
+/** Measures {@code topics} and {@code check}, in 256 MB of heap. */
 final class Audits {
-
-    private static final String UNLIMITED = "--rows-per-second=1e9";
 
     private static final int ROUNDS = 3;
 
@@ -26,9 +24,8 @@ final class Audits {
                 + Formats.count(layout.liveSegments(), "segment");
 
         for (int round = 0; round < ROUNDS; round++) {
-            into.shelfmark(
-                    "audit: topics, s", secondsOf(auditor, Formats.count(layout.liveSegments()), "topics", UNLIMITED));
-            into.shelfmark("audit: check, s", secondsOf(auditor, "no findings: " + totals, "check", UNLIMITED));
+            into.shelfmark("audit: topics, s", secondsOf(auditor, Formats.count(layout.liveSegments()), "topics"));
+            into.shelfmark("audit: check, s", secondsOf(auditor, "no findings: " + totals, "check"));
         }
     }
 

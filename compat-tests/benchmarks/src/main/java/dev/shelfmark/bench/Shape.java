@@ -13,7 +13,9 @@ enum Shape {
     /** A single partition. */
     DEEP,
     /** Like {@link #STANDARD}, but measured at several ages, at which most segments have been deleted again. */
-    AGED;
+    AGED,
+    /** A {@link LoadedCatalogue}, which can be far larger than the others because it has no metadata topic. */
+    LOADED;
 
     private static final int FEWEST_SEGMENTS = 10;
 
@@ -23,6 +25,7 @@ enum Shape {
             case STANDARD, AGED -> Math.min(1_000, segments / FEWEST_SEGMENTS);
             case WIDE -> segments / FEWEST_SEGMENTS;
             case DEEP -> 1;
+            case LOADED -> throw new IllegalStateException("a loaded catalogue has many topics, so it has no layout");
         };
         return Layout.measured(partitions, 0, segments / partitions);
     }
