@@ -8,8 +8,13 @@ final class RelativeTime {
 
     private RelativeTime() {}
 
+    /** Formats the time of something that has happened. That time can only be in the future if the clocks differ. */
     static String of(long timestampMs, Instant now) {
-        return after(timestampMs, 0, now);
+        long aheadMs = (timestampMs - now.toEpochMilli()) / 1000 * 1000;
+        return timestampMs > now.toEpochMilli() && aheadMs > 0
+                ? "at " + Formats.time(Instant.ofEpochMilli(timestampMs)) + " by a clock that is at least "
+                        + Formats.duration(aheadMs) + " ahead of this machine's"
+                : after(timestampMs, 0, now);
     }
 
     /** Formats the end of a delay. A setting may be as large as a long, so the sum is a double. */

@@ -34,7 +34,9 @@ public final class BucketComparison implements AutoCloseable {
                 bucket, checker.sources().clusterId(), requests, BucketIndex.Depth.AS_NEEDED, workDirectory);
         index = listed;
         checker.listBucket(listed);
-        new WrongBucketCheck(checker, listed, CatalogueMode.IN_USE).require("");
+        if (checker.whyBucketIsUnlisted().isEmpty()) {
+            new WrongBucketCheck(checker, listed, CatalogueMode.IN_USE).require("");
+        }
     }
 
     @Override

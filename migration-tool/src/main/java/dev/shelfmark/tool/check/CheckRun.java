@@ -78,6 +78,8 @@ public final class CheckRun {
         this.sources = checker.sources();
         this.topics = checker.topics();
         this.scope = scope;
+        checker.whyBucketIsUnlisted()
+                .ifPresent(why -> omit(Unexamined.OBJECTS, "did not look for missing or orphaned objects: " + why));
         this.reader = stalls == null
                 ? new SnapshotReader(checker, scope)
                 : new SnapshotReader(

@@ -71,7 +71,7 @@ public final class CheckSession implements AutoCloseable {
     List<ConsistencyChecker> openClusters() {
         if (options.bucket.given()) {
             ConsistencyChecker checker = connectToCluster(BucketOwnership.KNOWN_TOPICS);
-            listBucket(checker, options.depth());
+            checker.listBucket(openBucket(checker.sources().clusterId(), options.depth()));
             return List.of(checker);
         }
         return connect(BucketOwnership.KNOWN_TOPICS);
@@ -87,10 +87,16 @@ public final class CheckSession implements AutoCloseable {
         return checkers.get(0);
     }
 
-    /** Lists the bucket for a checker, if the options name one. */
+    /**
+     * Lists the bucket for a command that changes something, if the options name one. Fails if the bucket has another layout,
+     * even if the operator trusts it, because every segment would seem to be lost.
+     */
     public void listBucket(ConsistencyChecker checker, BucketIndex.Depth depth) {
         if (options.bucket.given()) {
             checker.listBucket(openBucket(checker.sources().clusterId(), depth));
+            checker.whyBucketIsUnlisted().ifPresent(why -> {
+                throw CommandException.refused(why + ". Nothing was changed");
+            });
         }
     }
 

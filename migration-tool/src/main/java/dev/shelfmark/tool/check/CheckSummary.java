@@ -17,6 +17,8 @@ public record CheckSummary(long partitions, long segments, Set<Omission> omissio
         COVERAGE,
         /** Whole partitions, because the brokers did not describe them. Their objects were left alone. */
         PARTITIONS,
+        /** The whole bucket, because its layout is unknown. */
+        OBJECTS,
         /** Whether compressed objects have the sizes that their descriptions give them. */
         SIZES,
         /** What brokers were changing during the run. */
@@ -36,7 +38,7 @@ public record CheckSummary(long partitions, long segments, Set<Omission> omissio
 
     /** Returns whether everything that was asked for was examined, apart from work in progress. */
     public boolean isComplete() {
-        return coversAllOffsets() && !omitted(Unexamined.SIZES);
+        return coversAllOffsets() && !omitted(Unexamined.SIZES) && !omitted(Unexamined.OBJECTS);
     }
 
     /** Returns whether every partition was compared with what its leader counts as tiered. */

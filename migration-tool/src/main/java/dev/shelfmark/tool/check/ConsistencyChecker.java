@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
@@ -68,6 +69,7 @@ public final class ConsistencyChecker {
 
     private Topics topics;
     private @Nullable BucketIndex index;
+    private @Nullable String whyBucketIsUnlisted;
 
     /** Reads the cluster's topics. */
     public ConsistencyChecker(Sources sources, CheckOptions options, ToolContext context, ProgressDisplay progress) {
@@ -113,7 +115,19 @@ public final class ConsistencyChecker {
         // If the catalogue is empty, we will need every segment's description, so we start reading during the listing.
         Predicate<UUID> readNow = topicId -> topics.listed().isEmpty() && topics.isOurs(topicId);
         bucket.list(names, sources.filter(), readNow, progressCounter("segments listed"));
+        if (bucket.partitions().isEmpty() && !bucket.bucket().hasInventory()) {
+            bucket.bucket().keyOfAnotherLayout(names).ifPresent(key -> {
+                index = null;
+                whyBucketIsUnlisted = "cannot list the segments in " + bucket.bucket() + ", because keys such as " + key
+                        + " do not follow this --layout (docs/reference/bucket.md)";
+            });
+        }
         reloadTopics();
+    }
+
+    /** Says why a bucket that was given to {@link #listBucket} is left out of all runs; empty if it is compared. */
+    Optional<String> whyBucketIsUnlisted() {
+        return Optional.ofNullable(whyBucketIsUnlisted);
     }
 
     /** Fails if the command was stopped. */

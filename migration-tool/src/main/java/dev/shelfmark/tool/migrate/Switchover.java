@@ -257,6 +257,9 @@ final class Switchover {
                     e,
                     "gave up (" + reason + "), but returning to " + previous + " failed: " + e.getMessage() + nextStep);
         }
-        return CommandException.as(failure, "gave up, and the cluster is " + previous + " again: " + reason);
+        return CommandException.as(
+                failure,
+                "did not " + route.step() + ", so the cluster is back in its earlier state (" + previous + "): "
+                        + reason);
     }
 }

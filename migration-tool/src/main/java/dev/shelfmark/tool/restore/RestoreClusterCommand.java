@@ -250,7 +250,7 @@ public final class RestoreClusterCommand extends ToolCommand {
         long bytes = plan.tiered().stream()
                 .mapToLong(partition -> partition.log().bytes())
                 .sum();
-        err().println(Formats.bytes(bytes) + " are restored (topics: "
+        err().println("the plan is to restore " + Formats.bytes(bytes) + " (topics: "
                 + plan.topics().size() + ", partitions: " + plan.partitions().size() + ", groups: "
                 + plan.groups().size() + ", ACLs: " + plan.acls().size() + ", quotas: "
                 + plan.quotas().size() + ")");

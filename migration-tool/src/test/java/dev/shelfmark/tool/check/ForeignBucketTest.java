@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.servers.S3Server;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import java.io.IOException;
@@ -56,6 +57,29 @@ final class ForeignBucketTest extends TieredCluster {
         assertThat(state()).isNull();
 
         assertThat(repair(" --yes --prefix prod/eu-").exits(0).err()).contains("repaired 1", "is ready");
+    }
+
+    @Test
+    void anotherLayoutIsLeftOutOfACheckAndStopsEveryChange() {
+        shell.registered();
+        SegmentRecord first = row(segment(0, 99));
+        row(segment(200, 299));
+        localStart(300);
+        // As Kafka's LocalTieredStorage names its files.
+        write(
+                bucket.resolve("prod/kafka-tiered-storage/orders-7-"
+                        + TextualId.of(orders.key().topicId()) + "/00000000000000000000-"
+                        + TextualId.of(first.segmentId()) + ".log"),
+                new byte[1],
+                MONTH_AGO);
+
+        assertThat(causes()).containsExactly("GAP", "NOT_EXAMINED");
+        assertThat(check(" --trust-bucket").exits(1).out())
+                .isEqualTo(check("").out())
+                .contains("do not follow this --layout");
+        assertThat(repair(" --yes --retire * --trust-bucket").exits(1).err()).contains("do not follow this --layout");
+        assertThat(clean(" --yes --trust-bucket").exits(1).err()).contains("do not follow this --layout");
+        assertThat(rows()).hasSize(2).allMatch(SegmentRecord::finished);
     }
 
     @Test

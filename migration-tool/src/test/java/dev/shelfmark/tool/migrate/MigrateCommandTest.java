@@ -181,7 +181,7 @@ class MigrateCommandTest extends MigratingCluster {
     void aCatalogueThatSomebodyWroteToSinceItWasComparedIsRefused() {
         shell.brokers.onRegistered = this::tier;
 
-        assertThat(migrate().exits(1).err()).contains("importing again", "differs from Kafka's cache");
+        assertThat(migrate().exits(1).err()).contains("earlier state (importing)", "differs from Kafka's cache");
         assertThat(fenced()).isEmpty();
     }
 
@@ -195,7 +195,7 @@ class MigrateCommandTest extends MigratingCluster {
         String error = result.err().substring(result.err().indexOf("shelfmark: error:"));
         assertThat(error)
                 .contains(
-                        "gave up, and the cluster is importing again",
+                        "did not cut over, so the cluster is back in its earlier state (importing)",
                         "broker 2 has not acknowledged draining_to_ready")
                 .contains("is waiting for 2 writes that are under way");
         assertThat(now().state()).isEqualTo(ClusterState.IMPORTING);
@@ -283,7 +283,7 @@ class MigrateCommandTest extends MigratingCluster {
         brokers.deaf.add(1);
         shell.brokers.onRegistered = () -> shell.stopped = now().state() == ClusterState.DRAINING_TO_READY;
 
-        assertThat(migrate().exits(1).err()).contains("stopped while waiting", "importing again");
+        assertThat(migrate().exits(1).err()).contains("stopped while waiting", "earlier state (importing)");
         assertThat(now().state()).isEqualTo(ClusterState.IMPORTING);
     }
 
@@ -324,7 +324,9 @@ class MigrateCommandTest extends MigratingCluster {
         };
 
         assertThat(migrate().exits(3).err())
-                .contains("gave up, and the cluster is importing again", "the right is gone");
+                .contains(
+                        "did not cut over, so the cluster is back in its earlier state (importing)",
+                        "the right is gone");
         assertThat(now().state()).isEqualTo(ClusterState.IMPORTING);
     }
 
@@ -353,7 +355,8 @@ class MigrateCommandTest extends MigratingCluster {
         brokers.deaf.add(2);
         deadline = "4";
 
-        assertThat(migrate().exits(3).err()).contains("gave up, and the cluster is importing again", "too busy");
+        assertThat(migrate().exits(3).err())
+                .contains("did not cut over, so the cluster is back in its earlier state (importing)", "too busy");
         assertThat(now().state()).isEqualTo(ClusterState.IMPORTING);
     }
 
@@ -367,7 +370,9 @@ class MigrateCommandTest extends MigratingCluster {
         deadline = "2";
 
         assertThat(migrate().exits(4).err())
-                .contains("gave up, and the cluster is importing again", "no answer from the brokers");
+                .contains(
+                        "did not cut over, so the cluster is back in its earlier state (importing)",
+                        "no answer from the brokers");
         assertThat(now().state()).isEqualTo(ClusterState.IMPORTING);
     }
 
@@ -379,7 +384,8 @@ class MigrateCommandTest extends MigratingCluster {
             }
         };
 
-        assertThat(migrate().exits(5).err()).contains("gave up, and the cluster is importing again: internal error");
+        assertThat(migrate().exits(5).err())
+                .contains("did not cut over, so the cluster is back in its earlier state (importing): internal error");
         assertThat(now().state()).isEqualTo(ClusterState.IMPORTING);
     }
 

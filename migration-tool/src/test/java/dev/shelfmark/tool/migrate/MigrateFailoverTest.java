@@ -50,7 +50,7 @@ final class MigrateFailoverTest extends MigratingCluster {
         whileDraining(() -> shell.provider.database.setBack(importing));
 
         assertThat(migrate().exits(1).err())
-                .contains("gave up, and the cluster is importing again: the database has lost");
+                .contains("earlier state (importing): the database has lost");
         assertUntouched();
 
         history.write(20);

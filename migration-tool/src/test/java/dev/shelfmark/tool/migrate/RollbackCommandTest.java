@@ -259,7 +259,7 @@ class RollbackCommandTest extends MigratingCluster {
         brokers.topicManagers.put(2, Map.of(ClusterState.DRAINING_TO_BRIDGED, TopicManagerStatus.NOT_AUTHORIZED));
         deadline = "2";
 
-        assertThat(rollback().exits(1).err()).contains("the cluster is ready again", "broker 2 cannot start");
+        assertThat(rollback().exits(1).err()).contains("earlier state (ready)", "broker 2 cannot start");
         assertThat(fenced()).hasSize(3);
     }
 
@@ -306,7 +306,8 @@ class RollbackCommandTest extends MigratingCluster {
             }
         };
 
-        assertThat(rollback().exits(1).err()).contains("gave up, and the cluster is ready again", "deadline");
+        assertThat(rollback().exits(1).err())
+                .contains("did not roll back, so the cluster is back in its earlier state (ready)", "deadline");
         assertThat(polls).hasValueLessThan(3);
         assertThat(fenced()).hasSize(3);
     }

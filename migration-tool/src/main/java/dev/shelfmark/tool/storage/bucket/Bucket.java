@@ -3,6 +3,7 @@ package dev.shelfmark.tool.storage.bucket;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.FileErrors;
 import java.io.IOException;
@@ -269,8 +270,30 @@ public final class Bucket implements AutoCloseable {
                 .findFirst();
     }
 
-    /** Says below which prefixes a sample of the storage has segments, as a clause for an error. */
-    public String hint() {
+    /**
+     * Returns the key of an object that shows that the storage plugin uses another layout. The key has the id of one of the
+     * topics but is not in that topic's folder, and a sample of the storage has no segment that this layout recognises.
+     *
+     * @param topics the topics' names by their ids
+     */
+    public Optional<String> keyOfAnotherLayout(Map<UUID, String> topics) {
+        List<String> keys = sample();
+        if (keys.stream().anyMatch(key -> layout.parse(key).isPresent())) {
+            return Optional.empty();
+        }
+        for (Map.Entry<UUID, String> topic : topics.entrySet()) {
+            String id = TextualId.of(topic.getKey());
+            String folder = layout.topicPrefix(topic.getValue(), topic.getKey());
+            for (String key : keys) {
+                if (key.contains(id) && !key.contains(folder)) {
+                    return Optional.of(key);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private List<String> sample() {
         // The prefix, the folders above it, and their subfolders.
         Set<String> sampled = new LinkedHashSet<>();
         for (int end = 0; end <= prefix.length(); end++) {
@@ -280,10 +303,15 @@ public final class Bucket implements AutoCloseable {
                 storage.folders(folder).stream().limit(SAMPLED_FOLDERS).forEach(sampled::add);
             }
         }
-        List<String> keys = sampled.stream()
+        return sampled.stream()
                 .flatMap(folder -> storage.list(folder).limit(SAMPLED_OBJECTS))
                 .map(StoredObject::key)
                 .toList();
+    }
+
+    /** Says below which prefixes a sample of the storage has segments, as a clause for an error. */
+    public String hint() {
+        List<String> keys = sample();
         TreeMap<String, String> keyByPlace = new TreeMap<>();
         for (String key : keys) {
             layout.parse(key).ifPresent(name -> keyByPlace.putIfAbsent("--prefix '" + name.folder() + "'", key));

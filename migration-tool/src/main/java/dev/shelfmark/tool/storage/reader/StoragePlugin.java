@@ -25,6 +25,8 @@ public final class StoragePlugin {
 
     private static final Pattern SECRET_SETTING =
             Pattern.compile("secret|password|token|credentials\\.json|(account|access)\\.key|connection\\.string");
+    private static final Pattern MISSING_KAFKA_CLASS =
+            Pattern.compile("(ClassNotFoundException|NoClassDefFoundError): org.apache.kafka.");
     private static final int LONGEST_REASON = 500;
 
     private final RemoteStorageManager manager;
@@ -67,13 +69,20 @@ public final class StoragePlugin {
         } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
             Throwable safe = withoutSecrets(e, settings);
             throw CommandException.usage(
-                    "cannot start the RemoteStorageManager of " + file + ": " + safe.getMessage()
-                            + "; run this command on a machine that is set up like that broker, with the plugin's jars"
-                            + " in remote.log.storage.manager.class.path",
+                    "cannot start the RemoteStorageManager of " + file + ": " + safe.getMessage() + "; " + cure(safe),
                     safe);
         } finally {
             Thread.currentThread().setContextClassLoader(before);
         }
+    }
+
+    /** Another machine does not help with a class of Kafka's, because the command brings its own release of Kafka. */
+    private static String cure(Throwable failure) {
+        return MISSING_KAFKA_CLASS.matcher(String.valueOf(failure.getMessage())).find()
+                ? "this command's release of Kafka lacks that class, so name a jar that has it, for example from the"
+                        + " broker's libs directory, in the environment variable CLASSPATH"
+                : "run this command on a machine that is set up like that broker, with the plugin's jars in"
+                        + " remote.log.storage.manager.class.path";
     }
 
     /**

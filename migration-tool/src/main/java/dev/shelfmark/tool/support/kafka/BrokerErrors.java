@@ -7,6 +7,7 @@ import dev.shelfmark.tool.support.failure.NativeCodecs;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
@@ -48,6 +49,11 @@ final class BrokerErrors {
             "Delete",
             "create",
             "Create");
+
+    /** The record type and the major version with which a TLS alert begins. */
+    private static final int TLS_ALERT = 0x1503;
+
+    private static final int LARGEST_FIRST_ANSWER = 1 << 20;
 
     private BrokerErrors() {}
 
@@ -93,11 +99,16 @@ final class BrokerErrors {
                             ? "connection refused; correct --bootstrap-server or kafka.bootstrap.servers, or start the brokers"
                             : list(bootstrap));
         }
+        String protocol = connection.clientProperties().getProperty("security.protocol", "PLAINTEXT");
+        Optional<String> otherProtocol = otherProtocol(open.get(), protocol);
+        if (otherProtocol.isPresent()) {
+            return noAnswer + otherProtocol.get();
+        }
         List<BrokerProbe> advertised = open.get().advertisedBrokers(connection);
         if (advertised.isEmpty()) {
             return noAnswer + open.get().address()
                     + " accepts connections, but did not answer a client with security.protocol="
-                    + connection.clientProperties().getProperty("security.protocol", "PLAINTEXT") + WHERE;
+                    + protocol + "; the listener may need TLS or SASL" + WHERE;
         }
         List<BrokerProbe> unreachable =
                 advertised.stream().filter(broker -> !broker.isOpen()).toList();
@@ -110,6 +121,21 @@ final class BrokerErrors {
                 + (unreachable.isEmpty()
                         ? " (" + Causes.describeRoot(cause) + ")"
                         : "; this machine cannot reach " + list(unreachable));
+    }
+
+    /** Says what an address speaks, if a client without TLS gets an answer that cannot be a broker's. */
+    private static Optional<String> otherProtocol(BrokerProbe open, String protocol) {
+        if (protocol.toUpperCase(Locale.ROOT).contains("SSL")) {
+            return Optional.empty();
+        }
+        int beginning = open.beginningOfPlaintextAnswer().orElse(0);
+        if (beginning >>> Short.SIZE == TLS_ALERT) {
+            return Optional.of(open.address() + " needs TLS, but the client has security.protocol=" + protocol
+                    + "; set it to SSL or SASL_SSL" + WHERE);
+        }
+        return Integer.compareUnsigned(beginning, LARGEST_FIRST_ANSWER) > 0
+                ? Optional.of(open.address() + " answers, but not as a Kafka broker would; check the port")
+                : Optional.empty();
     }
 
     private static String list(List<BrokerProbe> brokers) {

@@ -1,12 +1,15 @@
 package dev.shelfmark.tool.support.kafka;
 
 import dev.shelfmark.retry.Causes;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalInt;
 import org.apache.kafka.clients.ApiVersions;
 import org.apache.kafka.clients.ClientRequest;
 import org.apache.kafka.clients.ClientUtils;
@@ -18,8 +21,11 @@ import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
+import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.common.utils.internals.LogContext;
@@ -70,6 +76,30 @@ record BrokerProbe(String host, int port, @Nullable IOException failure) {
 
     String address() {
         return Utils.formatAddress(host, port);
+    }
+
+    /**
+     * Sends a request in plain text, and returns the first four bytes of the answer, if there is one. A broker begins with
+     * the answer's size. Kafka's client allocates that much, so it runs out of memory if anything else answers: a TLS alert
+     * reads as 352 MB, and "HTTP" as 1.2 GB.
+     */
+    OptionalInt beginningOfPlaintextAnswer() {
+        ByteBuffer request = new ApiVersionsRequest.Builder()
+                .build((short) 0)
+                .serializeWithHeader(new RequestHeader(ApiKeys.API_VERSIONS, (short) 0, "shelfmark-probe", 0));
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(host, port), CONNECT_MS);
+            socket.setSoTimeout(ANSWER_MS);
+            socket.getOutputStream()
+                    .write(ByteBuffer.allocate(Integer.BYTES + request.remaining())
+                            .putInt(request.remaining())
+                            .put(request)
+                            .array());
+            return OptionalInt.of(new DataInputStream(socket.getInputStream()).readInt());
+        } catch (IOException e) {
+            LOG.debug("{} does not answer in plain text", address(), e);
+            return OptionalInt.empty();
+        }
     }
 
     /**

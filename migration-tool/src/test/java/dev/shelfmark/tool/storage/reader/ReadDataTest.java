@@ -11,6 +11,7 @@ import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.Json;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -331,6 +332,33 @@ final class ReadDataTest {
         assertThat(orders.run("check --read-data").exits(2).err())
                 .hasLineCount(1)
                 .contains("ClassNotFoundException: com.example.Storage", "remote.log.storage.manager.class.path");
+    }
+
+    @Test
+    void aMissingClassOfKafkaIsNotBlamedOnTheMachine() {
+        assertThatThrownBy(() -> StoragePlugin.start(
+                        "test", Map.of("remote.log.storage.manager.class.name", "org.apache.kafka.common.utils.Moved")))
+                .hasMessageContaining("CLASSPATH");
+    }
+
+    @Test
+    void aPluginFindsTheStreamThatKafkaHasMoved() throws Exception {
+        InputStream stream = StoragePlugin.start(
+                        "test",
+                        Map.of(
+                                "remote.log.storage.manager.class.name",
+                                DirectoryPlugin.class.getName(),
+                                "remote.log.storage.manager.class.path",
+                                "/no/jars/*"))
+                .classLoader()
+                .loadClass("org.apache.kafka.common.utils.ByteBufferInputStream")
+                .asSubclass(InputStream.class)
+                .getConstructor(ByteBuffer.class)
+                .newInstance(ByteBuffer.wrap(new byte[] {-1, 2, 3}));
+
+        assertThat(stream.read()).isEqualTo(255);
+        assertThat(stream.readAllBytes()).containsExactly(2, 3);
+        assertThat(stream.read()).isEqualTo(-1);
     }
 
     @Test

@@ -11,8 +11,10 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -112,6 +114,32 @@ class UnreachableBrokersTest {
             assertGivenUp(brokers::registeredBrokers, "did not answer a client with security.protocol=PLAINTEXT");
             assertGivenUp(brokers::metadataTopic);
             assertGivenUp(() -> brokers.write(topic -> topic.accept(0, new byte[1])));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1503030002020a, needs TLS", "485454502f312e3120343030, not as a Kafka broker would"})
+    void anotherProtocolIsNamed(String answer, String message) throws IOException {
+        try (ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            Thread answering = new Thread(() -> answer(listener, HexFormat.of().parseHex(answer)));
+            answering.setDaemon(true);
+            answering.start();
+            KafkaConnection connection = new KafkaConnection("127.0.0.1:" + listener.getLocalPort(), new Properties());
+
+            assertThat(BrokerErrors.translate(connection, "list the topics", new TimeoutException()))
+                    .hasMessageContaining(message);
+        }
+    }
+
+    private static void answer(ServerSocket listener, byte[] answer) {
+        while (!listener.isClosed()) {
+            try (Socket client = listener.accept()) {
+                if (client.getInputStream().read(new byte[1024]) > 0) {
+                    client.getOutputStream().write(answer);
+                }
+            } catch (IOException closed) {
+                return;
+            }
         }
     }
 
