@@ -1,7 +1,7 @@
 package dev.shelfmark.tool;
 
 import com.google.common.base.Throwables;
-import dev.shelfmark.tool.support.console.EscapingWriter;
+import dev.shelfmark.tool.support.console.MessageWriter;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.failure.NativeCodecs;
@@ -105,7 +105,7 @@ final class Execution {
     }
 
     private static int report(CommandLine root, Throwable failure, ExitCode exitCode, String message) {
-        PrintWriter err = new EscapingWriter(root.getErr());
+        PrintWriter err = new MessageWriter(root.getErr());
         Shelfmark command = root.getCommand();
         Secrets secrets = Secrets.inEnvironment(command.context().environment());
         err.println("shelfmark: error: " + secrets.hide(message).strip().replaceAll("\\s*\\R\\s*", " "));

@@ -19,11 +19,15 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/** Orders the help: what a command does, its main options and its examples, and only then all other options. */
+/** Orders the help: what a command does, its examples and its main options, and only then all other options. */
 final class HelpLayout {
 
     private static final String OVERVIEW = """
 
+            Start here (these only read, and need no database):
+              assess          Show what is wrong, and whether migrating would help.
+              explain         Show why a topic is not tiered, and what retention deletes.
+              check           Find problems and suggest fixes.
             Set up:
               init            Prepare the store and register a new cluster.
               upgrade-schema  Upgrade the database schema to this release.
@@ -31,12 +35,10 @@ final class HelpLayout {
               completion      Print the script for tab completion in Bash.
 
             Migrate:
-              assess          Estimate the benefit of migrating, without a database.
               migrate         Move a cluster from Kafka's metadata topic to the catalogue.
               rollback        Move a cluster back to Kafka's metadata topic.
 
             Audit:
-              explain         Show why a topic is not tiered, and what retention deletes.
               topics          List topics or partitions with their sizes and costs.
               segments        List segments and their objects, or look up an offset.
               history         Show who changed which segment, when, and why.
@@ -44,7 +46,6 @@ final class HelpLayout {
               report          Write an HTML report of the catalogue.
 
             Repair:
-              check           Find problems and suggest fixes, without changing anything.
               repair          Repair rows, end a quarantine, or recover a lost catalogue.
               clean           Delete orphaned objects from the bucket.
 
@@ -53,23 +54,17 @@ final class HelpLayout {
               restore         Restore a cluster or a deleted topic from the bucket.
             """;
 
-    /** Options that few runs need, under their heading. */
+    /** Options that many commands share, or that few runs need, under their heading. */
     record Group(String heading, List<String> options) {}
 
     /** An option that is in no group, or is required, is a main option. */
     static final List<Group> GROUPS = List.of(
-            new Group("Output", List.of("--output", "--wide", "--columns", "--each", "--show-custom-metadata")),
             new Group(
-                    "Store, brokers and bucket, usually set in the configuration file",
-                    List.of(
-                            "--config",
-                            "--user",
-                            "--password-file",
-                            "--bootstrap-server",
-                            "--command-config",
-                            "--cluster",
-                            "--bucket",
-                            "--broker-config")),
+                    "Where to look, unless the configuration file says so",
+                    List.of("--bootstrap-server", "--command-config", "--bucket", "--config")),
+            new Group("Output", List.of("--output", "--wide", "--columns", "--each", "--show-custom-metadata")),
+            new Group("Details of the store", List.of("--user", "--password-file", "--cluster")),
+            new Group("Reading segments", List.of("--compare", "--read-data", "--verify-keys", "--broker-config")),
             new Group(
                     "Details of the bucket",
                     List.of(
@@ -95,6 +90,7 @@ final class HelpLayout {
                             "--trust-bucket",
                             "--unknown-topics",
                             "--yes-lose-history-of")),
+            new Group("General", List.of("--debug", "--help", "--version")),
             new Group(
                     "Tuning",
                     List.of(
@@ -108,8 +104,7 @@ final class HelpLayout {
                             "--mib-per-second",
                             "--read-timeout",
                             "--work-directory",
-                            "--skipped-events")),
-            new Group("General", List.of("--debug", "--help", "--version")));
+                            "--skipped-events")));
 
     private static final Set<String> DECISIONS = Set.of("--yes", "--dry-run");
     private static final String SECTION_KEY_GROUPS = "groups";
@@ -128,8 +123,10 @@ final class HelpLayout {
 
         List<String> sections = new ArrayList<>(usage.sectionKeys());
         sections.remove(SECTION_KEY_FOOTER);
-        sections.addAll(
-                sections.indexOf(SECTION_KEY_EXIT_CODE_LIST_HEADING), List.of(SECTION_KEY_FOOTER, SECTION_KEY_GROUPS));
+        sections.add(sections.indexOf(SECTION_KEY_EXIT_CODE_LIST_HEADING), SECTION_KEY_GROUPS);
+        // The examples of the top command come after its list of commands.
+        String afterExamples = command.parent() == null ? SECTION_KEY_GROUPS : SECTION_KEY_OPTION_LIST;
+        sections.add(sections.indexOf(afterExamples), SECTION_KEY_FOOTER);
         usage.sectionKeys(sections);
         usage.sectionMap().put(SECTION_KEY_OPTION_LIST, help -> section(help, "Options", mainOptions(command)));
         usage.sectionMap().put(SECTION_KEY_GROUPS, HelpLayout::groups);

@@ -26,10 +26,11 @@ import dev.shelfmark.tool.support.cli.OperatingSystemUser;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cli.TopicCopy;
 import dev.shelfmark.tool.support.console.Durations;
-import dev.shelfmark.tool.support.console.EscapingWriter;
 import dev.shelfmark.tool.support.console.Keyboard;
+import dev.shelfmark.tool.support.console.MessageWriter;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.console.StopSignal;
+import dev.shelfmark.tool.support.console.Terminal;
 import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.failure.Secrets;
 import dev.shelfmark.tool.support.kafka.Brokers;
@@ -67,11 +68,17 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "shelfmark",
         synopsisSubcommandLabel = "COMMAND",
-        description = "Manages the catalogue, the database in which Shelfmark stores the metadata of Kafka's"
-                + " tiered segments.",
+        description = "Explains and checks Kafka's tiered storage, and manages the catalogue, the database in which"
+                + " Shelfmark stores the metadata of tiered segments.",
         footer = {
             "",
-            "The examples assume a configuration file like this one:",
+            "Example: look at any cluster with tiered storage, without changing anything",
+            "  shelfmark assess --bootstrap-server broker:9092",
+            "  shelfmark explain orders --bootstrap-server broker:9092",
+            "For TLS or SASL, add --command-config client.properties.",
+            "",
+            "Once you have a catalogue, point SHELFMARK_CONFIG at a file like this one,",
+            "as the examples of the other commands assume:",
             "  store=jdbc",
             "  jdbc.url=jdbc:postgresql://db:5432/kafka",
             "  jdbc.user=shelfmark_owner",
@@ -79,12 +86,6 @@ import picocli.CommandLine.Spec;
             "  kafka.bootstrap.servers=broker:9092",
             "  bucket=s3://tiered",
             "Prefix any other Kafka client settings, such as credentials, with 'kafka.'.",
-            "",
-            "Example: find out why a topic is not tiered, then find and repair problems",
-            "  export SHELFMARK_CONFIG=/etc/shelfmark/owner.properties",
-            "  shelfmark explain orders",
-            "  shelfmark check",
-            "  shelfmark repair --yes",
             "",
             "Run 'shelfmark COMMAND --help' for a command's options."
         },
@@ -156,13 +157,23 @@ public final class Shelfmark implements Callable<Integer>, ToolContext.Root, Top
         StopSignal stop = new StopSignal(Duration.ofSeconds(30));
         PrintWriter out = new PrintWriter(System.out, true, Charset.defaultCharset());
         PrintWriter err = new PrintWriter(System.err, true, Charset.defaultCharset());
+        // The launcher knows which of the two streams are terminals.
+        boolean errIsTerminal = Boolean.getBoolean("shelfmark.terminal");
+        if (Boolean.getBoolean("shelfmark.terminal.output")) {
+            Terminal terminal = Terminal.detect(out);
+            out = terminal;
+            err = errIsTerminal ? terminal.alike(err) : err;
+        } else if (errIsTerminal) {
+            err = Terminal.detect(err);
+        }
+        PrintWriter notices = new MessageWriter(err);
         ToolContext context = new ToolContext(
                 providers,
-                connection -> new KafkaBrokers(connection, new EscapingWriter(err)::println),
+                connection -> new KafkaBrokers(connection, notices::println),
                 Clock.systemUTC(),
                 System.getenv(),
                 OperatingSystemUser.name(),
-                Boolean.getBoolean("shelfmark.terminal"),
+                errIsTerminal,
                 stop,
                 keyboard());
         int exit;

@@ -71,7 +71,9 @@ class CommandDocumentationTest {
                         .map(line -> line.group(1)))
                 .doesNotHaveDuplicates()
                 .containsExactlyInAnyOrderElementsOf(root.getSubcommands().keySet());
-        assertThat(root.getUsageMessage(Ansi.OFF)).contains("Set up:", "Migrate:", "Audit:", "Repair:");
+        assertThat(root.getUsageMessage(Ansi.OFF))
+                .containsSubsequence(
+                        "assess ", "explain ", "Set up:", "Migrate:", "Audit:", "Repair:", "assess --bootstrap-server");
     }
 
     @Test
@@ -82,10 +84,11 @@ class CommandDocumentationTest {
                         .hasSizeLessThan(12));
         assertThat(Objects.requireNonNull(commands().get("shelfmark repair")).getUsageMessage(Ansi.OFF))
                 .containsSubsequence(
+                        "Example",
                         "Options:",
                         "--yes",
                         "--topic",
-                        "Example",
+                        "--bootstrap-server=",
                         "--config=",
                         "safety check:",
                         "--trust-bucket",

@@ -45,6 +45,7 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -68,6 +69,9 @@ public final class Shell {
 
     /** Whether commands take their error stream for a terminal, and show their progress. */
     public boolean onTerminal;
+
+    /** What both output streams are, for example terminals. */
+    public UnaryOperator<PrintWriter> streams = UnaryOperator.identity();
 
     /** The error stream of the latest command, which may still be running. */
     public volatile StringWriter latestErr = new StringWriter();
@@ -226,7 +230,8 @@ public final class Shell {
         PrintWriter results = new PrintWriter(new BufferedWriter(new Tee(out, terminal)));
         AtomicInteger outer = MemoryStoreProvider.POOLS.get();
         MemoryStoreProvider.POOLS.remove();
-        int exit = Shelfmark.commandLine(context, results, new PrintWriter(new Tee(err, terminal)))
+        int exit = Shelfmark.commandLine(
+                        context, streams.apply(results), streams.apply(new PrintWriter(new Tee(err, terminal))))
                 .execute(all.toArray(String[]::new));
         results.flush();
         assertThat(MemoryStoreProvider.POOLS.get())

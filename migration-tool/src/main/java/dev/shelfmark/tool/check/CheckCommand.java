@@ -38,7 +38,9 @@ import picocli.CommandLine.Option;
             "",
             "Example: a quick check for urgent problems, then a full one",
             "  shelfmark check --quick",
-            "  shelfmark check"
+            "  shelfmark check",
+            "Without a configuration file or a database:",
+            "  shelfmark check --bootstrap-server broker:9092"
         })
 public final class CheckCommand extends ToolCommand {
 

@@ -184,7 +184,7 @@ public final class FindingsTable implements AutoCloseable {
                 .sum();
         messages.line(Formats.count(count) + " x " + kind + ": " + advice.meaning(kind));
         if (unresolved.contains(kind)) {
-            messages.line("    " + advice.nextStep(kind));
+            messages.paragraph("    ", advice.nextStep(kind));
             kind.causes().stream()
                     .filter(withCommand::contains)
                     .map(FindingCause::command)

@@ -2,6 +2,7 @@ package dev.shelfmark.tool.support.cli;
 
 import dev.shelfmark.store.StoreContext.Role;
 import dev.shelfmark.tool.support.console.EscapingWriter;
+import dev.shelfmark.tool.support.console.MessageWriter;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
@@ -116,7 +117,7 @@ public abstract class ToolCommand implements Callable<Integer> {
     }
 
     protected final PrintWriter err() {
-        return new EscapingWriter(spec.commandLine().getErr());
+        return new MessageWriter(spec.commandLine().getErr());
     }
 
     protected final ProgressDisplay progress() {

@@ -7,7 +7,7 @@ import java.util.HexFormat;
  * Prints text that may contain names from outside, such as object keys. Characters that control a terminal or reorder
  * text are printed as Unicode escapes, which JSON strings allow too. Line ends and tabs pass.
  */
-public final class EscapingWriter extends PrintWriter {
+public sealed class EscapingWriter extends PrintWriter permits MessageWriter {
 
     private final PrintWriter target;
 
@@ -20,6 +20,14 @@ public final class EscapingWriter extends PrintWriter {
     /** Escapes line ends and tabs too, for a text that must stay on its line. */
     public static String oneLine(String text) {
         return escape(text, false);
+    }
+
+    static String keepingLayout(String text) {
+        return escape(text, true);
+    }
+
+    PrintWriter target() {
+        return target;
     }
 
     private static String escape(String text, boolean keepLayout) {

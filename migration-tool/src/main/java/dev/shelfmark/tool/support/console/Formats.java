@@ -67,17 +67,18 @@ public final class Formats {
     }
 
     /**
-     * Prints a label and its text, unless that is empty, in lines of 120 characters.
+     * Prints a label and its text, unless that is empty, in lines of 120 characters or as wide as a narrower terminal.
      *
      * @param gap where lines may break. What stands between two gaps is never cut, so a line may be longer
      */
     public static void wrap(PrintWriter out, String label, int indent, String gap, String text) {
+        int width = Math.min(WIDTH, Terminal.widthOf(out));
         int from = 0;
         while (from < text.length()) {
             String begin = from == 0 ? label : " ".repeat(indent);
             String rest = text.substring(from) + gap;
-            int length = Math.max(rest.indexOf(gap), rest.lastIndexOf(gap, WIDTH - begin.length()));
-            out.println(begin + rest.substring(0, length).stripTrailing());
+            int length = Math.max(rest.indexOf(gap), rest.lastIndexOf(gap, width - begin.length()));
+            Terminal.show(out, begin + rest.substring(0, length).stripTrailing());
             from += length + gap.length();
         }
     }

@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 public final class ProgressDisplay {
 
     private static final int WIDTH = 30;
+    private static final int WIDTH_OF_FIGURES = 70;
     private static final double NANOS = 1e9;
     private static final long REDRAWN_NANOS = 200_000_000;
     private static final long LOGGED_NANOS = 30_000_000_000L;
@@ -62,13 +63,14 @@ public final class ProgressDisplay {
         double seconds = Math.max(1e-3, (nanoTime.getAsLong() - startedAt) / NANOS);
         double share = total == 0 ? 1 : (double) done / total;
         double rate = done / seconds;
-        int filled = (int) (share * WIDTH);
+        int cells = Math.max(WIDTH / 3, Math.min(WIDTH, Terminal.widthOf(err) - WIDTH_OF_FIGURES));
+        int filled = (int) (share * cells);
         String left = done == 0 ? "?" : Formats.duration(1_000 * (long) Math.ceil((total - done) / rate));
         return String.format(
                 Locale.ROOT,
                 "[%s%s] %3.0f %%  %s of %s records  %s/s  %s left",
                 "#".repeat(filled),
-                "-".repeat(WIDTH - filled),
+                "-".repeat(cells - filled),
                 share * 100,
                 Formats.count(done),
                 Formats.count(total),
@@ -89,7 +91,9 @@ public final class ProgressDisplay {
 
     private void show(String text) {
         shownAt = nanoTime.getAsLong();
-        err.print("\r" + EscapingWriter.oneLine(text) + "\u001b[K");
+        // A line that the terminal wraps could not be drawn over.
+        String line = EscapingWriter.oneLine(text);
+        err.print("\r" + line.substring(0, Math.min(line.length(), Terminal.widthOf(err) - 1)) + "\u001b[K");
         err.flush();
         drawn = true;
     }
@@ -97,7 +101,13 @@ public final class ProgressDisplay {
     /** Prints a message on a line of its own, below the progress bar. */
     public void line(String text) {
         end();
-        new EscapingWriter(err).println(text);
+        new MessageWriter(err).println(text);
+    }
+
+    /** Prints an indented message. Unlike an indented {@link #line}, it is wrapped to fit a terminal. */
+    public void paragraph(String indent, String text) {
+        end();
+        new MessageWriter(err).paragraph(indent, text);
     }
 
     /** Ends the line of the progress bar, if one is drawn. */

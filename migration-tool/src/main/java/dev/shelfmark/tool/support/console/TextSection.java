@@ -3,6 +3,7 @@ package dev.shelfmark.tool.support.console;
 import dev.shelfmark.tool.support.console.Column.Form;
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -22,6 +23,10 @@ final class TextSection<R> {
     private final R first;
     private final List<Column<R>> shared = new ArrayList<>();
     private final List<Column<R>> notes = new ArrayList<>();
+
+    /** The columns for which a terminal has no room. They are printed with their labels, below each row. */
+    private final List<Column<R>> overflow = new ArrayList<>();
+
     private final List<Column<R>> numbers = new ArrayList<>();
     private final Map<Column<R>, Integer> widths = new LinkedHashMap<>();
     private boolean begun;
@@ -49,6 +54,35 @@ final class TextSection<R> {
                 numbers.add(column);
             }
         }
+        if (options.fitsToWidth()) {
+            widen(rows);
+            fitTo(Terminal.widthOf(out));
+        }
+    }
+
+    /** Moves the widest columns of text out of the rows until these fit. The first column identifies a row, so it stays. */
+    private void fitTo(int lineWidth) {
+        List<Column<R>> inOrder = List.copyOf(widths.keySet());
+        while (widths.size() > 1 && rowWidth() > lineWidth) {
+            Column<R> widest = widths.keySet().stream()
+                    .skip(1)
+                    .max(Comparator.comparing((Column<R> column) -> !numbers.contains(column))
+                            .thenComparing(column -> widths.getOrDefault(column, 0)))
+                    .orElseThrow();
+            widths.remove(widest);
+        }
+        inOrder.stream().filter(column -> !widths.containsKey(column)).forEach(overflow::add);
+    }
+
+    private int rowWidth() {
+        return widths.values().stream().mapToInt(width -> width + GAP.length()).sum() - GAP.length();
+    }
+
+    private void widen(List<R> rows) {
+        for (R row : rows) {
+            widths.replaceAll(
+                    (column, width) -> Math.max(width, text(column, row).length()));
+        }
     }
 
     private boolean isShared(Column<R> column, List<R> rows) {
@@ -65,24 +99,24 @@ final class TextSection<R> {
     }
 
     void print(List<R> rows) {
-        for (R row : rows) {
-            widths.replaceAll(
-                    (column, width) -> Math.max(width, text(column, row).length()));
-        }
+        widen(rows);
         if (!begun) {
             begun = true;
-            String pairs = shared.stream()
-                    .filter(column ->
-                            column.json(first) != null && !text(column, first).isEmpty())
-                    .map(column -> label(column) + text(column, first))
-                    .collect(Collectors.joining(WIDE_GAP));
-            Formats.wrap(out, "", 0, WIDE_GAP, pairs);
+            Formats.wrap(out, "", 0, WIDE_GAP, labelled(shared, first));
             printLine(Column::title);
         }
         for (R row : rows) {
             printLine(column -> text(column, row));
+            Formats.wrap(out, INDENT, INDENT.length(), WIDE_GAP, labelled(overflow, row));
             notes.forEach(note -> Formats.wrap(out, INDENT + label(note), 2 * INDENT.length(), " ", text(note, row)));
         }
+    }
+
+    private String labelled(List<Column<R>> columns, R row) {
+        return columns.stream()
+                .filter(column -> column.json(row) != null && !text(column, row).isEmpty())
+                .map(column -> label(column) + text(column, row))
+                .collect(Collectors.joining(WIDE_GAP));
     }
 
     private String label(Column<R> column) {
@@ -96,7 +130,7 @@ final class TextSection<R> {
             String padding = " ".repeat(width - text.length());
             line.add(numbers.contains(column) ? padding + text : text + padding);
         });
-        out.println(line.toString().stripTrailing());
+        Terminal.show(out, line.toString().stripTrailing());
     }
 
     /** A value on one line: line breaks, such as those in a note, become spaces. */
