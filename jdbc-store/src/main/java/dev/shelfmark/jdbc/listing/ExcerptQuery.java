@@ -76,6 +76,8 @@ public final class ExcerptQuery {
             + unionOfRange("s.state = 1 and s.start_offset > bounds.omitted_after"
                     + " and s.start_offset >= bounds.omitted_before")
             + unionOfRange("s.deleted_at is not null and s.start_offset >= bounds.omitted_before")
+            + unionOf("and s.deleted_at is not null and s.start_offset <= bounds.omitted_after"
+                    + " order by s.start_offset desc limit :margin")
             + unionOf("order by s.version desc limit :margin")
             + """
             ) found

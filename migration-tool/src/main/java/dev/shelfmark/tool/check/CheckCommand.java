@@ -160,7 +160,8 @@ public final class CheckCommand extends ToolCommand {
         }
         if (quick) {
             err().println("note: a quick check does not look for missing or orphaned objects. It can also miss gaps and"
-                    + " damaged rows in the middle of a partition, wrong partition summaries, and overdue purges."
+                    + " damaged rows in the middle of a partition, gaps after an unclean election, wrong partition"
+                    + " summaries, and overdue purges."
                     + " Run 'shelfmark check' without --quick for those");
         } else if (!options.bucket.given()) {
             err().println("note: did not look for missing or orphaned objects, because "

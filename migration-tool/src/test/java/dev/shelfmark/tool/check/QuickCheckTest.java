@@ -128,6 +128,22 @@ final class QuickCheckTest {
     }
 
     @Test
+    void anAbandonedDeletionIsNoStallIfLaterOnesHaveFinished() {
+        orders.put(AuditFixture.segment(DELETE_SEGMENT_STARTED, 0, 99, Map.of(1, 0L), Duration.ofHours(2)).toBuilder()
+                .brokerId(1)
+                .finishedVersion(1)
+                .build());
+        orders.put(segment(DELETE_SEGMENT_FINISHED, 100, Duration.ofHours(1)).toBuilder()
+                .finishedVersion(1)
+                .build());
+        tier(2, 99);
+        log(200, 8_000);
+
+        check().exits(0);
+        check("--quick").exits(0);
+    }
+
+    @Test
     void aGapAtTheLogStartIsFoundBehindUndeletedSegments() {
         tier(0, 29);
         tier(32, 99);

@@ -49,8 +49,7 @@ final class MigrateFailoverTest extends MigratingCluster {
         deadline = "10";
         whileDraining(() -> shell.provider.database.setBack(importing));
 
-        assertThat(migrate().exits(1).err())
-                .contains("earlier state (importing): the database has lost");
+        assertThat(migrate().exits(1).err()).contains("earlier state (importing): the database has lost");
         assertUntouched();
 
         history.write(20);

@@ -40,6 +40,11 @@ final class Excerpts {
             }
         }
         all.stream()
+                .filter(segment -> !segment.state().live() && segment.startOffset() <= after)
+                .sorted(Comparator.comparingLong(SegmentRecord::startOffset).reversed())
+                .limit(Excerpt.MARGIN)
+                .forEach(segments::add);
+        all.stream()
                 .sorted(Comparator.comparingLong(SegmentRecord::version).reversed())
                 .limit(Excerpt.MARGIN)
                 .forEach(segments::add);

@@ -14,7 +14,8 @@ import java.util.List;
  *   <tr><th>state</th><th>included</th></tr>
  *   <tr><td>COPY_SEGMENT_STARTED, DELETE_SEGMENT_STARTED</td><td>all</td></tr>
  *   <tr><td>COPY_SEGMENT_FINISHED</td><td>those that start up to {@code omittedAfter}, or from {@code omittedBefore}</td></tr>
- *   <tr><td>DELETE_SEGMENT_FINISHED</td><td>those that start from {@code omittedBefore}, such as failed uploads</td></tr>
+ *   <tr><td>DELETE_SEGMENT_FINISHED</td><td>those that start from {@code omittedBefore}, such as failed uploads; and
+ *       the last {@link #MARGIN} that start up to {@code omittedAfter}, which have expired most recently</td></tr>
  *   <tr><td>any</td><td>the {@link #MARGIN} segments with the highest versions</td></tr>
  * </table>
  *

@@ -381,7 +381,10 @@ public abstract class ListingContract extends StoreContract {
         List<SegmentRecord> finished = partition.put(LongStream.range(0, 40)
                 .mapToObj(i -> Segments.finished(100 + i * 10, 109 + i * 10))
                 .toArray(SegmentRecord[]::new));
-        partition.put(Segments.deleted(0, 99));
+        List<SegmentRecord> expired = partition.put(LongStream.range(0, 10)
+                .mapToObj(i -> Segments.deleted(i * 10, 9 + i * 10))
+                .toArray(SegmentRecord[]::new));
+        partition.put(Segments.deleted(200, 209));
         List<SegmentRecord> expected = new ArrayList<>(partition.put(
                 Segments.started(300, 309),
                 Segments.in(SegmentState.DELETE_SEGMENT_STARTED, Segments.started(310, 319)),
@@ -389,6 +392,7 @@ public abstract class ListingContract extends StoreContract {
         for (int i = 0; i < Excerpt.MARGIN; i++) {
             expected.add(partition.putOne(Segments.deleted(250, 259)));
         }
+        expected.addAll(expired.subList(6, 10));
         expected.addAll(finished.subList(0, 6));
         expected.addAll(finished.subList(31, 40));
         TestPartition unwritten = TestPartition.of(store(), cluster);
