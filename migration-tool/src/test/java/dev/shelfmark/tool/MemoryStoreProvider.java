@@ -26,6 +26,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -169,8 +170,9 @@ public final class MemoryStoreProvider implements StoreProvider {
                         throw new StoreException.Unavailable("the database went away", null);
                     }
                     // A default method, such as that of prefetches, must read its pages through the proxy too.
-                    // Excerpts are the exception, because the store overrides that method.
-                    return method.isDefault() && !method.getName().equals("excerpts")
+                    // The exceptions are those that the store overrides.
+                    return method.isDefault()
+                                    && !Set.of("excerpts", "historyPosition").contains(method.getName())
                             ? InvocationHandler.invokeDefault(proxy, method, arguments)
                             : invoke(whole, method, arguments);
                 });

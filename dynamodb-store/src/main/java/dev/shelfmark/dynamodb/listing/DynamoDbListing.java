@@ -275,6 +275,11 @@ public final class DynamoDbListing implements CatalogueListing {
     }
 
     @Override
+    public String historyPosition(long version) {
+        return Long.toString(version);
+    }
+
+    @Override
     public PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
         return store.read(key, selection, segments);
     }

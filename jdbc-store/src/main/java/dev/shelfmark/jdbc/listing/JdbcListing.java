@@ -264,6 +264,11 @@ public final class JdbcListing implements CatalogueListing {
     }
 
     @Override
+    public String historyPosition(long version) {
+        return Position.of(version).text();
+    }
+
+    @Override
     public PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
         return store.read(key, selection, segments);
     }

@@ -240,7 +240,7 @@ public final class CheckRun {
 
     private static List<Finding> segmentFindings(PartitionSnapshot snapshot) {
         return SegmentRules.evaluate(snapshot).stream()
-                .filter(finding -> !snapshot.rows().explains(finding))
+                .filter(finding -> !snapshot.rows().isDueToOmittedRows(finding))
                 .toList();
     }
 

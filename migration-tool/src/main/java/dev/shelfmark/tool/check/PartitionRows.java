@@ -109,7 +109,7 @@ public record PartitionRows(
     }
 
     /** Whether a finding is a false gap, caused by the rows that the excerpt leaves out. */
-    boolean explains(Finding finding) {
+    boolean isDueToOmittedRows(Finding finding) {
         Long start = finding.startOffset();
         Long end = finding.endOffset();
         return excerpt != null

@@ -82,7 +82,7 @@ final class SnapshotReader {
                 action.accept(snapshot(key, rows, logs.getOrDefault(key, LogRange.UNKNOWN), tiered.apply(key)));
         List<PartitionKey> unread = keys.stream().sorted(ORDER).toList();
         if (checker.options().quick) {
-            unread = readExcerpts(unread, key -> ends(key, logs.get(key), tiered.apply(key)), withRows);
+            unread = readExcerpts(unread, key -> excerptRequest(key, logs.get(key), tiered.apply(key)), withRows);
         }
         new PartitionScan(checker.sources().listing(), checker::requireRunning)
                 .readAll(unread, partition -> withRows.accept(partition.key(), readRows(partition)));
@@ -136,7 +136,7 @@ final class SnapshotReader {
      * Asks for the segments that retention should have deleted, and for those that are still on the leader's disk. Without
      * the latter, tiered records would count as waiting for their upload.
      */
-    private Excerpt.Request ends(PartitionKey key, @Nullable LogRange log, @Nullable TieredOffsets tiered) {
+    private Excerpt.Request excerptRequest(PartitionKey key, @Nullable LogRange log, @Nullable TieredOffsets tiered) {
         long localStart = LongStream.of(earlierLocalStarts.applyAsLong(key), tiered == null ? -1 : tiered.localStart())
                 .filter(known -> known >= 0)
                 .min()
@@ -161,7 +161,7 @@ final class SnapshotReader {
         Optional<Excerpt> excerpt = snapshot.rows().isExcerpt()
                 ? checker.sources()
                         .listing()
-                        .excerpts(List.of(ends(key, snapshot.log(), snapshot.tiered())))
+                        .excerpts(List.of(excerptRequest(key, snapshot.log(), snapshot.tiered())))
                         .get(0)
                 : Optional.empty();
         return excerpt.map(PartitionRows::of).orElseGet(() -> readRows(key));

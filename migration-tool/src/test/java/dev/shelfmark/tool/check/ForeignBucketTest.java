@@ -78,7 +78,7 @@ final class ForeignBucketTest extends TieredCluster {
                 .isEqualTo(check("").out())
                 .contains("do not follow this --layout");
         assertThat(repair(" --yes --retire * --trust-bucket").exits(1).err()).contains("do not follow this --layout");
-        assertThat(clean(" --yes --trust-bucket").exits(1).err()).contains("do not follow this --layout");
+        assertThat(clean(" --trust-bucket").exits(1).err()).contains("do not follow this --layout");
         assertThat(rows()).hasSize(2).allMatch(SegmentRecord::finished);
     }
 

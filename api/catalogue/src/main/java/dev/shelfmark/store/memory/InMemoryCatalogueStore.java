@@ -127,6 +127,11 @@ public final class InMemoryCatalogueStore implements CatalogueStore, CatalogueLi
     }
 
     @Override
+    public String historyPosition(long version) {
+        return sortable(version);
+    }
+
+    @Override
     public PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
         PartitionSummary summary;
         List<SegmentRecord> selected;

@@ -182,6 +182,14 @@ public interface CatalogueListing extends AutoCloseable {
         return Pages.of(after -> history(key, after, MAX_PAGE));
     }
 
+    /**
+     * Returns a value for {@code after} with which a {@linkplain #history history} skips the changes up to a version of the
+     * partition, and no later ones. The default is null, which skips nothing.
+     */
+    default @Nullable String historyPosition(long version) {
+        return null;
+    }
+
     /** Same as {@link CatalogueStore#read}: one partition at one version. */
     PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments);
 

@@ -174,6 +174,11 @@ public final class PacedListing implements CatalogueListing {
     }
 
     @Override
+    public @Nullable String historyPosition(long version) {
+        return listing.historyPosition(version);
+    }
+
+    @Override
     public PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
         return listing.read(key, selection, segments);
     }

@@ -19,6 +19,7 @@ import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.store.admin.Excerpt;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.PacedListing;
+import dev.shelfmark.store.admin.Pages;
 import dev.shelfmark.store.admin.PartitionScan;
 import dev.shelfmark.store.admin.SegmentCriteria;
 import dev.shelfmark.store.admin.SegmentSum;
@@ -413,6 +414,17 @@ public abstract class ListingContract extends StoreContract {
         assertThat(listing.excerpts(requests.subList(1, 2)).get(0).stream())
                 .allMatch(excerpt ->
                         excerpt.segments().isEmpty() && excerpt.summary().version() == 0);
+    }
+
+    @Test
+    @DisplayName("A history that begins at a version's position skips no later change")
+    void historyPosition() {
+        partition.put(Segments.started(0, 9), Segments.started(10, 19), Segments.started(20, 29));
+        String position = listing.historyPosition(1);
+
+        assertThat(Pages.of(after -> listing.history(partition.key(), after == null ? position : after, 10)))
+                .extracting(recorded -> recorded.change().version())
+                .containsExactlyElementsOf(position == null ? List.of(1L, 2L, 3L) : List.of(2L, 3L));
     }
 
     @Test

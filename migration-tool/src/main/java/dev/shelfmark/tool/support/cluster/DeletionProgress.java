@@ -7,6 +7,7 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.Pages;
 import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.tool.support.cli.TopicCopy;
 import dev.shelfmark.tool.support.console.Formats;
@@ -72,7 +73,9 @@ public record DeletionProgress(
                 .filter(row -> row.state() == DELETE_SEGMENT_STARTED && !Actor.isRepair(row.brokerId()))
                 .filter(row -> row.eventTimestampMs() > dueMs || hangs(row, lastDeletionMs))
                 .toList();
-        Map<UUID, Long> firstAttemptsMs = firstAttemptsMs(suspects);
+        Map<UUID, Long> firstAttemptsMs = firstAttemptsMs(
+                suspects,
+                deleted.stream().mapToLong(SegmentRecord::version).max().orElse(0));
         return suspects.stream()
                 .flatMap(row -> since(row, firstAttemptsMs.get(row.segmentId()), now, dueMs).stream()
                         .map(since -> new Stall(row, since, describe(row, dueMs))))
@@ -96,8 +99,11 @@ public record DeletionProgress(
         return sinceMs <= dueMs || failedWithoutHistory ? Optional.of(Instant.ofEpochMilli(sinceMs)) : Optional.empty();
     }
 
-    /** Returns when the deletion of each segment began, in milliseconds since 1970, as far as that is recorded. */
-    private Map<UUID, Long> firstAttemptsMs(List<SegmentRecord> segments) {
+    /**
+     * Returns when the deletion of each segment began, in milliseconds since 1970, as far as that is recorded. A stall begins
+     * after the last finished deletion, so the long history before that version is skipped.
+     */
+    private Map<UUID, Long> firstAttemptsMs(List<SegmentRecord> segments, long lastDeletionVersion) {
         Set<UUID> wanted = segments.stream().map(SegmentRecord::segmentId).collect(Collectors.toSet());
         if (wanted.isEmpty()) {
             return Map.of();
@@ -106,8 +112,11 @@ public record DeletionProgress(
             return copy.firstDeletionAttemptsMs();
         }
         Map<UUID, Long> first = new HashMap<>();
+        String start = listing.historyPosition(lastDeletionVersion);
+        Pages<RecordedChange> history =
+                Pages.of(after -> listing.history(key, after == null ? start : after, CatalogueListing.MAX_PAGE));
         // An unreadable entry can only make a deletion look more recent than it is.
-        for (RecordedChange entry : listing.history(key).onUnreadable(skipped -> {})) {
+        for (RecordedChange entry : history.onUnreadable(skipped -> {})) {
             if (entry.change() instanceof StateChange.OfSegment change
                     && change.to() == DELETE_SEGMENT_STARTED
                     && wanted.contains(change.segmentId())) {
