@@ -109,23 +109,29 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Cluster {{ $labels.cluster }}: records cannot be read, or are about to be lost ({{ $labels.kind }})"
-          description: "'shelfmark check --only {{ $labels.kind }}' with the same options names the offsets and the next step. Do not wait: retention may delete the last copy."
+          description: "'shelfmark check --only {{ $labels.kind }}' with the same brokers and bucket names the offsets and the next step. Do not wait: retention may delete the last copy."
           runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#{{ $labels.kind | toLower }}"
       - alert: ShelfmarkCheckFoundError
         expr: max without (scope) (shelfmark_findings{severity="error"}) > 0
         labels: {severity: critical}
         annotations:
           summary: "Cluster {{ $labels.cluster }}: tiered storage does not work as it should ({{ $labels.kind }})"
-          description: "'shelfmark check --only {{ $labels.kind }}' with the same options names the broker or partition, and the next step."
+          description: "'shelfmark check --only {{ $labels.kind }}' with the same brokers and bucket names the broker or partition, and the next step."
           runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#{{ $labels.kind | toLower }}"
       - alert: ShelfmarkCheckFoundRisk
-        # The delay lets a rolling restart pass, during which a partition may lack a leader and so cannot be examined.
-        expr: max without (scope) (shelfmark_findings{severity="warning",kind=~"SAFEGUARD_OFF|NOT_EXAMINED"}) > 0
+        # During a rolling restart, a partition may lack a leader and so cannot be examined. The delay lets that pass, and where quick checks
+        # run, they decide, because the result of a full check stays for a day.
+        expr: >-
+          max without (scope) (
+            shelfmark_findings{severity="warning",kind="SAFEGUARD_OFF"}
+            or shelfmark_findings{kind="NOT_EXAMINED",scope="quick"}
+            or (shelfmark_findings{kind="NOT_EXAMINED"} unless on () shelfmark_check_completed_timestamp_seconds{scope="quick"})
+          ) > 0
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "Cluster {{ $labels.cluster }}: a safeguard is off, or the check cannot see everything ({{ $labels.kind }})"
-          description: "'shelfmark check --only {{ $labels.kind }}' with the same options names the cause and the next step."
+          description: "'shelfmark check --only {{ $labels.kind }}' with the same brokers and bucket names the cause and the next step."
           runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#{{ $labels.kind | toLower }}"
       - alert: ShelfmarkCheckFoundLeak
         expr: max without (scope) (shelfmark_findings{kind=~"ORPHAN|LEFTOVER_SEGMENT|OBJECT_OF_UNKNOWN_TOPIC"}) > 0

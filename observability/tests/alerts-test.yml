@@ -252,7 +252,7 @@ tests:
           - exp_labels: {severity: critical, cluster: c, kind: ONLY_LOCAL}
             exp_annotations:
               summary: "Cluster c: records cannot be read, or are about to be lost (ONLY_LOCAL)"
-              description: "'shelfmark check --only ONLY_LOCAL' with the same options names the offsets and the next step. Do not wait: retention may delete the last copy."
+              description: "'shelfmark check --only ONLY_LOCAL' with the same brokers and bucket names the offsets and the next step. Do not wait: retention may delete the last copy."
               runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#only_local"
       - eval_time: 2m
         alertname: ShelfmarkCheckFoundError
@@ -260,7 +260,7 @@ tests:
           - exp_labels: {severity: critical, cluster: c, kind: SAFEGUARD_OFF}
             exp_annotations:
               summary: "Cluster c: tiered storage does not work as it should (SAFEGUARD_OFF)"
-              description: "'shelfmark check --only SAFEGUARD_OFF' with the same options names the broker or partition, and the next step."
+              description: "'shelfmark check --only SAFEGUARD_OFF' with the same brokers and bucket names the broker or partition, and the next step."
               runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#safeguard_off"
   - name: a safeguard that stays off, and a partition that has no leader during one check
     interval: 1m
@@ -276,7 +276,7 @@ tests:
           - exp_labels: {severity: warning, cluster: c, kind: SAFEGUARD_OFF}
             exp_annotations:
               summary: "Cluster c: a safeguard is off, or the check cannot see everything (SAFEGUARD_OFF)"
-              description: "'shelfmark check --only SAFEGUARD_OFF' with the same options names the cause and the next step."
+              description: "'shelfmark check --only SAFEGUARD_OFF' with the same brokers and bucket names the cause and the next step."
               runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#safeguard_off"
   - name: quick checks that stop after a day, and a full check that ran only once
     interval: 5m

@@ -175,7 +175,7 @@ final class DynamoDbPermissionsTest {
 
         assertThat(called.names)
                 .as("a missing table is described as well")
-                .isEqualTo(without(without(allowed(AccessPolicy.AUDITOR), "DescribeTable"), "DescribeTimeToLive"));
+                .isEqualTo(without(allowed(AccessPolicy.AUDITOR), "DescribeTable", "DescribeTimeToLive"));
     }
 
     @Test

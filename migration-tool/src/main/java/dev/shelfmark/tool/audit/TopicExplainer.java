@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -66,6 +67,16 @@ record TopicExplainer(
             passes.add(RetentionCycle.of(partition, overrides, now));
         }
         statements.addAll(explainTopic(sizes));
+        Set<Integer> queued = check.queuedPartitions();
+        notes.replaceAll(note -> note.situation() == Situation.STALLED && queued.contains(note.partition())
+                ? new PartitionNote(
+                        note.partition(),
+                        Situation.BACKLOG,
+                        0,
+                        "its first upload is waiting while the leader uploads the backlog of other partitions.",
+                        "",
+                        "queued")
+                : note);
         List<Finding> last = check.finish();
         statements.addAll(findings.ofTopic(last));
         notes.addAll(findings.notes(last));

@@ -3,6 +3,7 @@ package dev.shelfmark.tool.check;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentRecord.EpochRange;
 import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import java.util.ArrayList;
@@ -35,12 +36,12 @@ final class AbandonedEpochCheck {
      *
      * @param end no later than the first offset that a later epoch's segment or the leader's disk holds
      */
-    private record Doubt(Finding.Place place, TopicPartition partition, int epoch, long end) {}
+    private record UnprovedEnd(Finding.Place place, TopicPartition partition, int epoch, long end) {}
 
     private final Brokers brokers;
 
     /** A request can name one epoch of each partition, so a partition's second doubt is in the second round. */
-    private final List<List<Doubt>> rounds = new ArrayList<>();
+    private final List<List<UnprovedEnd>> rounds = new ArrayList<>();
 
     AbandonedEpochCheck(Brokers brokers) {
         this.brokers = brokers;
@@ -63,29 +64,30 @@ final class AbandonedEpochCheck {
                 }
             }
         }
-        long heldFrom = Objects.requireNonNull(snapshot.tiered()).localStart();
+        long laterRecordsStart = Objects.requireNonNull(snapshot.tiered()).localStart();
         int round = 0;
         for (Map.Entry<Integer, Long> epoch : ends.descendingMap().entrySet()) {
-            long end = Math.min(epoch.getValue(), heldFrom);
+            long end = Math.min(epoch.getValue(), laterRecordsStart);
             if (!provedEnds.contains(epoch.getKey()) && end > snapshot.log().start()) {
                 if (round == rounds.size()) {
                     rounds.add(new ArrayList<>());
                 }
                 rounds.get(round++)
-                        .add(new Doubt(snapshot.place(), snapshot.partition().topicPartition(), epoch.getKey(), end));
+                        .add(new UnprovedEnd(
+                                snapshot.place(), snapshot.partition().topicPartition(), epoch.getKey(), end));
             }
-            heldFrom = Math.min(heldFrom, Objects.requireNonNull(starts.get(epoch.getKey())));
+            laterRecordsStart = Math.min(laterRecordsStart, Objects.requireNonNull(starts.get(epoch.getKey())));
         }
     }
 
     /** Asks the leaders, and passes on each gap. */
     void finish(Consumer<List<Finding>> found) {
-        for (List<Doubt> round : rounds) {
+        for (List<UnprovedEnd> round : rounds) {
             Map<TopicPartition, Long> realEnds = brokers.earlierEpochEnds(round.stream()
                     .collect(Collectors.toMap(
-                            Doubt::partition,
+                            UnprovedEnd::partition,
                             doubt -> new OffsetAndMetadata(doubt.end(), Optional.of(doubt.epoch()), ""))));
-            for (Doubt doubt : round) {
+            for (UnprovedEnd doubt : round) {
                 Long realEnd = realEnds.get(doubt.partition());
                 if (realEnd != null) {
                     gap(doubt, realEnd).ifPresent(gap -> found.accept(List.of(gap)));
@@ -94,7 +96,7 @@ final class AbandonedEpochCheck {
         }
     }
 
-    private Optional<Finding> gap(Doubt doubt, long realEnd) {
+    private Optional<Finding> gap(UnprovedEnd doubt, long realEnd) {
         // Retention may have deleted the later epoch's segments while the rows were read.
         LogRange log = brokers.logRanges(Set.of(doubt.partition())).get(doubt.partition());
         long start = log == null ? doubt.end() : Math.max(realEnd, log.start());
@@ -108,5 +110,9 @@ final class AbandonedEpochCheck {
         return Optional.of(Finding.of(FindingCause.GAP, doubt.place(), detail)
                 .withOffsets(start, end, null)
                 .withAction(new Finding.MoveConsumers()));
+    }
+
+    static String whyNotExamined(CommandException failure) {
+        return "records may be missing after an unclean election: " + failure.getMessage();
     }
 }

@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
                     + " and bucket. docs/reference/findings.md explains each kind of finding.",
             "If no store is configured, the command checks __remote_log_metadata instead, so it also"
                     + " works on a cluster without Shelfmark.",
-            "This command is read-only. It needs Describe on every topic and, with a store, the"
+            "This command is read-only. It needs Describe on the cluster and on every topic and, with a store, the"
                     + " auditor's privileges. The exit code is 1 if there are findings or if something could"
                     + " not be examined."
         },

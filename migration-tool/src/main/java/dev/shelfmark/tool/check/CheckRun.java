@@ -96,6 +96,10 @@ public final class CheckRun {
     CheckSummary run(Consumer<List<Finding>> found) {
         forEachPartition(partition -> found.accept(partition.findings()));
         unreadableSummaries(reportedAsDamaged).forEach(summary -> found.accept(List.of(summary)));
+        if (stalls != null) {
+            stalls.neverStarted(false).forEach(stall -> found.accept(List.of(stall)));
+            stalls.whyNotExamined().ifPresent(reason -> omit(Unexamined.SIZES, reason));
+        }
         checkEpochs(found);
         recordHiddenTopics();
         reader.whySizesWereNotCompared().ifPresent(reason -> omit(Unexamined.SIZES, reason));
@@ -108,7 +112,7 @@ public final class CheckRun {
                 epochs.finish(found);
             }
         } catch (CommandException e) {
-            omit(Unexamined.COVERAGE, "records may be missing after an unclean election: " + e.getMessage());
+            omit(Unexamined.COVERAGE, AbandonedEpochCheck.whyNotExamined(e));
         }
     }
 
@@ -169,7 +173,7 @@ public final class CheckRun {
             reportedAsDamaged.add(snapshot.key());
         }
         if (stalls != null) {
-            findings = stalls.withStalls(snapshot, findings);
+            findings = EndedTopics.confirm(snapshot, stalls.withStalls(snapshot, findings), sources.brokers());
         }
         if (epochs != null) {
             epochs.add(snapshot);

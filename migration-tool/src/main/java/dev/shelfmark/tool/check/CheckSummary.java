@@ -19,7 +19,7 @@ public record CheckSummary(long partitions, long segments, Set<Omission> omissio
         PARTITIONS,
         /** The whole bucket, because its layout is unknown. */
         OBJECTS,
-        /** Whether compressed objects have the sizes that their descriptions give them. */
+        /** What depends on sizes: those of compressed objects, or those of the logs that wait for an upload. */
         SIZES,
         /** What brokers were changing during the run. */
         WORK_IN_PROGRESS

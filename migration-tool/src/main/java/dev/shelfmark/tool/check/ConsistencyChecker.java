@@ -210,7 +210,7 @@ public final class ConsistencyChecker {
      */
     public CheckSummary check(Consumer<List<Finding>> reported) {
         Consumer<List<Finding>> found = findings -> reported.accept(GapRules.withoutRepetitions(findings).stream()
-                .filter(this::canBeResolved)
+                .filter(this::isWorthReporting)
                 .toList());
         List<Finding> ofCluster = clusterFindings();
         if (isCopyOfMetadataTopic()) {
@@ -263,7 +263,7 @@ public final class ConsistencyChecker {
      * objects. Their alert would then never end, so they are ignored once the bucket shows that the objects are gone. A
      * quick check does not list the bucket, and always ignores them.
      */
-    private boolean canBeResolved(Finding finding) {
+    private boolean isWorthReporting(Finding finding) {
         if (finding.kind() != FindingType.LEFTOVER_SEGMENT
                 || TopicCopy.of(sources.listing()).isEmpty()) {
             return true;

@@ -28,7 +28,7 @@ final class SegmentRules {
         }
         if (snapshot.topic().existence() == TopicExistence.DELETION_ABANDONED) {
             String detail =
-                    "the segment's topic no longer exists; its deletion is more recent than --age, so the segment cannot be retired yet";
+                    "the segment's topic no longer exists, but its segments were changed less than --age ago, so they cannot be retired yet";
             return snapshot.rows().live().stream()
                     .map(row -> snapshot.leftover(FindingCause.DELETED_TOPIC, row, detail))
                     .toList();

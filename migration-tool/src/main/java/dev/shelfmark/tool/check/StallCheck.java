@@ -2,6 +2,8 @@ package dev.shelfmark.tool.check;
 
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.tool.support.cluster.DeletionProgress;
@@ -10,9 +12,11 @@ import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
@@ -24,6 +28,12 @@ final class StallCheck {
     private final CatalogueListing listing;
     private final @Nullable Brokers brokers;
     private final Map<TopicIdPartition, PartitionLog> logs;
+
+    /** The stalls of partitions that have never begun an upload, by leader. They may just be waiting for their turn. */
+    private final ListMultimap<Integer, Finding> neverStarted = ArrayListMultimap.create();
+
+    private final Set<Integer> leadersCatchingUp = new HashSet<>();
+    private boolean lackedSizes;
 
     /** Asks the brokers, if there are any, for the logs of the selected topics. */
     static StallCheck of(ConsistencyChecker.Sources sources, Topics topics) {
@@ -76,6 +86,11 @@ final class StallCheck {
         UploadProgress uploads =
                 new UploadProgress(snapshot.rows().summary(), snapshot.rows().all(), logs.get(snapshot.partition()));
 
+        lackedSizes |= uploads.lacksSize();
+        if (uploads.isCatchingUp(snapshot.now(), snapshot.options().stalledAfter)) {
+            leadersCatchingUp.add(
+                    Objects.requireNonNull(logs.get(snapshot.partition())).leader());
+        }
         UploadProgress.Stall stall = uploads.stall(snapshot.now(), snapshot.options().stalledAfter, brokers)
                 .orElse(null);
         if (stall == null) {
@@ -89,11 +104,39 @@ final class StallCheck {
                 attempts.size() > 1 ? "; " + Formats.count(attempts.size()) + " attempts are unfinished" : "";
         String detail = stall.detail() + unfinished + ". " + stall.advice();
 
+        Finding stalled = Finding.of(FindingCause.STALLED_UPLOAD, snapshot.place(), detail)
+                .withSince(stall.since());
+        if (stall.cause() == UploadProgress.Cause.NOT_STARTED
+                && stall.broker() != null
+                && snapshot.rows().summary().version() == 0) {
+            neverStarted.put(stall.broker(), stalled);
+            return findings;
+        }
         List<Finding> merged = new ArrayList<>(findings);
         merged.removeIf(
                 finding -> finding.cause() == FindingCause.DANGLING_COPY && attempts.contains(finding.segmentId()));
-        merged.add(Finding.of(FindingCause.STALLED_UPLOAD, snapshot.place(), detail)
-                .withSince(stall.since()));
+        merged.add(stalled);
         return merged;
+    }
+
+    /**
+     * Returns the stalls of the partitions that have never begun an upload. Call it after the last partition. When tiering is
+     * turned on for a large topic, most partitions wait for hours while their leader uploads the backlog of a few.
+     *
+     * @param queued true for the partitions that wait in this way, and are healthy; false for the others
+     */
+    List<Finding> neverStarted(boolean queued) {
+        return neverStarted.entries().stream()
+                .filter(stall -> leadersCatchingUp.contains(stall.getKey()) == queued)
+                .map(Map.Entry::getValue)
+                .toList();
+    }
+
+    /** Returns why uploads that never begin may have been missed; empty if they were looked for. */
+    Optional<String> whyNotExamined() {
+        return lackedSizes
+                ? Optional.of(
+                        "uploads that never begin, for example behind a hanging transaction, cannot be found without the sizes of the brokers' logs. The login needs Describe on the cluster to read them")
+                : Optional.empty();
     }
 }

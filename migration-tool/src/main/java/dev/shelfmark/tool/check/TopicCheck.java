@@ -4,6 +4,7 @@ import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.PartitionScan;
+import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
@@ -14,6 +15,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
@@ -97,7 +99,8 @@ public final class TopicCheck {
         if (epochs != null) {
             epochs.add(snapshot);
         }
-        return new Checked(snapshot.rows(), stalls.withStalls(snapshot, findings));
+        return new Checked(
+                snapshot.rows(), EndedTopics.confirm(snapshot, stalls.withStalls(snapshot, findings), brokers));
     }
 
     /** Returns the findings that are only known once all partitions have been checked, and those about the topic's settings. */
@@ -110,8 +113,14 @@ public final class TopicCheck {
                         any.getKey().topicId(),
                         any.getValue().topic()))
                 .ifPresent(findings::add);
-        if (epochs != null) {
-            epochs.finish(findings::addAll);
+        try {
+            if (epochs != null) {
+                epochs.finish(findings::addAll);
+            }
+        } catch (CommandException e) {
+            Finding.Place topic =
+                    new Finding.Place(Objects.requireNonNull(brokers).clusterId(), name, "", null);
+            findings.add(Finding.of(FindingCause.NOT_EXAMINED, topic, AbandonedEpochCheck.whyNotExamined(e)));
         }
         return findings;
     }
@@ -143,5 +152,12 @@ public final class TopicCheck {
 
     private TopicExistence existenceWithoutLog(PartitionRows rows) {
         return brokers == null ? TopicExistence.ASSUMED : TopicExistence.ofDeletedTopic(rows.all(), options, now);
+    }
+
+    /** Returns the partitions whose first upload waits for the backlogs of others. Call it after the last partition. */
+    public Set<Integer> queuedPartitions() {
+        return stalls.neverStarted(true).stream()
+                .map(stall -> stall.place().key().partition())
+                .collect(Collectors.toSet());
     }
 }

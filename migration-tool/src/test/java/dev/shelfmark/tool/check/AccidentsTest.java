@@ -27,9 +27,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.TopicIdPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Accidents that must be reported once they have lasted ten minutes, and the healthy situations that resemble them. */
 final class AccidentsTest extends TieredCluster {
@@ -215,6 +218,57 @@ final class AccidentsTest extends TieredCluster {
                 .build();
         report(again, 3_600, COPY_SEGMENT_STARTED, COPY_SEGMENT_FINISHED);
         assertThat(kinds()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aTopicThatEndsDuringTheCheckHasLostNothing(boolean deleted) {
+        SegmentRecord only = tier(0);
+        localStart(100);
+        logStartsAt(0);
+        shell.topic(UUID.randomUUID(), "other", -1);
+        AtomicBoolean ended = new AtomicBoolean();
+        shell.brokers.onLogRanges = () -> {
+            if (!ended.getAndSet(true)) {
+                report(only, 0, DELETE_SEGMENT_STARTED, DELETE_SEGMENT_FINISHED);
+                logStartsAt(0, "remote.storage.enable=" + deleted);
+                if (deleted) {
+                    shell.brokers.topics.remove(partition.topicId());
+                }
+            }
+        };
+
+        assertThat(shell.runConfigured("check --output json" + BROKERS).values("kind"))
+                .doesNotContain(FindingType.GAP.name());
+        assertThat(ended).isTrue();
+    }
+
+    @Test
+    void aNewlyTieredPartitionMayWaitWhileItsLeaderUploadsAnotherBacklog() throws IOException {
+        TopicInfo topic = MemoryBrokers.tiered(TOPIC, "segment.bytes=10000");
+        for (int number : List.of(6, 7)) {
+            TopicIdPartition id = new TopicIdPartition(partition.topicId(), number, TOPIC);
+            shell.brokers.localStarts.put(id, 0L);
+            shell.brokers.logs.put(id, new PartitionLog(id.topicPartition(), topic, 3, 0, 0, 9_000, 9_000, 400_000, 0));
+        }
+        report(segment(0, 99), 601, COPY_SEGMENT_STARTED, COPY_SEGMENT_FINISHED);
+        assertThat(shell.runConfigured("check --output json" + BROKERS).values("kind"))
+                .filteredOn("STALLED_UPLOAD"::equals)
+                .hasSize(2);
+
+        report(segment(100, 199), 5, COPY_SEGMENT_STARTED, COPY_SEGMENT_FINISHED);
+        assertThat(kinds()).isEmpty();
+    }
+
+    @Test
+    void aCheckThatCannotSeeABacklogSaysSo() {
+        whole(segment(0, 99));
+        shell.brokers.logs.put(
+                partition,
+                new PartitionLog(
+                        partition.topicPartition(), MemoryBrokers.tiered(TOPIC), 3, 0, 100, 100, 9_000, -1, 0));
+
+        assertThat(causes()).containsExactly("NOT_EXAMINED");
     }
 
     @Test

@@ -97,6 +97,17 @@ final class Prometheus implements AutoCloseable {
                 ask("series?match[]=", "ALERTS{alertstate=\"firing\"}").findValuesAsText("alertname"));
     }
 
+    /** The alerts that are firing now, each followed by the kind of finding if it has one. */
+    Set<String> firing() {
+        Set<String> alerts = new TreeSet<>();
+        for (JsonNode labels : query("ALERTS{alertstate=\"firing\"}").findValues("metric")) {
+            alerts.add((labels.path("alertname").asText() + " "
+                            + labels.path("kind").asText())
+                    .strip());
+        }
+        return alerts;
+    }
+
     /** Runs a query and returns one element for each series. */
     JsonNode query(String query) {
         return ask("query?query=", query).path("result");

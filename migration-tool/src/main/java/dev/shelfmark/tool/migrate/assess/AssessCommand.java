@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
                     + " shows the problems that 'check' would find, and says whether a migration would be"
                     + " worthwhile and whether anything stands in its way.",
             "This command is read-only, and works without a database or the plugin. The login needs"
-                    + " Describe and DescribeConfigs on every topic, and Read on __remote_log_metadata. The"
+                    + " Describe on the cluster, Describe and DescribeConfigs on every topic, and Read on __remote_log_metadata. The"
                     + " exit code is 1 if an obstacle would prevent a migration."
         },
         footer = {"", "Example:", "  shelfmark assess --bootstrap-server broker:9092"})

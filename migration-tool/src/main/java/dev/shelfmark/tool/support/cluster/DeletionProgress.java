@@ -5,6 +5,7 @@ import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.Pages;
@@ -14,6 +15,7 @@ import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -58,9 +60,10 @@ public record DeletionProgress(
     /** Returns how the deletions are stalled, if they have been for longer than {@code stalledAfter}. */
     public Optional<Stall> stall(Instant now, Duration stalledAfter) {
         long dueMs = now.minus(stalledAfter).toEpochMilli();
-        // Kafka also deletes each failed upload, which shows nothing about retention.
+        // Kafka also deletes a failed upload at once, which shows nothing about retention.
         List<SegmentRecord> deleted = rows.stream()
-                .filter(row -> row.state() == DELETE_SEGMENT_FINISHED && row.finishedVersion() != 0)
+                .filter(row -> row.state() == DELETE_SEGMENT_FINISHED)
+                .filter(row -> row.finishedVersion() != 0 || isBelowLogStart(row))
                 .toList();
         long lastDeletionMs = deleted.stream()
                 .mapToLong(SegmentRecord::eventTimestampMs)
@@ -86,17 +89,28 @@ public record DeletionProgress(
     private boolean hangs(SegmentRecord row, long lastDeletionMs) {
         return log != null
                 && log.leader() == row.brokerId()
-                && row.endOffset() < log.start()
+                && isBelowLogStart(row)
                 && row.eventTimestampMs() > lastDeletionMs;
     }
 
-    private static Optional<Instant> since(SegmentRecord row, @Nullable Long firstAttemptMs, Instant now, long dueMs) {
+    private boolean isBelowLogStart(SegmentRecord row) {
+        return log != null && row.endOffset() < log.start();
+    }
+
+    private Optional<Instant> since(SegmentRecord row, @Nullable Long firstAttemptMs, Instant now, long dueMs) {
         long lastAttemptMs = row.eventTimestampMs();
         long sinceMs = Objects.requireNonNullElse(firstAttemptMs, lastAttemptMs);
         boolean failedWithoutHistory = firstAttemptMs == null
                 && row.finishedVersion() != 0
-                && lastAttemptMs < now.minus(ONE_ATTEMPT).toEpochMilli();
+                && lastAttemptMs < now.minus(ONE_ATTEMPT).toEpochMilli()
+                && isStillInDeletion(row);
         return sinceMs <= dueMs || failedWithoutHistory ? Optional.of(Instant.ofEpochMilli(sinceMs)) : Optional.empty();
+    }
+
+    private boolean isStillInDeletion(SegmentRecord row) {
+        List<SegmentRecord> current = new ArrayList<>();
+        listing.read(key, new Selection.ById(Set.of(row.segmentId())), current::add);
+        return current.stream().anyMatch(again -> again.state() == DELETE_SEGMENT_STARTED);
     }
 
     /**
@@ -136,16 +150,16 @@ public record DeletionProgress(
             return deletion;
         }
         List<SegmentRecord> expired = rows.stream()
-                .filter(other -> other.state().live() && other.endOffset() < log.start())
+                .filter(other -> other.state().live() && isBelowLogStart(other))
                 .toList();
         String waiting = expired.isEmpty()
                 ? ""
-                : ". Waiting below the log start offset " + log.start() + ", and no longer readable: "
-                        + Formats.count(expired.size(), "segment");
-        boolean deletesTooMuch = listing instanceof TopicCopy && log.topic().retentionBytes() >= 0;
+                : ". That holds up the deletion of " + Formats.count(expired.size(), "segment")
+                        + " below the log start offset " + log.start();
+        boolean deletesTooMuch =
+                listing instanceof TopicCopy && log.topic().retentionBytes() >= 0 && row.eventTimestampMs() > dueMs;
         String danger = deletesTooMuch
-                ? ". DANGER: the topic has retention.bytes, so Kafka advances the log start offset in every cycle,"
-                        + " until no tiered record is left. Set retention.bytes=-1 now"
+                ? ". DANGER: whenever the partition is above its retention.bytes, Kafka now advances the log start offset in every cycle, until no tiered record is left. Set retention.bytes=-1 now"
                 : "";
         return deletion + waiting + danger;
     }

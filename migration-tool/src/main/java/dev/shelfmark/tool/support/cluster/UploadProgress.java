@@ -209,9 +209,12 @@ public final class UploadProgress {
             return Optional.of(true);
         }
         // Asking for a time that the tiered segments reach would cause a remote read.
-        boolean isDatable = !isInTheFuture(log.newestMs(), now) && max(tiered, SegmentRecord::maxTimestampMs) <= timeMs;
-        long offset = isDatable ? brokers.firstOffsetSince(log.partition(), timeMs + 1) : -1;
-        return offset < 0 ? Optional.empty() : Optional.of(waitingBytesBefore(offset, log) - lagBytes > segmentBytes);
+        boolean canAskLeader =
+                !isInTheFuture(log.newestMs(), now) && max(tiered, SegmentRecord::maxTimestampMs) <= timeMs;
+        long offset = canAskLeader ? brokers.firstOffsetSince(log.partition(), timeMs + 1) : -1;
+        // With a delay, a healthy partition is always close to the limit, so the estimate needs a margin.
+        long limit = log.topic().copyLagMs() == 0 ? segmentBytes : 2 * segmentBytes;
+        return offset < 0 ? Optional.empty() : Optional.of(waitingBytesBefore(offset, log) - lagBytes > limit);
     }
 
     /** Estimates the size of the waiting records before an offset from their average size. */
@@ -340,5 +343,18 @@ public final class UploadProgress {
     /** The last attempt to upload the records that wait, or null. */
     public @Nullable SegmentRecord lastAttempt() {
         return attempts.isEmpty() ? null : attempts.get(attempts.size() - 1);
+    }
+
+    /** Whether the leader is uploading a backlog of this partition, which occupies one of its few copy threads. */
+    public boolean isCatchingUp(Instant now, Duration stalledAfter) {
+        return log != null
+                && log.topic().copyLagMs() == 0
+                && lastUploadMs > now.minus(stalledAfter).toEpochMilli()
+                && waitingBytes() > 2 * log.topic().segmentBytes();
+    }
+
+    /** Whether records are waiting, but the leader has not told their size, without which a backlog cannot be seen. */
+    public boolean lacksSize() {
+        return log != null && log.topic().uploadsEnabled() && recordsWait() && log.bytes() < 0;
     }
 }

@@ -123,7 +123,9 @@ final class UploadProgressTest {
         PartitionLog log = new PartitionLog(PARTITION, topic, 2, 0, 21, 25, 71, 3 * GIB, ago(0));
         brokers.offsetsByTimestamp.putAll(Map.of(ago(90), 21L, ago(69), 30L, ago(0), 70L));
         assertThat(stall(log)).as("the first segment is still young").isEmpty();
-        brokers.offsetsByTimestamp.put(ago(69), 50L);
+        brokers.offsetsByTimestamp.put(ago(69), 40L);
+        assertThat(stall(log)).as("its records may be smaller than the others").isEmpty();
+        brokers.offsetsByTimestamp.put(ago(69), 60L);
         assertThat(stall(log).map(Stall::cause)).contains(Cause.OPEN_TRANSACTION);
     }
 

@@ -1,0 +1,375 @@
+package dev.shelfmark.compat.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.compat.broker.Accident.Reach;
+import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
+import dev.shelfmark.compat.remote.StorageControl;
+import dev.shelfmark.compat.remote.StoragePoint;
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.servers.ChildProcess;
+import dev.shelfmark.servers.LocalPostgres;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.KafkaBrokers;
+import dev.shelfmark.tool.support.kafka.KafkaConnection;
+import dev.shelfmark.tool.support.kafka.MetadataTopic;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteLogMetadataSerde;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
+
+/** The drill's table. Each cure is the step that the finding or docs/guides/monitoring.md advises. */
+final class Accidents {
+
+    private static final String UPLOADS = "ShelfmarkCheckFoundError STALLED_UPLOAD";
+    private static final String DELETIONS = "ShelfmarkCheckFoundError STALLED_DELETION";
+    private static final String SAFEGUARD = "ShelfmarkCheckFoundError SAFEGUARD_OFF";
+    private static final String QUARANTINE = "ShelfmarkCheckFoundError QUARANTINED";
+
+    /** These can happen with either manager, and side by side. */
+    static final List<Accident> OF_TOPICS = List.of(
+            new Accident(
+                    "refused-uploads",
+                    Reach.ALL,
+                    UPLOADS,
+                    "has failed at least",
+                    (watched, topic) -> {
+                        storage(topic).failAt(StoragePoint.BEFORE_COPY);
+                        write(topic);
+                    },
+                    (watched, topic) -> storage(topic).release(StoragePoint.BEFORE_COPY)),
+            refusedDeletions("by-size", (watched, topic) -> topic.configure("retention.bytes", "30000")),
+            refusedDeletions("by-time", (watched, topic) -> topic.configure("retention.ms", "1000")),
+            refusedDeletions("after-delete-records", (watched, topic) -> deleteRecordsBefore(topic, 200)),
+            hangingTransaction("hanging-transaction", (watched, topic) -> {}),
+            hangingTransaction("hanging-transaction-delayed", (watched, topic) -> {
+                topic.configure("local.retention.bytes", "-2");
+                topic.configure("remote.copy.lag.ms", "1000");
+            }),
+            new Accident(
+                    "lost-object",
+                    Reach.BUCKET,
+                    "ShelfmarkCheckFoundLoss MISSING_OBJECT",
+                    "missing",
+                    (watched, topic) -> Files.move(middleLog(topic), copyOfObject(topic)),
+                    (watched, topic) -> Files.move(copyOfObject(topic), middleLog(topic))),
+            new Accident(
+                    "gap",
+                    Reach.NOT_QUICK,
+                    "ShelfmarkCheckFoundLoss GAP",
+                    "no readable segment holds",
+                    Accidents::loseMiddleSegment,
+                    (watched, topic) ->
+                            deleteRecordsBefore(topic, topic.offsets(0).localStart())),
+            new Accident(
+                    "deleted-topic",
+                    Reach.NOT_QUICK,
+                    "ShelfmarkCheckFoundLeak LEFTOVER_SEGMENT",
+                    "no longer exists",
+                    (watched, topic) -> {
+                        storage(topic).failAt(StoragePoint.BEFORE_DELETE);
+                        topic.delete();
+                    },
+                    Accidents::removeLeftovers));
+
+    /** These need Shelfmark, and can happen beside the accidents of topics. */
+    static final List<Accident> OF_THE_PLUGIN = List.of(
+            // A broker writes its checkpoint when it has news for the others, such as the following quarantine.
+            unwritable("checkpoint", "shelfmark-catalogue-checkpoint"),
+            new Accident(
+                    "quarantine",
+                    Reach.ALL,
+                    QUARANTINE,
+                    "incomplete",
+                    Set.of("OUTDATED_ROWS"),
+                    (watched, topic) -> {
+                        sql(
+                                watched,
+                                "update shelfmark.topic_partition set live_segments = live_segments + 1, version = version + 1 where topic_name = 'quarantine'");
+                        write(topic);
+                    },
+                    (watched, topic) -> watched.mend("repair --topic quarantine")),
+            unwritable("journal", "shelfmark-journal"),
+            new Accident(
+                    "durable-commits",
+                    Reach.CLUSTER,
+                    "ShelfmarkCheckFoundRisk SAFEGUARD_OFF",
+                    "fsync",
+                    (watched, topic) -> setInDatabase(watched, "fsync", "off"),
+                    (watched, topic) -> setInDatabase(watched, "fsync", "on")),
+            // An empty metadata topic is what retention leaves of the marker.
+            new Accident(
+                    "cutover-marker",
+                    Reach.CLUSTER,
+                    SAFEGUARD,
+                    "the cutover marker is missing",
+                    (watched, topic) -> Kafka.answer(
+                            watched.cluster()
+                                    .admin()
+                                    .createTopics(List.of(new NewTopic(MetadataTopic.NAME, 1, (short) 1)
+                                            .configs(Map.of("retention.ms", "-1"))))
+                                    .all(),
+                            "creating the metadata topic"),
+                    (watched, topic) -> watched.mend("repair")));
+
+    /** Each of these stops the database or the broker, so they happen one at a time. */
+    static final List<Accident> ONE_AT_A_TIME = List.of(
+            new Accident(
+                    "database-down",
+                    Reach.NONE,
+                    "ShelfmarkNotReady",
+                    JdbcCatalogue.DATABASE,
+                    (watched, topic) -> watched.catalogue().stop(),
+                    (watched, topic) -> watched.catalogue().resume()),
+            new Accident(
+                    "database-read-only",
+                    Reach.NONE,
+                    "ShelfmarkNotReady",
+                    "read-only",
+                    (watched, topic) -> {
+                        setInDatabase(watched, "default_transaction_read_only", "on");
+                        write(topic);
+                    },
+                    (watched, topic) -> setInDatabase(watched, "default_transaction_read_only", "off")),
+            new Accident(
+                    "abandoned-epoch",
+                    Reach.NOT_QUICK,
+                    "ShelfmarkCheckFoundLoss GAP",
+                    "an unclean election",
+                    Accidents::abandonEpoch,
+                    (watched, topic) ->
+                            deleteRecordsBefore(topic, topic.offsets(0).localStart())),
+            new Accident(
+                    "database-restored",
+                    Reach.ALL,
+                    QUARANTINE,
+                    "cannot replay",
+                    Set.of("OUTDATED_ROWS", "GAP"),
+                    Accidents::restoreOldBackup,
+                    (watched, topic) -> {
+                        String pause =
+                                "state set " + watched.cluster().clusterId() + " restoring --yes --note recovery";
+                        assertThat(watched.operate("state")).containsIgnoringWhitespaces(pause);
+                        watched.operate(pause);
+                        watched.mend("repair");
+                    }));
+
+    private Accidents() {}
+
+    private static Accident refusedDeletions(String how, Accident.Step expire) {
+        return new Accident(
+                "refused-deletions-" + how,
+                Reach.ALL,
+                DELETIONS,
+                "keeps failing",
+                (watched, topic) -> {
+                    storage(topic).failAt(StoragePoint.BEFORE_DELETE);
+                    expire.on(watched, topic);
+                },
+                (watched, topic) -> {
+                    if (!watched.hasCatalogue()) {
+                        topic.configure("retention.bytes", "-1");
+                    }
+                    storage(topic).release(StoragePoint.BEFORE_DELETE);
+                });
+    }
+
+    private static Accident hangingTransaction(String name, Accident.Step configure) {
+        return new Accident(
+                name,
+                Reach.ALL,
+                UPLOADS,
+                "a transaction is open",
+                (watched, topic) -> {
+                    configure.on(watched, topic);
+                    abandonTransaction(topic);
+                    write(topic);
+                },
+                (watched, topic) -> Kafka.answer(
+                        watched.cluster().admin().fenceProducers(List.of(name)).all(), "aborting the transaction"));
+    }
+
+    /** Nothing can be appended to a directory, and no file replaces it. */
+    private static Accident unwritable(String name, String file) {
+        return new Accident(
+                name,
+                Reach.CLUSTER,
+                SAFEGUARD,
+                file,
+                (watched, topic) -> {
+                    Files.delete(watched.broker().data().resolve(file));
+                    Files.createDirectory(watched.broker().data().resolve(file));
+                    write(topic);
+                },
+                (watched, topic) -> Files.delete(watched.broker().data().resolve(file)));
+    }
+
+    /** Writes about a dozen segments. */
+    static void write(TieredTopic topic) {
+        try (Ledger ledger = new Ledger(topic, 0)) {
+            ledger.write(450);
+        }
+    }
+
+    private static StorageControl storage(TieredTopic topic) {
+        return topic.cluster().broker(1).storage().of(topic.name());
+    }
+
+    private static void deleteRecordsBefore(TieredTopic topic, long offset) {
+        Kafka.answer(
+                topic.cluster()
+                        .admin()
+                        .deleteRecords(Map.of(topic.partition(0), RecordsToDelete.beforeOffset(offset)))
+                        .all(),
+                "deleting records of " + topic);
+    }
+
+    private static void abandonTransaction(TieredTopic topic) {
+        Map<String, Object> config = Map.of(
+                "bootstrap.servers",
+                topic.cluster().bootstrapServers(),
+                "transactional.id",
+                topic.name(),
+                "transaction.timeout.ms",
+                900_000);
+        KafkaProducer<String, String> producer =
+                new KafkaProducer<>(config, new StringSerializer(), new StringSerializer());
+        try {
+            producer.initTransactions();
+            producer.beginTransaction();
+            Kafka.answer(
+                    producer.send(new ProducerRecord<>(topic.name(), "never committed")), "beginning a transaction");
+        } finally {
+            // With any time to close, the producer would abort the transaction.
+            producer.close(Duration.ZERO);
+        }
+    }
+
+    private static Path objectsOf(TieredTopic topic) {
+        return topic.cluster().remoteTier().resolve(topic.name() + "-" + topic.id() + "/0");
+    }
+
+    /** Returns the key of the fifth segment's objects, without their suffix. */
+    private static String middleSegment(TieredTopic topic) {
+        return FileTrees.names(objectsOf(topic)).stream()
+                .filter(name -> name.endsWith(".indexes"))
+                .toList()
+                .get(4)
+                .replace(".indexes", "");
+    }
+
+    private static Path middleLog(TieredTopic topic) {
+        return objectsOf(topic).resolve(middleSegment(topic) + ".log");
+    }
+
+    private static Path copyOfObject(TieredTopic topic) {
+        return topic.cluster().directory().resolve("copy-of-object");
+    }
+
+    /** Deletes a segment behind the leader's back, as a stale leader would. */
+    private static void loseMiddleSegment(WatchedCluster watched, TieredTopic topic) throws IOException {
+        String segment = middleSegment(topic);
+        TopicIdPartition partition = new TopicIdPartition(topic.id(), topic.partition(0));
+        Uuid id = Uuid.fromString(segment.substring(segment.indexOf('-') + 1));
+        if (watched.hasCatalogue()) {
+            watched.catalogue()
+                    .write(
+                            topic.cluster().clusterId(),
+                            partition,
+                            List.of(
+                                    Events.updated(KafkaMapping.uuid(id), SegmentState.DELETE_SEGMENT_STARTED),
+                                    Events.updated(KafkaMapping.uuid(id), SegmentState.DELETE_SEGMENT_FINISHED)));
+        } else {
+            reportDeletionToKafka(topic, new RemoteLogSegmentId(partition, id));
+        }
+        for (String suffix : List.of(".log", ".indexes", ".rsm-manifest")) {
+            Files.delete(objectsOf(topic).resolve(segment + suffix));
+        }
+    }
+
+    private static void reportDeletionToKafka(TieredTopic topic, RemoteLogSegmentId segment) {
+        try (Brokers kafka = new KafkaBrokers(
+                new KafkaConnection(topic.cluster().bootstrapServers(), new Properties()), System.out::println)) {
+            int partition = kafka.metadataTopic().orElseThrow().partitionOf(segment.topicIdPartition());
+            kafka.write(writer -> Stream.of(
+                            RemoteLogSegmentState.DELETE_SEGMENT_STARTED, RemoteLogSegmentState.DELETE_SEGMENT_FINISHED)
+                    .map(state -> new RemoteLogSegmentMetadataUpdate(
+                            segment, System.currentTimeMillis(), Optional.empty(), state, 1))
+                    .forEach(event -> writer.accept(partition, new RemoteLogMetadataSerde().serialize(event))));
+        }
+    }
+
+    private static void removeLeftovers(WatchedCluster watched, TieredTopic topic) {
+        if (watched.hasCatalogue()) {
+            watched.mend("repair --age 0s --topic deleted-topic --retire deleted-topic");
+            String clean = "clean --age 0s --topic deleted-topic --plan "
+                    + watched.cluster().directory().resolve("plan");
+            watched.operate(clean + watched.brokersAndBucket());
+            watched.mend(clean);
+            assertThat(topic.remoteSegments(0)).isEmpty();
+        } else {
+            FileTrees.delete(objectsOf(topic));
+        }
+    }
+
+    /** Leaves the rows as an unclean election can: the last records of a segment have another epoch in the leader's log. */
+    private static void abandonEpoch(WatchedCluster watched, TieredTopic topic) {
+        watched.cluster().restart(watched.broker());
+        write(topic);
+        topic.awaitTiered(0);
+        sql(watched, """
+                update shelfmark.segment set leader_epochs = leader_epochs[1:1], epoch_start_offsets = epoch_start_offsets[1:1]
+                where partition_id in (select partition_id from shelfmark.topic_partition where topic_name = 'abandoned-epoch');
+                update shelfmark.epoch_highest_offset h
+                set highest_offset = (select max(end_offset) from shelfmark.segment s
+                where s.partition_id = h.partition_id and s.leader_epochs[1] = h.leader_epoch)
+                where partition_id in (select partition_id from shelfmark.topic_partition where topic_name = 'abandoned-epoch')
+                """);
+    }
+
+    /** The journal goes too, so that the backup is older than all that the broker can replay. */
+    private static void restoreOldBackup(WatchedCluster watched, TieredTopic topic) throws IOException {
+        LocalPostgres server = watched.catalogue().server();
+        Path backup = server.data().resolveSibling("backup");
+        server.stop();
+        ChildProcess.run(server.log(), List.of("cp", "-Rp", server.data().toString(), backup.toString()));
+        server.start();
+        write(topic);
+        topic.awaitTiered(0);
+        watched.broker().stop();
+        Files.delete(watched.broker().journal());
+        server.stop();
+        FileTrees.delete(server.data());
+        Files.move(backup, server.data());
+        server.start();
+        watched.broker().start();
+        watched.cluster().awaitUp(watched.broker());
+    }
+
+    private static void setInDatabase(WatchedCluster watched, String setting, String value) {
+        sql(watched, "alter system set " + setting + " = " + value);
+        sql(watched, "select pg_reload_conf()");
+    }
+
+    private static void sql(WatchedCluster watched, String statement) {
+        watched.catalogue().server().execute(JdbcCatalogue.DATABASE, statement);
+    }
+}

@@ -1,0 +1,79 @@
+package dev.shelfmark.compat.broker;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.assertj.core.api.SoftAssertions;
+
+/**
+ * Keeps a cluster busy with all that resembles an accident, and checks it again and again: uploads, retention, open
+ * transactions, uploads that are delayed for longer than {@code --stalled-after}, and topics that come and go.
+ */
+final class HealthyLoad implements AutoCloseable {
+
+    private final WatchedCluster watched;
+    private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(3);
+    private final List<Future<?>> loops = new ArrayList<>();
+    private final List<Ledger> ledgers;
+    private final List<WatchedCluster.Checks> checks = new CopyOnWriteArrayList<>();
+    private int topics;
+
+    HealthyLoad(WatchedCluster watched) {
+        this.watched = watched;
+        this.ledgers = Stream.of(
+                        TopicSpec.named("transactional", 1).with("retention.ms", "30000"),
+                        TopicSpec.named("limited", 1).with("retention.bytes", "40000"),
+                        TopicSpec.named("delayed", 1)
+                                .with("local.retention.bytes", "-2")
+                                .with("retention.ms", "60000")
+                                .with("remote.copy.lag.ms", "40000"))
+                .map(spec -> new Ledger(watched.cluster().create(spec), 0))
+                .toList();
+        repeat(this::write, 1);
+        repeat(this::createAndDelete, 15);
+        repeat(() -> checks.add(watched.checkAll()), 5);
+    }
+
+    private void repeat(Runnable step, long pauseSeconds) {
+        loops.add(threads.scheduleWithFixedDelay(step, 0, pauseSeconds, TimeUnit.SECONDS));
+    }
+
+    private void write() {
+        ledgers.get(0).commit(40);
+        ledgers.get(1).write(40);
+        ledgers.get(2).write(40);
+    }
+
+    private void createAndDelete() {
+        TieredTopic topic = watched.cluster().create(TopicSpec.named("passing-" + topics++, 1));
+        try (Ledger ledger = new Ledger(topic, 0)) {
+            ledger.write(150);
+        }
+        topic.awaitTiered(0);
+        topic.delete();
+    }
+
+    /** Asserts that the load is still running, and that no check has found anything and no alert has fired. */
+    void assertQuiet(SoftAssertions softly) {
+        loops.stream().filter(Future::isDone).forEach(loop -> Kafka.answer(loop, "keeping the healthy cluster busy"));
+        softly.assertThat(Set.copyOf(checks))
+                .as("the checks of the healthy cluster")
+                .isNotEmpty()
+                .containsOnly(new WatchedCluster.Checks(List.of(), List.of(), ""));
+        softly.assertThat(watched.prometheus().fired())
+                .as("the alerts of the healthy cluster")
+                .isEmpty();
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+        ledgers.forEach(Ledger::close);
+    }
+}

@@ -1,0 +1,218 @@
+package dev.shelfmark.compat.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.sun.net.httpserver.HttpServer;
+import dev.shelfmark.compat.broker.ShelfmarkCommand.Result;
+import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
+import dev.shelfmark.servers.Ports;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** A broker that is monitored as docs/guides/monitoring.md says, with much shorter times. */
+final class WatchedCluster implements AutoCloseable {
+
+    /** The metadata manager of the broker. */
+    enum Manager {
+        SHELFMARK,
+        KAFKA
+    }
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Path OBSERVABILITY = Checkout.root().resolve("observability");
+    private static final Path EXPORTER =
+            Path.of("target/observability/jmx_prometheus_javaagent.jar").toAbsolutePath();
+    private static final String STALLED_AFTER = " --stalled-after 20s";
+
+    private final Path directory;
+    private final Deque<Runnable> closeActions = new ArrayDeque<>();
+    private final @Nullable JdbcCatalogue catalogue;
+    private final TestCluster cluster;
+    private final Prometheus prometheus;
+
+    WatchedCluster(Manager manager, Path directory) throws IOException {
+        this.directory = Files.createDirectories(directory);
+        try {
+            HttpServer textfiles = serveMetricsFiles();
+            List<Integer> targets =
+                    new ArrayList<>(List.of(textfiles.getAddress().getPort()));
+            String rules = Files.readString(OBSERVABILITY.resolve("prometheus-alerts.yml"))
+                    // Once shortened, these rules would fire before the first scrape of a busy machine.
+                    .replaceAll("(expr: absent.*\\n +for:) \\w+", "$1 60m");
+            if (manager == Manager.SHELFMARK) {
+                catalogue = JdbcCatalogue.start();
+                closeActions.push(catalogue::close);
+                targets.add(Ports.free());
+                cluster = startWithPlugin(catalogue, targets.get(1));
+            } else {
+                catalogue = null;
+                cluster = TestCluster.builder().start();
+                // The guide tells such clusters to remove this rule.
+                rules = rules.replaceFirst("(?s) +- alert: ShelfmarkBrokerMetricsAbsent.*?(?= {6}- alert:)", "");
+            }
+            closeActions.push(cluster::close);
+            try (Ledger first = new Ledger(cluster.create(TopicSpec.named("untouched", 1)), 0)) {
+                first.write(200);
+            }
+            TwoBrokers.eventually(
+                    "the first check", () -> assertThat(cluster.remoteTier()).exists());
+            checkAll();
+            prometheus =
+                    Prometheus.start(directory, Files.writeString(directory.resolve("shipped.yml"), rules), targets);
+            closeActions.push(prometheus::close);
+        } catch (IOException | RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    private TestCluster startWithPlugin(JdbcCatalogue store, int exporterPort) {
+        FileTrees.writeProperties(directory.resolve("auditor.properties"), store.auditorSettings());
+        FileTrees.writeProperties(directory.resolve("owner.properties"), store.ownerSettings());
+        return TestCluster.builder()
+                .catalogue(store.brokerProperties())
+                .brokerConfig("rlmm.config.cache.outage.max.staleness.ms", "20000")
+                .brokerConfig("rlmm.config.write.timeout.ms", "15000")
+                .jvmOption("-javaagent:" + EXPORTER + "=127.0.0.1:" + exporterPort + ":"
+                        + OBSERVABILITY.resolve("jmx-exporter.yml"))
+                .startAfter(store::register);
+    }
+
+    /** Stands in for node exporter's textfile collector. */
+    private HttpServer serveMetricsFiles() throws IOException {
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/metrics", exchange -> {
+            try (exchange) {
+                byte[] both = (Files.readString(directory.resolve("quick.prom"))
+                                + Files.readString(directory.resolve("full.prom")))
+                        .getBytes(StandardCharsets.UTF_8);
+                exchange.getResponseHeaders().add("Content-Type", "text/plain; version=0.0.4");
+                exchange.sendResponseHeaders(200, both.length);
+                exchange.getResponseBody().write(both);
+            }
+        });
+        server.start();
+        closeActions.push(() -> server.stop(0));
+        return server;
+    }
+
+    TestCluster cluster() {
+        return cluster;
+    }
+
+    Broker broker() {
+        return cluster.broker(1);
+    }
+
+    Prometheus prometheus() {
+        return prometheus;
+    }
+
+    boolean hasCatalogue() {
+        return catalogue != null;
+    }
+
+    JdbcCatalogue catalogue() {
+        return Objects.requireNonNull(catalogue);
+    }
+
+    /**
+     * What a pair of checks has reported.
+     *
+     * @param failure the error of a check that could not run, or else empty
+     */
+    record Checks(List<JsonNode> quick, List<JsonNode> full, String failure) {}
+
+    /** Runs the quick and the full check, as the timers would. */
+    Checks checkAll() {
+        StringWriter errors = new StringWriter();
+        String options = STALLED_AFTER + " --output json --metrics ";
+        Result quick = audit("check --quick" + options + directory.resolve("quick.prom"), errors);
+        Result full = audit("check" + bucket() + options + directory.resolve("full.prom"), errors);
+        boolean completed = quick.exit() <= 1
+                && full.exit() <= 1
+                && !quick.output().isBlank()
+                && !full.output().isBlank();
+        return completed
+                ? new Checks(rows(parse(quick)), rows(parse(full)), "")
+                : new Checks(List.of(), List.of(), errors.toString());
+    }
+
+    /** Returns the statements of {@code explain}. */
+    List<JsonNode> explain(String topic) {
+        StringWriter errors = new StringWriter();
+        Result result = audit("explain " + topic + STALLED_AFTER + " --output json", errors);
+        assertThat(result.exit()).as("explain: %s", errors).isZero();
+        return rows(parse(result));
+    }
+
+    /** Returns the findings of {@code assess}. */
+    List<JsonNode> assess() {
+        return rows(parse(audit("assess" + bucket() + STALLED_AFTER + " --output json", new StringWriter()))
+                .path("findings"));
+    }
+
+    private Result audit(String command, StringWriter errors) {
+        String config = hasCatalogue() ? " --config " + directory.resolve("auditor.properties") : "";
+        return ShelfmarkCommand.inProcess(Clock.systemUTC(), errors, (command + config + brokers()).split(" ", -1));
+    }
+
+    /** Runs a command as the owner. Its exit code may well be 1 because of another accident, so the alerts judge the result. */
+    String operate(String command) {
+        String line = command + " --config " + directory.resolve("owner.properties");
+        String output = ShelfmarkCommand.inProcess(Clock.systemUTC(), line.split(" ", -1))
+                .output();
+        System.out.println("$ shelfmark " + command + "\n" + output);
+        return output;
+    }
+
+    /** Runs {@code repair} or {@code clean} with the brokers and the bucket. */
+    void mend(String command) {
+        operate(command + " --yes" + brokersAndBucket());
+    }
+
+    String brokersAndBucket() {
+        return brokers() + bucket();
+    }
+
+    private String brokers() {
+        return " --bootstrap-server " + cluster.bootstrapServers();
+    }
+
+    private String bucket() {
+        return " --bucket " + cluster.remoteTier();
+    }
+
+    private static JsonNode parse(Result result) {
+        try {
+            return JSON.readTree(result.output());
+        } catch (IOException e) {
+            throw new AssertionError("not JSON: " + result.output(), e);
+        }
+    }
+
+    private static List<JsonNode> rows(JsonNode array) {
+        List<JsonNode> rows = new ArrayList<>();
+        array.forEach(rows::add);
+        return rows;
+    }
+
+    @Override
+    public void close() {
+        closeActions.forEach(Runnable::run);
+    }
+}

@@ -1,0 +1,48 @@
+package dev.shelfmark.tool.check;
+
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.PartitionLog;
+import dev.shelfmark.tool.support.kafka.TopicStatus;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.TopicIdPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Withdraws the findings about a topic that was deleted, or whose tiering was turned off, while it was being checked. The
+ * leader's offsets are then older than the rows, so the deleted segments look like lost ones that wait for an upload.
+ */
+final class EndedTopics {
+
+    private EndedTopics() {}
+
+    /** Returns a partition's findings, or none if its topic has ended. Asks the brokers only if the rows suggest that. */
+    static List<Finding> confirm(PartitionSnapshot snapshot, List<Finding> findings, @Nullable Brokers brokers) {
+        if (brokers == null || findings.isEmpty() || !mayHaveEnded(snapshot, findings)) {
+            return findings;
+        }
+        TopicIdPartition partition = snapshot.partition();
+        TopicStatus status = brokers.topicStatuses(Map.of(partition.topicId(), partition.topic()))
+                .get(partition.topicId());
+        if (status != null && status.presence() == TopicStatus.Presence.GONE) {
+            return List.of();
+        }
+        PartitionLog log = brokers.logs(List.of(partition.topic())).get(partition);
+        return log != null && log.topic().isTieringOff() ? List.of() : findings;
+    }
+
+    private static boolean mayHaveEnded(PartitionSnapshot snapshot, List<Finding> findings) {
+        boolean lacksSegments =
+                snapshot.rows().in(SegmentState.COPY_SEGMENT_FINISHED).isEmpty()
+                        || findings.stream()
+                                .anyMatch(finding -> finding.cause().severity() == FindingCause.Severity.LOSS);
+        return snapshot.topic().existence() == TopicExistence.PRESENT
+                && !snapshot.isTieringOff()
+                && lacksSegments
+                && snapshot.rows().all().stream()
+                        .anyMatch(row -> row.state().inDeletion()
+                                && row.finishedVersion() != 0
+                                && snapshot.isRecent(row.eventTimestampMs()));
+    }
+}
