@@ -110,12 +110,8 @@ public final class RetentionCycles {
         }
     }
 
-    /** Records that an upload begins. The copy task has then asked for the highest tiered offset, even if there was none. */
-    public void onUpload(TopicIdPartition partition) {
-        onLeaderAsked(partition);
-    }
-
-    private void onLeaderAsked(TopicIdPartition partition) {
+    /** Records that the leader has asked for the highest tiered offset. An upload proves that, even if there was no such offset. */
+    public void onLeaderAsked(TopicIdPartition partition) {
         Leadership leadership = led.get(partition);
         if (leadership != null) {
             leadership.hasAsked = true;

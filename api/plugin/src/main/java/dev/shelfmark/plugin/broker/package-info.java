@@ -15,8 +15,10 @@
  *   <tr><td>keeps the log start offset, the leader epochs and the topic id of a log in text files, and removes the
  *       epochs below the log start offset as soon as that offset moves
  *       <td>{@code LogDirectories}<td>{@code KafkaVersionsBrokerTest}
- *   <tr><td>names each log directory and each log start offset in an MBean, and keeps a file {@code recovery-point-offset-checkpoint} in each
+ *   <tr><td>names each log directory in an MBean, and keeps a file {@code recovery-point-offset-checkpoint} in each
  *       <td>{@code LogDirectories}<td>{@code KafkaVersionsBrokerTest}
+ *   <tr><td>shows each log start offset in an MBean
+ *       <td>{@code LogDirectories}<td>{@code RetentionBySizeBrokerTest}
  *   <tr><td>deletes all segments of a partition on the thread that announces leaderships
  *       <td>{@code MetadataThread}<td>{@code RenamedThreadsBrokerTest}
  *   <tr><td>lists an epoch twice in a cycle of retention when it adds up sizes for the first time in a leadership

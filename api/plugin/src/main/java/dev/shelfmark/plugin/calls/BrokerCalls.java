@@ -52,7 +52,7 @@ public final class BrokerCalls {
     /** Records that the upload of a segment begins. */
     public CompletableFuture<Void> add(RemoteLogSegmentMetadata segment) {
         TopicIdPartition partition = segment.topicIdPartition();
-        retention.onUpload(partition);
+        retention.onLeaderAsked(partition);
         return bridge.write(new WriteRequest(
                 "add", partition, KafkaMapping.event(segment), topic -> topic.addRemoteLogSegmentMetadata(segment)));
     }

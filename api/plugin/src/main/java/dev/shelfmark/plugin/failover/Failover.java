@@ -216,7 +216,7 @@ public final class Failover {
     /** Empties the cache, because the database may have failed over. Only the polling thread calls this. */
     public void onServerChanged() {
         catalogue().invalidateCache();
-        scheduler.onServerChanged();
+        scheduler.examineSoon(journal.partitionsWith(Kind.DELETIONS));
         nextUpkeep = Deadline.in(Duration.ZERO, ticker);
     }
 

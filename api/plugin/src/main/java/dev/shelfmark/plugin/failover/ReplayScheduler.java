@@ -149,7 +149,7 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
 
     /**
      * Checks that the catalogue still has the journal's deletions, because no read of Kafka's would show that they are lost.
-     * A partition whose log is gone is read once on each server, and once more before its entries expire. Any other partition is
+     * A partition whose log is gone is read again only after a failover, and before its entries expire. Any other is
      * read every time, because its tiering may be turned on again, and a restored snapshot looks like the same server.
      */
     void examineDeletions() {
@@ -157,11 +157,6 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
         examineSoon(journal.partitionsWith(JournalLine.Kind.DELETIONS).stream()
                 .filter(key -> assignments.isAssigned(key) || !confirmedDeletions.containsKey(key))
                 .toList());
-    }
-
-    /** Records that the database may have failed over. */
-    void onServerChanged() {
-        confirmedDeletions.clear();
     }
 
     /** Whether every partition that was due has been examined. */
@@ -233,12 +228,7 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
             return false;
         }
         Watermark watermark = journal.watermark(key);
-        // Entered before the read, so that a failover or a stop during the read takes it back.
         boolean wasStopped = !assignments.isAssigned(key);
-        if (wasStopped) {
-            confirmedDeletions.put(key, Deadline.in(Journal.HORIZON, ticker));
-        }
-        boolean isConfirmed = false;
         try {
             PartitionSummary found = replay.readSummary(key);
             if (locks.isLockedAt(key, found)) {
@@ -250,17 +240,15 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
                 liftMark(key, found);
             } else {
                 recordOutcome(key, watermark, found, replay(key, watermark, found));
-                isConfirmed = wasStopped && isLogGone.test(key, found.topicName());
+                if (wasStopped && isLogGone.test(key, found.topicName())) {
+                    confirmedDeletions.put(key, Deadline.in(Journal.HORIZON, ticker));
+                }
             }
         } catch (StoreException.Corrupt | StoreException.Unsupported | StoreException.PartialCommit damaged) {
             quarantine(key, watermark.voidingVersion(), "its rows cannot be read or written: " + damaged.getMessage());
         } catch (StoreException e) {
             LOG.debug("Cluster {}: partition {} cannot be replayed now", clusterId, key, e);
             return false;
-        } finally {
-            if (!isConfirmed) {
-                confirmedDeletions.remove(key);
-            }
         }
         return true;
     }

@@ -484,7 +484,7 @@ final class RetentionCyclesTest {
         add(10, COPY_SEGMENT_FINISHED);
         assertThat(run(5)).isZero();
 
-        cycles.onUpload(ORDERS);
+        cycles.onLeaderAsked(ORDERS);
         assertThat(run(2)).isEqualTo(5);
     }
 

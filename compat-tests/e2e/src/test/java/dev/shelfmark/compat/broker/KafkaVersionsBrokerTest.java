@@ -83,9 +83,6 @@ final class KafkaVersionsBrokerTest {
                 tierMore(limited, ledger);
             }
             retentionIsExactWhileDeletionsFail(catalogue, limited);
-            assertThat(broker.logLines("cannot be sure of the log start offset"))
-                    .as("Kafka's metric is found")
-                    .isEmpty();
             assertThreadsAreRecognised(broker);
             topic.delete();
             TwoBrokers.eventually(

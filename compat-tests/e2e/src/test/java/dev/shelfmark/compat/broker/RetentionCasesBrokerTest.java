@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicIdPartition;
 import org.junit.jupiter.api.BeforeAll;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The histories in which Kafka's sum of sizes is wrong. In each, the log start offset must end up exactly where the limit puts it. */
 @Tag("long")
@@ -51,9 +52,13 @@ final class RetentionCasesBrokerTest {
         SkippedBackEnds.abortIfNamed("postgres");
     }
 
-    /** The three releases differ in what they count, in how often they add up sizes, and in who asks for the highest offset. */
+    /** These releases differ in what they count, in how often they add up sizes, and in who asks for the highest offset. */
+    static Stream<String> versions() {
+        return KafkaVersionsBrokerTest.versions().filter(version -> !version.matches("4\\.[0-2]\\..*"));
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"3.9.2", "4.3.1", "4.4.0"})
+    @MethodSource("versions")
     void retentionGivesUpExactlyWhatTheLimitRequires(String version) {
         try (Cases cases = new Cases(KafkaDistribution.release(version))) {
             List<Log> racing = new ArrayList<>();
@@ -66,6 +71,7 @@ final class RetentionCasesBrokerTest {
             cases.theStorageRefusesDeletions();
             cases.theDatabaseRefusesUpdates();
             cases.aKillSetsTheLogStartBack();
+            cases.restartWithoutAFollowersPoll();
             cases.aSegmentLiesWithinAnother();
 
             for (Log log : racing) {
@@ -242,6 +248,15 @@ final class RetentionCasesBrokerTest {
             log.limitToSegmentsFrom(12);
 
             log.awaitNoRowsBefore(12);
+        }
+
+        /** A starting broker may follow its partitions for a moment, and would then learn the highest offsets from its polls. */
+        void restartWithoutAFollowersPoll() {
+            broker.stop();
+            catalogue.stop();
+            broker.start();
+            cluster.awaitUp(broker);
+            catalogue.resume();
         }
 
         /** Both segments count, as with Kafka's own manager, so the limit costs one segment more. */
