@@ -22,7 +22,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Finds offsets that only the segments of an abandoned leader epoch hold.
+ * Finds offsets that exist only in the segments of an abandoned leader epoch.
  *
  * <p>Suppose that offsets 0 to 99 were tiered in epoch 0, and an unclean election then let epoch 1 begin at offset 88. If
  * the next upload starts at 100, the rows seem to have no gap. However, brokers look for offsets 88 to 99 in epoch 1, and
@@ -32,7 +32,7 @@ import org.apache.kafka.common.TopicPartition;
 final class AbandonedEpochCheck {
 
     /**
-     * An epoch that the rows show to last until {@code end}, which is exclusive.
+     * An epoch whose end the leader must confirm. According to the rows, it lasts until just before {@code end}.
      *
      * @param end no later than the first offset that a later epoch's segment or the leader's disk holds
      */
@@ -40,14 +40,14 @@ final class AbandonedEpochCheck {
 
     private final Brokers brokers;
 
-    /** A request can name one epoch of each partition, so a partition's second doubt is in the second round. */
+    /** A request can only name one epoch per partition, so a partition's second doubt goes into the second round. */
     private final List<List<UnprovedEnd>> rounds = new ArrayList<>();
 
     AbandonedEpochCheck(Brokers brokers) {
         this.brokers = brokers;
     }
 
-    /** Notes the doubtful epochs of a partition, all of whose rows were read. */
+    /** Notes the doubtful epochs of a partition. The snapshot must contain all of its rows. */
     void add(PartitionSnapshot snapshot) {
         if (!snapshot.hasLeaderOffsets() || snapshot.isPaused()) {
             return;
