@@ -32,23 +32,6 @@ record LoadedCatalogue(int partitions, int depth) {
     private static final Duration AGE = Duration.ofDays(90);
     private static final int STEPS = 10;
 
-    /** A segment's id is an MD5 hash, because ids must be random to the index, and known to {@link #check}. */
-    private static final String SEGMENTS = """
-            do $$ begin
-              for i in %d..%d loop
-                insert into shelfmark.segment
-                  (partition_id, segment_id, start_offset, end_offset, max_timestamp_ms, event_timestamp_ms, version,
-                   finished_version, size_in_bytes, broker_id, state, txn_index_empty, leader_epochs, epoch_start_offsets)
-                select p.partition_id,
-                       overlay(overlay(md5((p.partition_id - 1) || '/' || i) placing '3' from 13) placing '8' from 17)::uuid,
-                       at.start_offset, at.start_offset + p.max_offset_span, at.ms, at.ms, 2 * i + 2, 2 * i + 2, 268435456,
-                       1, 1, true, array[%d], array[at.start_offset]
-                from shelfmark.topic_partition p,
-                     lateral (select i * (p.max_offset_span + 1) as start_offset, %d + i * %d::bigint as ms) at;
-              end loop;
-            end $$
-            """;
-
     long segments() {
         return (long) partitions * depth;
     }
@@ -123,6 +106,7 @@ record LoadedCatalogue(int partitions, int depth) {
         return create;
     }
 
+    /** A segment's id is an MD5 hash, because ids must be random to the index, and known to {@link #check}. */
     private void insertSegments(JdbcCatalogue database) {
         long firstMs = Instant.now().minus(AGE).toEpochMilli();
         int step = Math.max(1, depth / STEPS);
@@ -131,8 +115,21 @@ record LoadedCatalogue(int partitions, int depth) {
             Bench.step("insert segments up to " + (long) end * partitions + " of " + segments());
             run(
                     database,
-                    String.format(
-                            Locale.ROOT, SEGMENTS, first, end - 1, Layout.EPOCH, firstMs, AGE.toMillis() / depth));
+                    String.format(Locale.ROOT, """
+            do $$ begin
+              for i in %d..%d loop
+                insert into shelfmark.segment
+                  (partition_id, segment_id, start_offset, end_offset, max_timestamp_ms, event_timestamp_ms, version,
+                   finished_version, size_in_bytes, broker_id, state, txn_index_empty, leader_epochs, epoch_start_offsets)
+                select p.partition_id,
+                       overlay(overlay(md5((p.partition_id - 1) || '/' || i) placing '3' from 13) placing '8' from 17)::uuid,
+                       at.start_offset, at.start_offset + p.max_offset_span, at.ms, at.ms, 2 * i + 2, 2 * i + 2, 268435456,
+                       1, 1, true, array[%d], array[at.start_offset]
+                from shelfmark.topic_partition p,
+                     lateral (select i * (p.max_offset_span + 1) as start_offset, %d + i * %d::bigint as ms) at;
+              end loop;
+            end $$
+            """, first, end - 1, Layout.EPOCH, firstMs, AGE.toMillis() / depth));
         }
     }
 
