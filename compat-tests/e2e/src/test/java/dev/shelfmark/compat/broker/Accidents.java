@@ -306,8 +306,8 @@ final class Accidents {
     }
 
     private static void reportDeletionToKafka(TieredTopic topic, RemoteLogSegmentId segment) {
-        try (Brokers kafka = new KafkaBrokers(
-                new KafkaConnection(topic.cluster().bootstrapServers(), new Properties()), System.out::println)) {
+        KafkaConnection connection = new KafkaConnection(topic.cluster().bootstrapServers(), new Properties());
+        try (Brokers kafka = new KafkaBrokers(connection, notice -> {})) {
             int partition = kafka.metadataTopic().orElseThrow().partitionOf(segment.topicIdPartition());
             kafka.write(writer -> Stream.of(
                             RemoteLogSegmentState.DELETE_SEGMENT_STARTED, RemoteLogSegmentState.DELETE_SEGMENT_FINISHED)
