@@ -115,6 +115,7 @@
     <jose4j.version>0.9.6</jose4j.version>
     <msal4j.version>1.23.1</msal4j.version>
     <picocli.version>4.7.7</picocli.version>
+    <snakeyaml.version>2.5</snakeyaml.version>
 
     <!-- In tests -->
     <archunit.version>1.5.0</archunit.version>
@@ -138,7 +139,6 @@
     <jakarta-servlet.version>6.0.0</jakarta-servlet.version>
     <jimfs.version>1.3.2</jimfs.version>
     <s3proxy.version>4.1.0</s3proxy.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
     <!-- The first Strimzi with the API version v1, and the last that runs on Java 17. -->
     <strimzi.version>0.49.1</strimzi.version>
     <testcontainers.version>2.0.5</testcontainers.version>

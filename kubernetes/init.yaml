@@ -1,11 +1,15 @@
-# Creates the schema and registers a new cluster. For a cluster that has tiered data, use migrate.yaml instead.
+# Creates the schema and registers a new cluster. For a cluster that has tiered data, use import.yaml instead.
+#   ./run-job init
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: shelfmark-init
+  # Each run is a new Job. Without a fixed name, 'kubectl apply' and GitOps tools cannot start it by accident.
+  generateName: shelfmark-init-
+  labels: {app.kubernetes.io/name: shelfmark}
 spec:
   # The command continues where it was interrupted, so the Job retries after an outage and after an eviction.
   # A refusal (1) and a wrong configuration (2) need a person.
+  backoffLimit: 3
   podFailurePolicy:
     rules:
       - {action: Ignore, onPodConditions: [{type: DisruptionTarget}]}
@@ -13,6 +17,7 @@ spec:
   template:
     spec:
       restartPolicy: Never
+      serviceAccountName: shelfmark
       automountServiceAccountToken: false
       securityContext:
         runAsNonRoot: true
@@ -32,7 +37,11 @@ spec:
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: config, mountPath: /etc/shelfmark, readOnly: true}
+            - {name: login, mountPath: /mnt/shelfmark-login, readOnly: true}
+            - {name: shelfmark-broker, mountPath: /mnt/shelfmark-broker, readOnly: true}
             - {name: tmp, mountPath: /tmp}
       volumes:
         - {name: config, secret: {secretName: shelfmark-command}}
+        - {name: login, secret: {secretName: shelfmark-owner}}
+        - {name: shelfmark-broker, secret: {secretName: shelfmark-broker}}
         - {name: tmp, emptyDir: {}}

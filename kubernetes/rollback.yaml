@@ -1,11 +1,15 @@
-# Moves the cluster back to Kafka's metadata topic. The brokers keep running.
+# Moves the cluster back to Kafka's metadata topic, and creates that topic if necessary. The brokers keep running.
+#   ./run-job rollback
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: shelfmark-rollback
+  # Each run is a new Job. Without a fixed name, 'kubectl apply' and GitOps tools cannot start it by accident.
+  generateName: shelfmark-rollback-
+  labels: {app.kubernetes.io/name: shelfmark}
 spec:
   # The command continues where it was interrupted, so the Job retries after an outage and after an eviction.
   # A refusal (1) and a wrong configuration (2) need a person.
+  backoffLimit: 3
   podFailurePolicy:
     rules:
       - {action: Ignore, onPodConditions: [{type: DisruptionTarget}]}
@@ -13,14 +17,14 @@ spec:
   template:
     spec:
       restartPolicy: Never
-      automountServiceAccountToken: false
+      serviceAccountName: shelfmark
       securityContext:
         runAsNonRoot: true
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: shelfmark
           image: registry.example.com/shelfmark:VERSION
-          args: [rollback, --yes]
+          args: [rollback, --yes, --strimzi, --wait=2m]
           env:
             - {name: SHELFMARK_CONFIG, value: /etc/shelfmark/shelfmark.properties}
           resources:
@@ -32,7 +36,11 @@ spec:
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: config, mountPath: /etc/shelfmark, readOnly: true}
+            - {name: login, mountPath: /mnt/shelfmark-login, readOnly: true}
+            - {name: shelfmark-broker, mountPath: /mnt/shelfmark-broker, readOnly: true}
             - {name: tmp, mountPath: /tmp}
       volumes:
         - {name: config, secret: {secretName: shelfmark-command}}
+        - {name: login, secret: {secretName: shelfmark-owner}}
+        - {name: shelfmark-broker, secret: {secretName: shelfmark-broker}}
         - {name: tmp, emptyDir: {}}

@@ -6,6 +6,7 @@ metadata:
 spec:
   terminationGracePeriodSeconds: 1
   restartPolicy: Always
+  serviceAccountName: shelfmark
   automountServiceAccountToken: false
   securityContext:
     runAsNonRoot: true
@@ -25,7 +26,11 @@ spec:
         capabilities: {drop: [ALL]}
       volumeMounts:
         - {name: config, mountPath: /etc/shelfmark, readOnly: true}
+        - {name: login, mountPath: /mnt/shelfmark-login, readOnly: true}
+        - {name: shelfmark-broker, mountPath: /mnt/shelfmark-broker, readOnly: true}
         - {name: tmp, mountPath: /tmp}
   volumes:
     - {name: config, secret: {secretName: shelfmark-command}}
+    - {name: login, secret: {secretName: shelfmark-owner}}
+    - {name: shelfmark-broker, secret: {secretName: shelfmark-broker}}
     - {name: tmp, emptyDir: {}}

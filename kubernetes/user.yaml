@@ -1,4 +1,4 @@
-# The command's login, for a cluster with SCRAM and ACLs. Only a migration and a rollback need Write and Delete.
+# The command's login, for a cluster with SCRAM and ACLs. Only a migration and a rollback need Write, Delete and Create.
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaUser
 metadata:
@@ -16,4 +16,4 @@ spec:
       - resource: {type: topic, name: "*"}
         operations: [Describe, DescribeConfigs]
       - resource: {type: topic, name: __remote_log_metadata}
-        operations: [Read, Write, Delete]
+        operations: [Read, Write, Delete, Create]

@@ -63,6 +63,10 @@
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-storage-api</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+    </dependency>
 
     <!-- For the commands that read a bucket; no broker's directory has it. -->
     <dependency>

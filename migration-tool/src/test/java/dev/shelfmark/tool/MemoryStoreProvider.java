@@ -80,7 +80,7 @@ public final class MemoryStoreProvider implements StoreProvider {
     volatile @Nullable Error error;
     volatile @Nullable StoreContext opened;
 
-    /** How many pools of connections a real store would have opened on this thread. */
+    /** How many pools of connections a real store would have opened on this thread for the command's own login. */
     static final ThreadLocal<AtomicInteger> POOLS = ThreadLocal.withInitial(AtomicInteger::new);
 
     /** How many pages a listing gives before the database fails. */
@@ -107,7 +107,9 @@ public final class MemoryStoreProvider implements StoreProvider {
 
     @Override
     public CatalogueStore open(StoreContext context) {
-        POOLS.get().incrementAndGet();
+        if (context.role() != StoreContext.Role.BROKER) {
+            POOLS.get().incrementAndGet();
+        }
         opened = context;
         CatalogueStore store = new InMemoryCatalogueStore(database, context.retention(), context.listener());
         StoreAdministration administration =

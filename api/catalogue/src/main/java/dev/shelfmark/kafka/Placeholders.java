@@ -27,8 +27,8 @@ public final class Placeholders {
                 String provider = found.group(1);
                 throw new ConfigException("Invalid value for configuration " + prefix + key
                         + ": it still has the placeholder of a config provider, '" + provider
-                        + "', that the file does not define; add it to config.providers and name its class in"
-                        + " config.providers." + provider + ".class");
+                        + "', so either that provider has no such value, or the file does not define it. To define it,"
+                        + " add it to config.providers and name its class in config.providers." + provider + ".class");
             }
         }
     }

@@ -1,7 +1,6 @@
 package dev.shelfmark.tool.migrate;
 
 import dev.shelfmark.config.RlmmConfig;
-import dev.shelfmark.tool.migrate.setup.BrokerInstructions;
 import dev.shelfmark.tool.support.cli.ConfigFile;
 import java.io.File;
 import java.nio.file.Files;
@@ -12,24 +11,30 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code server.properties} with which a broker is going to be restarted.
+ * The settings with which a broker is going to be restarted: its {@code server.properties}, or what a patch makes of
+ * Strimzi's resource.
  *
  * @param settings the file's settings, whose placeholders are not resolved yet
+ * @param patch null for a properties file
  */
-record BrokerFile(Path path, Map<String, String> settings) {
+record BrokerFile(
+        Path path, Map<String, String> settings, @Nullable KafkaPatch patch) {
 
-    static final String CLASS_NAME = "remote.log.metadata.manager.class.name";
+    static final String CLASS_PATH = "remote.log.metadata.manager.class.path";
+    static final String TIERING = "remote.log.storage.system.enable";
+    static final String PARTITIONS = "remote.log.metadata.topic.num.partitions";
+    static final String DEFAULT_PARTITIONS = "50";
 
     static BrokerFile read(Path path) {
-        return new BrokerFile(path, Utils.propsToStringMap(ConfigFile.properties(path)));
+        return new BrokerFile(path, Utils.propsToStringMap(ConfigFile.properties(path)), null);
     }
 
-    /** Returns whether a value of {@link #CLASS_NAME} names the plugin. */
-    static boolean isPlugin(String className) {
-        return className.equals(BrokerInstructions.PLUGIN_CLASS)
-                || className.equals("dev.shelfmark.MonitorableCatalogueRemoteLogMetadataManager");
+    static BrokerFile ofPatch(Path path, KafkaResource resource) {
+        KafkaPatch patch = new KafkaPatch(path, resource);
+        return new BrokerFile(path, patch.settings(), patch);
     }
 
     /** Returns a setting with its placeholders resolved; empty if it is not set. */
@@ -68,9 +73,9 @@ record BrokerFile(Path path, Map<String, String> settings) {
                 .findFirst();
     }
 
-    /** Returns whether this machine has the broker's data, so that the paths in the file must exist here. */
+    /** Whether the file's paths must exist here, because this machine is the broker, or a pod with the broker's volumes. */
     boolean isOnItsBroker() {
-        return localLogDirectory().isPresent();
+        return patch != null || localLogDirectory().isPresent();
     }
 
     /** Returns the log directories that the file names. */

@@ -1,5 +1,10 @@
 package dev.shelfmark.tool.migrate;
 
+import static dev.shelfmark.tool.migrate.BrokerFile.CLASS_PATH;
+import static dev.shelfmark.tool.migrate.BrokerFile.DEFAULT_PARTITIONS;
+import static dev.shelfmark.tool.migrate.BrokerFile.PARTITIONS;
+import static dev.shelfmark.tool.migrate.BrokerFile.TIERING;
+
 import dev.shelfmark.config.DuplicateJarCheck;
 import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.store.CatalogueStore;
@@ -34,11 +39,7 @@ import org.apache.kafka.common.utils.internals.ChildFirstClassLoader;
 /** Finds the problems that a broker would run into if it were restarted with a given file. Changes nothing. */
 final class BrokerFileCheck {
 
-    private static final String CLASS_PATH = "remote.log.metadata.manager.class.path";
     private static final String LISTENER = "remote.log.metadata.manager.listener.name";
-    private static final String TIERING = "remote.log.storage.system.enable";
-    private static final String PARTITIONS = "remote.log.metadata.topic.num.partitions";
-    private static final String DEFAULT_PARTITIONS = "50";
     private static final Pattern CLIENT_SETTING =
             Pattern.compile("remote\\.log\\.metadata\\.(common\\.client|producer|consumer|admin)\\..+");
     private static final String KEEP =
@@ -62,7 +63,14 @@ final class BrokerFileCheck {
         BrokerFileCheck check = new BrokerFileCheck(run, file);
         check.checkKafkasSettings();
         check.checkPrefixes();
-        check.checkKafkasManager();
+        ClusterLayout layout = run.readLayout();
+        check.checkPartitions(layout);
+        if (file.patch() == null) {
+            check.checkKafkasManager(layout);
+        } else {
+            // Strimzi itself writes the listener and the login of Kafka's manager.
+            check.found.addAll(file.patch().obstacles());
+        }
         file.namedFiles().forEach(named -> check.checkReadable(List.of(named)));
         check.validate().ifPresent(config -> {
             check.checkClassPath(config.provider());
@@ -77,10 +85,10 @@ final class BrokerFileCheck {
         if (!Boolean.parseBoolean(file.get(TIERING))) {
             wrong(TIERING + " is not true", "Set it to true");
         }
-        String className = file.get(BrokerFile.CLASS_NAME);
-        if (!BrokerFile.isPlugin(className)) {
+        String className = file.get(BrokerInstructions.CLASS_NAME);
+        if (!BrokerInstructions.isPlugin(className)) {
             wrong(
-                    BrokerFile.CLASS_NAME + " is " + (className.isEmpty() ? "not set" : className),
+                    BrokerInstructions.CLASS_NAME + " is " + (className.isEmpty() ? "not set" : className),
                     "Set it to " + BrokerInstructions.PLUGIN_CLASS);
         }
     }
@@ -101,8 +109,7 @@ final class BrokerFileCheck {
         }
     }
 
-    private void checkKafkasManager() {
-        ClusterLayout layout = run.readLayout();
+    private void checkPartitions(ClusterLayout layout) {
         String partitions = file.get(file.prefix() + PARTITIONS);
         String expected = partitions.isEmpty() ? DEFAULT_PARTITIONS : partitions;
         layout.metadataTopic()
@@ -113,6 +120,9 @@ final class BrokerFileCheck {
                                 + (expected.equals("1") ? " partition in " : " partitions in ") + MetadataTopic.NAME
                                 + ", which has " + actual,
                         "Set " + file.prefix() + PARTITIONS + "=" + actual));
+    }
+
+    private void checkKafkasManager(ClusterLayout layout) {
         boolean hasAddress = file.prefixed().keySet().stream().anyMatch(key -> key.endsWith(".bootstrap.servers"));
         if (file.get(LISTENER).isEmpty() && !hasAddress) {
             wrong(LISTENER + " is not set", KEEP);
@@ -132,8 +142,8 @@ final class BrokerFileCheck {
                     "Grant this login DescribeConfigs on the cluster");
             return;
         }
-        ConfigEntry runningClass = running.get(BrokerFile.CLASS_NAME);
-        if (runningClass != null && BrokerFile.isPlugin(String.valueOf(runningClass.value()))) {
+        ConfigEntry runningClass = running.get(BrokerInstructions.CLASS_NAME);
+        if (runningClass != null && BrokerInstructions.isPlugin(String.valueOf(runningClass.value()))) {
             // The broker already runs the plugin, so the file may differ on purpose, to correct a mistake.
             return;
         }
@@ -184,6 +194,12 @@ final class BrokerFileCheck {
             notTried(
                     CLASS_PATH + " is not set",
                     "This only works if the plugin's single jar is on the broker's own class path");
+            return;
+        }
+        if (file.patch() != null && file.patch().isInNewImage(classPath)) {
+            notTried(
+                    CLASS_PATH + "=" + classPath + " is in the new Kafka image, where this command cannot test it",
+                    "If the path is wrong, Strimzi stops the roll at the first broker");
             return;
         }
         try (ChildFirstClassLoader loader =

@@ -103,6 +103,12 @@ final class Cutover implements Switchover.Work {
 
     @Override
     public void commit() {
+        if (reversible()) {
+            // The resource may have been reverted since this run began, and this is the last chance to give up.
+            run.readKafkaResource().flatMap(KafkaResource::obstacleToCutover).ifPresent(obstacle -> {
+                throw CommandException.refused(obstacle.text());
+            });
+        }
         boolean before = isMarked;
         isMarked = true;
         try {

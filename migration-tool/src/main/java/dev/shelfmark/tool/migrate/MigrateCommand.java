@@ -84,8 +84,6 @@ public final class MigrateCommand extends ToolCommand {
             new ResultFile("--skipped-events", skippedEvents);
         }
         options.validate();
-        List<BrokerFile> brokerFiles =
-                brokerConfigs.stream().map(BrokerFile::read).toList();
         if (!importOnly) {
             options.requireAnswer(context());
         }
@@ -93,11 +91,12 @@ public final class MigrateCommand extends ToolCommand {
         try (Brokers kafka = context().brokers().connect(options.brokers.required())) {
             if (options.check) {
                 Migration run = newRun(kafka);
-                exitWith(CheckResult.print(findObstacles(run, brokerFiles), run, out()));
+                exitWith(CheckResult.print(findObstacles(run, readBrokerFiles(run)), run, out()));
                 return;
             }
             boolean hasSchema = target().schemaAdministration().schema().current() > 0;
             Migration run = newRun(kafka);
+            List<BrokerFile> brokerFiles = readBrokerFiles(run);
             Path standard = Path.of("shelfmark-skipped-" + run.clusterId.replaceAll("[^A-Za-z0-9_-]", "_") + ".jsonl");
             SkippedEvents skipped = new SkippedEvents(skippedEvents != null ? skippedEvents : standard);
             begin(run, hasSchema);
@@ -106,6 +105,14 @@ public final class MigrateCommand extends ToolCommand {
             }
             migrate(run, new Cutover(run, skipped, garbage));
         }
+    }
+
+    private List<BrokerFile> readBrokerFiles(Migration run) {
+        return brokerConfigs.stream()
+                .map(path -> run.readKafkaResource()
+                        .map(resource -> BrokerFile.ofPatch(path, resource))
+                        .orElseGet(() -> BrokerFile.read(path)))
+                .toList();
     }
 
     private List<Obstacle> findObstacles(Migration run, List<BrokerFile> brokerFiles) {
@@ -163,9 +170,10 @@ public final class MigrateCommand extends ToolCommand {
                 throw run.state.wrongState();
             }
             work.prepare();
-            progress()
-                    .line("next     run 'shelfmark topics' to see what was imported, and 'shelfmark"
-                            + " migrate' to continue");
+            String next = options.strimzi == null
+                    ? "run 'shelfmark topics' to see what was imported, and 'shelfmark migrate' to continue"
+                    : "add the plugin to the Kafka resource, wait until the resource is ready, and then cut over";
+            progress().line("next     " + next);
             return;
         }
         Switchover switchover = new Switchover(run, Switchover.Route.TO_THE_CATALOGUE);
@@ -223,9 +231,10 @@ public final class MigrateCommand extends ToolCommand {
         } else if (run.state.record().state() == ClusterState.BRIDGED) {
             run.state.move(ClusterState.IMPORTING, "shelfmark migrate");
         }
-        // An operator who gives a broker's new file has added these lines already.
+        // An operator who gives a broker's new file has added these lines already, and kafka.yaml has its own.
         if (run.state.record().state() == ClusterState.IMPORTING
                 && brokerConfigs.isEmpty()
+                && options.strimzi == null
                 && !brokersRunThePlugin(run)) {
             BrokerInstructions.print(target(), out());
             progress()

@@ -11,6 +11,7 @@ import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.TopicIdPartition;
@@ -86,6 +87,12 @@ final class Migration {
         return state.record().registeredAsNew()
                 && kafka.metadataTopic().filter(topic -> topic.records() > 0).isPresent()
                 && !store.listing().partitions(clusterId).iterator().hasNext();
+    }
+
+    /** Reads Strimzi's resource as it is now; empty without {@code --strimzi}. */
+    Optional<KafkaResource> readKafkaResource() {
+        return Optional.ofNullable(options.strimzi)
+                .map(account -> KafkaResource.read(new KubernetesApi(account, context.environment()), clusterId));
     }
 
     PartitionKey key(TopicIdPartition partition) {

@@ -4,6 +4,7 @@ import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.console.OutputOption;
 import dev.shelfmark.tool.support.failure.CommandException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
@@ -75,6 +76,18 @@ final class MigrationOptions {
                     + " the brokers' remote.log.metadata.topic.num.partitions (50 by default).")
     @Nullable
     Integer createTopic;
+
+    @Option(
+            names = "--strimzi",
+            paramLabel = "DIRECTORY",
+            arity = "0..1",
+            fallbackValue = KubernetesApi.SERVICE_ACCOUNT,
+            description = "In a pod, also read the cluster's Kafka resource. A cutover then requires that Strimzi has"
+                    + " finished rolling out the plugin, --broker-config takes a patch for the resource, and a"
+                    + " rollback creates a missing topic as the brokers expect it. Give DIRECTORY only if the"
+                    + " service account is not mounted in the usual place.")
+    @Nullable
+    Path strimzi;
 
     /** Fails unless the options say whether to take the last step, or the operator can be asked. */
     void requireAnswer(ToolContext context) {

@@ -42,6 +42,7 @@ public record Obstacle(Kind kind, Severity severity, String problem, String cure
         MANAGER_CANNOT_START,
         BROKER_SETTING,
         BROKER_LOGIN,
+        ROLL_INCOMPLETE,
         NOT_TRIED,
         STORE_UNUSABLE,
         SCHEMA_OUTDATED,

@@ -163,6 +163,9 @@ final class Preflight {
         if (ofKafka.stream().noneMatch(Preflight::preventsReading)) {
             checkContents(record);
         }
+        if (goal == Goal.CUTOVER || goal == Goal.MARKER) {
+            run.readKafkaResource().flatMap(KafkaResource::obstacleToCutover).ifPresent(found::add);
+        }
         if (goal == Goal.CUTOVER) {
             checkRestartedBrokers(layout, record);
         } else if (goal == Goal.ROLLBACK) {

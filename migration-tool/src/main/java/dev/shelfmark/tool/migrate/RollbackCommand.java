@@ -46,6 +46,9 @@ public final class RollbackCommand extends ToolCommand {
         try (Brokers kafka = context().brokers().connect(options.brokers.required())) {
             kafka.requireReleaseFor("'shelfmark rollback'");
             Migration run = new Migration(kafka, store, administration, options, progress(), context());
+            if (options.strimzi != null && !kafka.hasMetadataTopic()) {
+                run.readKafkaResource().ifPresent(this::createTopicAsExpectedBy);
+            }
             if (options.check) {
                 exitWith(CheckResult.print(Preflight.check(run, Goal.ROLLBACK), run, out()));
                 return;
@@ -61,6 +64,16 @@ public final class RollbackCommand extends ToolCommand {
                 default -> throw run.state.wrongState();
             }
         }
+    }
+
+    /** Brokers do not reveal this setting, and would report a wrong number only once the topic exists. */
+    private void createTopicAsExpectedBy(KafkaResource resource) {
+        int expected = resource.metadataPartitions();
+        if (options.createTopic != null && options.createTopic != expected) {
+            throw CommandException.usage("--create-topic is " + options.createTopic + ", but the brokers of " + resource
+                    + " expect " + expected + ". Leave the option out");
+        }
+        options.createTopic = expected;
     }
 
     private void rollBack(Migration run) {

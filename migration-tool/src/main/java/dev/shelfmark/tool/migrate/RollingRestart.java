@@ -2,6 +2,7 @@ package dev.shelfmark.tool.migrate;
 
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.TopicManagerStatus;
+import dev.shelfmark.tool.migrate.setup.BrokerInstructions;
 import dev.shelfmark.tool.support.cluster.Heartbeats;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.time.Instant;
@@ -138,8 +139,8 @@ final class RollingRestart {
      * @param settings the settings of the running broker, or null if they are not known
      */
     private static Status objectedStatus(int id, String objection, boolean hasHeartbeat, @Nullable Config settings) {
-        ConfigEntry manager = settings == null ? null : settings.get(BrokerFile.CLASS_NAME);
-        if (manager != null && !BrokerFile.isPlugin(String.valueOf(manager.value()))) {
+        ConfigEntry manager = settings == null ? null : settings.get(BrokerInstructions.CLASS_NAME);
+        if (manager != null && !BrokerInstructions.isPlugin(String.valueOf(manager.value()))) {
             return new Status(Condition.NOT_YET_RESTARTED, "");
         } else if (hasHeartbeat) {
             return new Status(Condition.TROUBLE, objection);
@@ -181,8 +182,7 @@ final class RollingRestart {
                     + " distinguish a failing broker from one that is not yet restarted, this login needs"
                     + " DescribeConfigs on the cluster";
         }
-        return "all replicas are in sync, so restart the next broker with the plugin, or let Strimzi"
-                + " roll the brokers now";
+        return "all replicas are in sync, so restart the next broker with the plugin";
     }
 
     private static Set<Integer> with(Condition condition, Map<Integer, Status> statuses) {

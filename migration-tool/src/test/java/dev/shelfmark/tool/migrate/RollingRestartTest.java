@@ -112,7 +112,7 @@ final class RollingRestartTest {
     }
 
     private void runs(int broker, String className) {
-        shell.brokers.settings.put(broker, Map.of(BrokerFile.CLASS_NAME, className));
+        shell.brokers.settings.put(broker, Map.of(BrokerInstructions.CLASS_NAME, className));
     }
 
     private void heartbeat(int broker, TopicManagerStatus manager) {

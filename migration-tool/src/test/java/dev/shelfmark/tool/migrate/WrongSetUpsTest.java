@@ -7,6 +7,7 @@ import dev.shelfmark.servers.PostgresServer;
 import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
+import dev.shelfmark.tool.migrate.setup.BrokerInstructions;
 import java.io.IOException;
 import java.net.URL;
 import java.nio.file.Files;
@@ -123,7 +124,7 @@ final class WrongSetUpsTest {
                         "shelfmark_broker may not create tables"),
                 wrong(
                         "class name",
-                        s -> s.broker.put(BrokerFile.CLASS_NAME, "dev.shelfmark.Catalog"),
+                        s -> s.broker.put(BrokerInstructions.CLASS_NAME, "dev.shelfmark.Catalog"),
                         "class.name is dev.shelfmark.Catalog."),
                 wrong(
                         "class path without *",
@@ -269,7 +270,7 @@ final class WrongSetUpsTest {
                     directory.toString(),
                     "remote.log.storage.system.enable",
                     "true",
-                    BrokerFile.CLASS_NAME,
+                    BrokerInstructions.CLASS_NAME,
                     "dev.shelfmark.CatalogueRemoteLogMetadataManager",
                     CLASS_PATH,
                     directory + "/jdbc/*",

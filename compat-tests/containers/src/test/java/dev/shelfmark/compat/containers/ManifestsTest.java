@@ -8,25 +8,31 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import dev.shelfmark.compat.broker.Checkout;
 import dev.shelfmark.servers.ChildProcess;
-import dev.shelfmark.servers.Ports;
 import io.strimzi.api.kafka.model.kafka.KafkaClusterSpec;
 import io.strimzi.api.kafka.model.kafka.KafkaSpec;
+import io.strimzi.api.kafka.model.nodepool.KafkaNodePoolSpec;
 import io.strimzi.api.kafka.model.user.KafkaUserSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A real API server accepts the manifests in a namespace with the Pod Security level "restricted", and Strimzi's model has
@@ -44,89 +50,96 @@ class ManifestsTest {
                 }
             });
 
-    private final List<ChildProcess> servers = new ArrayList<>();
     private Release release;
-    private int port;
+    private ControlPlane kubernetes;
 
     @BeforeAll
     void startTheApiServer(@TempDir Path directory) throws IOException {
         release = Release.unpack(directory);
-        Release.shell(directory, "openssl genrsa -out key 2048; echo secret,admin,1,system:masters > tokens");
-        int clientPort;
-        int peerPort;
-        try (Ports ports = new Ports()) {
-            clientPort = ports.next();
-            peerPort = ports.next();
-            port = ports.next();
-        }
-        String etcd = "http://127.0.0.1:" + clientPort;
-        start(
-                directory,
-                "etcd --listen-client-urls=" + etcd + " --advertise-client-urls=" + etcd
-                        + " --listen-peer-urls=http://127.0.0.1:" + peerPort);
-        // WatchList needs a newer etcd than conda-forge's.
-        ChildProcess server = start(
-                directory,
-                "kube-apiserver --etcd-servers=" + etcd + " --secure-port=" + port
-                        + " --bind-address=127.0.0.1 --advertise-address=192.0.2.1 --cert-dir=certificates"
-                        + " --token-auth-file=tokens --service-account-issuer=https://example.com"
-                        + " --service-account-key-file=key --service-account-signing-key-file=key"
-                        + " --service-cluster-ip-range=10.0.0.0/24 --feature-gates=WatchList=false,ImageVolume=true");
-        Awaitility.await("the API server")
-                .atMost(Duration.ofMinutes(3))
-                .pollInterval(Duration.ofSeconds(1))
-                .failFast(() -> assertThat(server.alive()).as(server.output()).isTrue())
-                .ignoreExceptions()
-                .until(() -> run("kubectl get --raw /readyz").equals("ok"));
-        run("""
-                kubectl create namespace kafka
-                kubectl label namespace kafka pod-security.kubernetes.io/{enforce,warn}=restricted
-                kubectl create serviceaccount default
-                """);
+        kubernetes = new ControlPlane(directory, release.manifests());
     }
 
-    private ChildProcess start(Path directory, String command) {
-        String name = command.substring(0, command.indexOf(' '));
-        List<String> line = List.of("sh", "-c", "cd " + directory + " && exec " + command);
-        ChildProcess server = ChildProcess.start(name, line, directory.resolve(name + ".log"), true);
-        servers.add(server);
-        return server;
+    @BeforeEach
+    void createTheSecretsAndTheServiceAccount() throws IOException {
+        kubernetes.run("touch owner.password broker.password ca.crt; kubectl apply -k .");
     }
 
     @AfterAll
     void stopTheServers() {
-        servers.forEach(ChildProcess::kill);
-    }
-
-    private String run(String script) throws IOException {
-        return Release.shell(
-                release.manifests(),
-                "kubectl() { command kubectl --kubeconfig=/dev/null --server=https://127.0.0.1:" + port
-                        + " --insecure-skip-tls-verify --token=secret --namespace=kafka --warnings-as-errors \"$@\"; }\n"
-                        + script);
+        kubernetes.close();
     }
 
     /** Runs the guide's commands that need neither a node nor Strimzi's operator. */
     @Test
-    void theCommandsOfTheGuideCreateEveryJob() throws IOException {
-        String guide = Files.readString(Checkout.root().resolve("docs/guides/deploy.md"));
-        List<String> commands = guide.replace("\\\n", "")
+    void theCommandsOfTheGuideWork() throws IOException {
+        kubernetes.createKafka(Map.of());
+        List<String> commands = Files.readString(Checkout.root().resolve("docs/guides/deploy.md"))
                 .lines()
-                .filter(line -> line.matches("kubectl (create (secret|job)|apply -f|delete) .*"))
-                .filter(line -> !line.matches(".*(user|my-cluster.*)\\.yaml.*"))
+                .filter(line -> line.matches("kubectl (apply|create|patch|delete|rollout) .*"))
+                .filter(line -> !line.matches(".*(my-cluster\\S*\\.yaml|run-job).*"))
                 .toList();
 
-        String output = run("echo secret > password; echo certificate > ca.crt\n" + String.join("\n", commands));
-
-        assertThat(output)
+        assertThat(kubernetes.run(String.join("\n", commands)))
                 .contains(
-                        "secret/shelfmark-command created",
-                        "secret/shelfmark-broker created",
-                        "job.batch/shelfmark-init created",
-                        "job.batch/shelfmark-migrate created",
-                        "job.batch/shelfmark-rollback created",
-                        "cronjob.batch/shelfmark-check created",
-                        "pod/shelfmark created");
+                        "kafkanodepool.kafka.strimzi.io/controller patched",
+                        "kafka.kafka.strimzi.io/my-cluster patched",
+                        "deployment.apps/shelfmark-check created",
+                        "podmonitor.monitoring.coreos.com/shelfmark-check created",
+                        "pod/shelfmark created",
+                        "configmap/kafka-metrics created");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"init", "import", "cutover", "rollback"})
+    void aJobCanBeCreatedButNotApplied(String job) throws IOException {
+        kubernetes.run("kubectl create --dry-run=server -f " + job + ".yaml");
+
+        assertFails("kubectl apply -f " + job + ".yaml", "cannot use generate name with apply");
+    }
+
+    /** Strimzi leaves the condition Ready in place while it rolls the brokers. */
+    @Test
+    void theWaitOfTheGuideDoesNotEndBeforeTheRoll() throws IOException {
+        String await = "kubectl wait kafka/my-cluster --for=condition=Ready --timeout=0";
+        kubernetes.createKafka(Map.of());
+        kubernetes.reportReady(kubernetes.get("kafka my-cluster"), "id");
+        kubernetes.run(await + "; kubectl patch kafka my-cluster --type merge --patch-file kafka.yaml");
+
+        assertFails(await, "condition not met");
+
+        kubernetes.reportReady(kubernetes.get("kafka my-cluster"), "id");
+        kubernetes.run(await);
+    }
+
+    private void assertFails(String command, String message) throws IOException {
+        ChildProcess process = kubernetes.start(command);
+        assertThat(process.awaitExit(Duration.ofMinutes(1)))
+                .as(process.output())
+                .isEqualTo(1);
+        assertThat(process.output()).contains(message);
+    }
+
+    @Test
+    void controllersCanReadTheirSettingsWithoutTheSecret() throws IOException {
+        Map<String, String> settings = new HashMap<>();
+        release.manifest("kafka.yaml")
+                .at("/spec/kafka/config")
+                .forEachEntry((key, value) -> settings.put(key, value.asText()));
+
+        assertThat(new AbstractConfig(new ConfigDef(), settings).originalsStrings())
+                .isEqualTo(settings);
+    }
+
+    @Test
+    void thePrometheusRuleHasTheShippedAlerts() throws IOException {
+        JsonNode alerts = new YAMLMapper()
+                .readTree(Checkout.root()
+                        .resolve("observability/prometheus-alerts.yml")
+                        .toFile());
+        String created =
+                kubernetes.run("kubectl create -f monitoring.yaml --dry-run=client -o jsonpath='{.spec.groups}'");
+
+        assertThat(new ObjectMapper().readTree(created)).isEqualTo(alerts.get("groups"));
     }
 
     @Test
@@ -138,7 +151,7 @@ class ManifestsTest {
         pod.withObject("/spec/containers/0").set("volumeMounts", template.at("/kafkaContainer/volumeMounts"));
         Files.writeString(release.manifests().resolve("broker.json"), pod.toString());
 
-        assertThat(run("kubectl create -f broker.json -o jsonpath='{.spec.volumes[0].image.reference}'"))
+        assertThat(kubernetes.run("kubectl create -f broker.json -o jsonpath='{.spec.volumes[0].image.reference}'"))
                 .containsPattern("/shelfmark-plugins:\\d");
     }
 
@@ -152,6 +165,11 @@ class ManifestsTest {
                         .noneMatch(key::startsWith));
         assertThat(STRICT.treeToValue(release.manifest("user.yaml").get("spec"), KafkaUserSpec.class)
                         .getAuthorization())
+                .isNotNull();
+        assertThat(STRICT.treeToValue(release.manifest("controllers.yaml").get("spec"), KafkaNodePoolSpec.class)
+                        .getTemplate()
+                        .getKafkaContainer())
+                .as("what makes Strimzi ignore the container template of the Kafka resource")
                 .isNotNull();
 
         kafka.withObject("/kafka/template/pod").put("volume", "misspelt");

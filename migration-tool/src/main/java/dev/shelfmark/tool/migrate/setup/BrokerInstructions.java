@@ -3,7 +3,9 @@ package dev.shelfmark.tool.migrate.setup;
 import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.tool.support.cli.StoreHandle;
+import dev.shelfmark.tool.support.kafka.Brokers;
 import java.io.PrintWriter;
+import java.util.Set;
 
 /** Prints the settings and privileges that brokers need in order to use a catalogue. */
 public final class BrokerInstructions {
@@ -11,7 +13,26 @@ public final class BrokerInstructions {
     /** The class that a broker's file names. */
     public static final String PLUGIN_CLASS = "dev.shelfmark.CatalogueRemoteLogMetadataManager";
 
+    /** The broker's setting that names the class. */
+    public static final String CLASS_NAME = "remote.log.metadata.manager.class.name";
+
     private BrokerInstructions() {}
+
+    /** Whether a value of {@link #CLASS_NAME} names the plugin. */
+    public static boolean isPlugin(String className) {
+        return className.equals(PLUGIN_CLASS)
+                || className.equals("dev.shelfmark.MonitorableCatalogueRemoteLogMetadataManager");
+    }
+
+    /** Whether every broker is known to run the plugin already, so that the instructions would only confuse. */
+    static boolean areFollowedBy(Brokers kafka) {
+        Set<Integer> brokers = kafka.registeredBrokers().keySet();
+        long withPlugin = kafka.brokerSettings(brokers).values().stream()
+                .map(settings -> settings.get(CLASS_NAME))
+                .filter(manager -> manager != null && isPlugin(String.valueOf(manager.value())))
+                .count();
+        return withPlugin > 0 && withPlugin == brokers.size();
+    }
 
     /** Prints the privileges that are granted outside the store, and the block for the brokers' file. Needs the schema. */
     public static void print(StoreHandle target, PrintWriter out) {
@@ -23,7 +44,7 @@ public final class BrokerInstructions {
         out.println();
         out.println("# Add to the file of every broker, and adapt the paths:");
         out.println("remote.log.storage.system.enable=true");
-        out.println("remote.log.metadata.manager.class.name=" + PLUGIN_CLASS);
+        out.println(CLASS_NAME + "=" + PLUGIN_CLASS);
         out.println("remote.log.metadata.manager.class.path=" + directory + "/*");
         out.println(RlmmConfig.BROKER_PREFIX + RlmmConfig.STORE + "=" + store);
         administration

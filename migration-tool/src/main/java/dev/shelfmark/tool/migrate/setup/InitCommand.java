@@ -83,8 +83,10 @@ public final class InitCommand extends ToolCommand {
             brokers.ignoreFile();
         }
         NewCluster cluster;
+        boolean brokersHaveThePlugin;
         try (Brokers kafka = brokers.connect(context(), clusterId)) {
             cluster = kafka == null ? confirmedByOperator() : checkWithBrokers(kafka);
+            brokersHaveThePlugin = kafka != null && BrokerInstructions.areFollowedBy(kafka);
         }
         String id = cluster.id();
         boolean known = administration.schema().current() > 0
@@ -116,7 +118,12 @@ public final class InitCommand extends ToolCommand {
         } else {
             reportRegistered(id);
         }
-        BrokerInstructions.print(target(), out());
+        if (brokersHaveThePlugin) {
+            administration.privileges().forEach(out()::println);
+            out().println("every broker runs the plugin already");
+        } else {
+            BrokerInstructions.print(target(), out());
+        }
     }
 
     /** Accepts a repeated run for a ready cluster, and refuses a cluster in any other state. */

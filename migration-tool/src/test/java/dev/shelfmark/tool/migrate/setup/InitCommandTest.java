@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.apache.kafka.common.Uuid;
@@ -49,6 +50,25 @@ class InitCommandTest {
                         "ada",
                         "registered as new; checked: there is no topic __remote_log_metadata",
                         CatalogueCondition.REGISTERED_AS_NEW));
+    }
+
+    @Test
+    void theBrokersSettingsArePrintedUntilEveryBrokerHasThePlugin() {
+        Map<String, String> plugin = Map.of(BrokerInstructions.CLASS_NAME, BrokerInstructions.PLUGIN_CLASS);
+        shell.brokers.registered = Map.of(1, true, 2, true);
+        shell.brokers.settings.put(1, plugin);
+        assertThat(shell.runConfigured("init --bootstrap-server broker:9092")
+                        .exits(0)
+                        .out())
+                .contains("rlmm.config.store=memory");
+
+        shell.brokers.settings.put(2, plugin);
+        assertThat(shell.runConfigured("init --bootstrap-server broker:9092")
+                        .exits(0)
+                        .out()
+                        .lines())
+                .last()
+                .isEqualTo("every broker runs the plugin already");
     }
 
     @Test

@@ -1,11 +1,16 @@
-# Imports Kafka's metadata topic, says in its log when to apply kafka.yaml, and cuts over once the brokers have been rolled.
+# Makes the catalogue the source of truth. It refuses unless Strimzi has finished rolling out kafka.yaml, and every broker
+# reaches the database. The 30 seconds are only for the brokers' heartbeats.
+#   ./run-job cutover
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: shelfmark-migrate
+  # Each run is a new Job. Without a fixed name, 'kubectl apply' and GitOps tools cannot start it by accident.
+  generateName: shelfmark-cutover-
+  labels: {app.kubernetes.io/name: shelfmark}
 spec:
   # The command continues where it was interrupted, so the Job retries after an outage and after an eviction.
   # A refusal (1) and a wrong configuration (2) need a person.
+  backoffLimit: 3
   podFailurePolicy:
     rules:
       - {action: Ignore, onPodConditions: [{type: DisruptionTarget}]}
@@ -13,14 +18,14 @@ spec:
   template:
     spec:
       restartPolicy: Never
-      automountServiceAccountToken: false
+      serviceAccountName: shelfmark
       securityContext:
         runAsNonRoot: true
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: shelfmark
           image: registry.example.com/shelfmark:VERSION
-          args: [migrate, --yes]
+          args: [migrate, --yes, --strimzi, --wait=30s]
           env:
             - {name: SHELFMARK_CONFIG, value: /etc/shelfmark/shelfmark.properties}
           resources:
@@ -32,7 +37,11 @@ spec:
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: config, mountPath: /etc/shelfmark, readOnly: true}
+            - {name: login, mountPath: /mnt/shelfmark-login, readOnly: true}
+            - {name: shelfmark-broker, mountPath: /mnt/shelfmark-broker, readOnly: true}
             - {name: tmp, mountPath: /tmp}
       volumes:
         - {name: config, secret: {secretName: shelfmark-command}}
+        - {name: login, secret: {secretName: shelfmark-owner}}
+        - {name: shelfmark-broker, secret: {secretName: shelfmark-broker}}
         - {name: tmp, emptyDir: {}}

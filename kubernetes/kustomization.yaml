@@ -1,0 +1,28 @@
+# Creates the Secrets and the service account, and is safe to apply at any time:
+#   kubectl apply -k .
+# The database's address and logins are written down only here. The brokers and the Jobs read them from the Secrets.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+resources:
+  - account.yaml
+generatorOptions:
+  disableNameSuffixHash: true
+secretGenerator:
+  - name: shelfmark-broker
+    literals:
+      - url=jdbc:postgresql://db.example.com:5432/app?sslmode=verify-full&sslrootcert=/mnt/shelfmark-broker/ca.crt
+      - username=shelfmark_broker
+    files:
+      - password=broker.password
+      - ca.crt
+  - name: shelfmark-owner
+    literals:
+      - username=app
+    files:
+      - password=owner.password
+  - name: shelfmark-command
+    files:
+      - shelfmark.properties
+      - kafka.yaml
+      # For a listener with TLS:
+      #- kafka-ca.crt
