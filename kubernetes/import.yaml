@@ -1,5 +1,5 @@
 # Tests kafka.yaml with the Secret and the plugin that the brokers will mount, and imports Kafka's metadata topic.
-# It changes nothing in Kafka, so you can run it as often as you like.
+# It changes nothing in Kafka, so you can repeat it until the cutover.
 #   ./run-job import
 apiVersion: batch/v1
 kind: Job

@@ -1,4 +1,4 @@
-# Creates the Secrets and the service account, and is safe to apply at any time:
+# Creates the Secrets and the service account. Brokers that run the plugin pick up a new password at once.
 #   kubectl apply -k .
 # The database's address and logins are written down only here. The brokers and the Jobs read them from the Secrets.
 apiVersion: kustomize.config.k8s.io/v1beta1

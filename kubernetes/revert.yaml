@@ -1,4 +1,4 @@
-# Takes the plugin out of the Kafka resource. After the cutover, the Job of rollback.yaml must succeed first:
+# Takes the plugin out of the Kafka resource. After init or a cutover, the Job of rollback.yaml must succeed first:
 #   ./run-job rollback && kubectl patch kafka my-cluster --type merge --patch-file revert.yaml
 # The volumes and the config provider stay, because your storage plugin may have entries in the same lists.
 spec:

@@ -108,7 +108,11 @@ final class KafkaPatch {
         dropped("the config provider", providers(before), providers(after)).ifPresent(found::add);
         for (JsonNode pool : after.pools()) {
             boolean hasBrokers = pool.at("/spec/roles").valueStream().anyMatch(role -> "broker".equals(role.asText()));
-            (hasBrokers ? missingMounts(pool) : needlessPassword(pool)).ifPresent(found::add);
+            if (hasBrokers) {
+                missingMounts(pool).ifPresent(found::add);
+            } else {
+                mountsWithoutVolumes(pool).or(() -> needlessPassword(pool)).ifPresent(found::add);
+            }
         }
         return found;
     }
@@ -163,6 +167,21 @@ final class KafkaPatch {
                         ? "The pool's template overrides that of the Kafka resource, so add the patch's volumes and"
                                 + " mounts to the pool first"
                         : "Correct the paths, or the volumes and mounts in the patch"));
+    }
+
+    /** Kubernetes rejects such a pod, and by then the roll has deleted the old one. */
+    private Optional<Obstacle> mountsWithoutVolumes(JsonNode pool) {
+        Set<String> mounts = names(template(pool, "kafkaContainer").path("volumeMounts"));
+        mounts.retainAll(names(after, "/pod/volumes"));
+        mounts.removeAll(names(template(pool, "pod").path("volumes")));
+        if (mounts.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(Obstacle.error(
+                Kind.BROKER_SETTING,
+                file + ": the controllers of the node pool " + name(pool) + " would mount " + Obstacles.some(mounts)
+                        + ", which the pool's own pod template lacks",
+                "Patch that pool with controllers.yaml first"));
     }
 
     private Optional<Obstacle> needlessPassword(JsonNode pool) {

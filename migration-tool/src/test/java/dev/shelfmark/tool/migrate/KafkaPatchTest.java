@@ -42,8 +42,9 @@ final class KafkaPatchTest {
             {config: {config.providers: "env, shelfmark"}} | {roles: [broker]} | remove the config provider env from
             {} | {roles: [broker], template: {pod: {affinity: {}}}} | pool-a would have no volume for /mnt/shelfmark-plugins
             {} | {roles: [controller, broker], template: {kafkaContainer: {}}} | pool-a would have no volume for /mnt/
+            {} | {roles: [controller], template: {pod: {affinity: {}}}} | pool-a would mount shelfmark-broker, shelfmark-plugins
             """)
-    void whatABrokerWouldLackIsAnError(String kafka, String pool, String problem) {
+    void whatANodeWouldLackIsAnError(String kafka, String pool, String problem) {
         assertThat(obstacles(kafka, pool)).singleElement().satisfies(obstacle -> {
             assertThat(obstacle.blocks()).isTrue();
             assertThat(obstacle.problem()).contains(problem);
