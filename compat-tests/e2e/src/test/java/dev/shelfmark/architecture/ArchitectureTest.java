@@ -91,6 +91,7 @@ final class ArchitectureTest {
                     "clockOffset",
                     "coordination",
                     "checkpoints",
+                    "whyNothingIsPurged",
                     "close"),
             ObjectStorage.class,
             Set.of("list", "open", "folders", "close"));

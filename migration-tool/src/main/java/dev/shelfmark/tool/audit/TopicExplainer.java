@@ -56,7 +56,8 @@ record TopicExplainer(
         for (PartitionKey key : topic.keys()) {
             beforeEachPartition.accept(key);
             PartitionLog log = topic.logs().get(key);
-            TopicCheck.Checked checked = check.check(key, tieredOffsets(log, latestTiered));
+            TopicCheck.Checked checked =
+                    check.check(key, tieredOffsets(log, latestTiered), !catalogue.blocksUploads(log));
             PartitionFacts partition = PartitionFacts.of(key.partition(), log, checked);
             sizes.add(partition);
             notes.addAll(findings.notes(checked.findings().stream()
@@ -119,7 +120,6 @@ record TopicExplainer(
         return catalogue.isSourceOfTruth()
                 && switch (finding.kind()) {
                     case STALLED_UPLOAD -> false;
-                    case STALLED_DELETION -> !catalogue.blocksUploads(log);
                     case GAP -> log == null || !catalogue.mayLackRows(log);
                     default -> true;
                 };

@@ -79,8 +79,10 @@ public final class TopicCheck {
      * Reads and checks a partition.
      *
      * @param tiered the leader's offsets, fetched before this call; null if the leader did not answer
+     * @param isTiering false if the leader is known not to use this catalogue. Stalls are then not looked for, because
+     *     such a leader does not answer questions about timestamps
      */
-    public Checked check(PartitionKey key, @Nullable TieredOffsets tiered) {
+    public Checked check(PartitionKey key, @Nullable TieredOffsets tiered, boolean isTiering) {
         PartitionLog log = logs.get(key);
         PartitionSnapshot snapshot = snapshot(key, read(key), tiered, ranges);
         List<Finding> findings = evaluate(snapshot);
@@ -99,8 +101,10 @@ public final class TopicCheck {
         if (epochs != null) {
             epochs.add(snapshot);
         }
-        return new Checked(
-                snapshot.rows(), EndedTopics.confirm(snapshot, stalls.withStalls(snapshot, findings), brokers));
+        if (isTiering) {
+            findings = stalls.withStalls(snapshot, findings);
+        }
+        return new Checked(snapshot.rows(), EndedTopics.confirm(snapshot, findings, brokers));
     }
 
     /** Returns the findings that are only known once all partitions have been checked, and those about the topic's settings. */

@@ -1,4 +1,4 @@
-package dev.shelfmark.tool.support.cluster;
+package dev.shelfmark.tool.check;
 
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
@@ -11,6 +11,7 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.Pages;
 import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.tool.support.cli.TopicCopy;
+import dev.shelfmark.tool.support.cluster.Actor;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import java.time.Duration;
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * @param rows in any order, with the deleted ones
  * @param log null if the brokers were not asked
  */
-public record DeletionProgress(
+record DeletionProgress(
         CatalogueListing listing,
         PartitionKey key,
         Collection<SegmentRecord> rows,
@@ -55,10 +56,10 @@ public record DeletionProgress(
      * @param since when the first attempt began
      * @param detail the facts, without a full stop
      */
-    public record Stall(SegmentRecord segment, Instant since, String detail) {}
+    record Stall(SegmentRecord segment, Instant since, String detail) {}
 
     /** Returns how the deletions are stalled, if they have been for longer than {@code stalledAfter}. */
-    public Optional<Stall> stall(Instant now, Duration stalledAfter) {
+    Optional<Stall> stall(Instant now, Duration stalledAfter) {
         long dueMs = now.minus(stalledAfter).toEpochMilli();
         // Kafka also deletes a failed upload at once, which shows nothing about retention.
         List<SegmentRecord> deleted = rows.stream()
