@@ -1,5 +1,7 @@
 package dev.shelfmark.soak.differential;
 
+import static dev.shelfmark.soak.differential.TopicOperations.RECORDS_PER_SEGMENT;
+
 import dev.shelfmark.soak.differential.Settings.Limits;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -7,10 +9,13 @@ import java.util.List;
 
 /**
  * Compares what the two clusters have left of one topic. Shelfmark must serve every protected record that Kafka's default
- * serves, and must have deleted every expired object whose records Kafka's default has deleted. So the default's own
+ * serves, and must keep uploading, deleting and serving consumers wherever Kafka's default does. So the default's own
  * mistakes, in either direction, are neither demanded nor held against Shelfmark.
  */
 final class Comparison {
+
+    /** How many objects a new leader may replace without any deletion, because its segments have other boundaries. */
+    private static final int REPEATED_BY_A_NEW_LEADER = 2;
 
     private final TopicModel model;
     private final LiveTopic ours;
@@ -89,11 +94,52 @@ final class Comparison {
         if (!aborted.isEmpty() && !written.mayForgetTransactions()) {
             differences.add(log.id() + " serves the ABORTED records " + Outcome.ranges(aborted) + outcomes);
         }
+        if (stalls(model.settings(), log.records(), our, their)) {
+            differences.add(log.id() + " STALLS: its uploads end before record " + our.firstWaiting() + outcomes);
+        }
         List<StoredSegment> overdue = overdue(model.settings(), log.records(), our, their);
         if (overdue.size() > topic.fullDeletions) {
-            differences.add(log.id() + " KEEPS " + overdue.size() + " expired objects, from " + overdue.get(0) + " to "
-                    + overdue.get(overdue.size() - 1) + outcomes);
+            differences.add(log.id() + " KEEPS " + describe(overdue, "expired") + outcomes);
         }
+        // Kafka 3.9 never finishes an interrupted deletion before the objects expire, and timing decides who is
+        // interrupted.
+        boolean mayStay = topic.interrupted && ours.kafka().isBefore("4.0");
+        if (!mayStay && keepsReplaced(model.settings(), our, their)) {
+            differences.add(log.id() + " KEEPS " + describe(our.replaced(), "replaced") + outcomes);
+        }
+        // A known difference: if turning tiering off and on has left a gap, consumers do not get past it by themselves.
+        if (topic.fullDeletions == 0 || !our.hasGap()) {
+            written.brokers().stream()
+                    .filter(broker -> !log.reachesEnd(broker)
+                            && theirs.partition(partition).reachesEnd(broker))
+                    .forEach(broker -> differences.add(
+                            log.id() + " has a consumer STUCK in the rack of broker " + broker + outcomes));
+        }
+    }
+
+    private static String describe(List<StoredSegment> objects, String adjective) {
+        return objects.size() + " " + adjective + " objects, from " + objects.get(0) + " to "
+                + objects.get(objects.size() - 1);
+    }
+
+    /** Returns whether more than the active segment is waiting for its upload, although it is not with Kafka's manager. */
+    static boolean stalls(Settings settings, int records, Outcome our, Outcome their) {
+        return settings.copies()
+                && records - our.firstWaiting() > RECORDS_PER_SEGMENT
+                && records - their.firstWaiting() <= RECORDS_PER_SEGMENT;
+    }
+
+    /** Returns whether old objects stay beside their new copies, although they do not with Kafka's manager. */
+    static boolean keepsReplaced(Settings settings, Outcome our, Outcome their) {
+        return expires(settings)
+                && our.replaced().size() > REPEATED_BY_A_NEW_LEADER
+                && their.replaced().size() <= REPEATED_BY_A_NEW_LEADER;
+    }
+
+    /** A known difference: without a copy task, a leader may not know which segments it would count twice, and then waits. */
+    private static boolean expires(Settings settings) {
+        boolean mayWait = settings.copyDisabled() && settings.retention().bytes() != Limits.UNLIMITED;
+        return settings.tiered() && !mayWait;
     }
 
     /**
@@ -101,12 +147,10 @@ final class Comparison {
      * for example because a transaction's marker in it has a recent timestamp.
      */
     static List<StoredSegment> overdue(Settings settings, int records, Outcome our, Outcome their) {
-        Limits limits = settings.retention();
-        // A known difference: without a copy task, a leader may not know which segments it would count twice.
-        boolean mayWait = settings.copyDisabled() && limits.bytes() != Limits.UNLIMITED;
-        if (!settings.tiered() || mayWait) {
+        if (!expires(settings)) {
             return List.of();
         }
+        Limits limits = settings.retention();
         long now = System.currentTimeMillis();
         return our.objects().stream()
                 .takeWhile(object -> object.endOffset() < our.logStartOffset()

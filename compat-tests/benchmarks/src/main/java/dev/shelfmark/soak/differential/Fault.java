@@ -16,15 +16,18 @@ record Fault(Kind kind, int broker, Moment moment, Duration length) {
         RESTART,
         KILL,
         KILL_ALL,
+        /** The broker is down for the whole round. Then it takes over from the other one, without that one's newest records. */
+        UNCLEAN_ELECTION,
         DATABASE_OUTAGE,
         REFUSED_UPLOADS,
         UNACKNOWLEDGED_UPLOADS,
         REFUSED_DELETIONS,
-        SLOW_STORAGE;
+        SLOW_STORAGE,
+        COPY_QUOTA;
 
         /** Whether Kafka may give up a deletion of all objects, which it never repeats. */
         boolean interruptsDeletions() {
-            return this != REFUSED_UPLOADS && this != UNACKNOWLEDGED_UPLOADS && this != SLOW_STORAGE;
+            return stopsBrokers() || this == DATABASE_OUTAGE || this == REFUSED_DELETIONS;
         }
 
         /** Whether records may be uploaded twice, by two leaders or after an answer was lost. */
@@ -33,7 +36,7 @@ record Fault(Kind kind, int broker, Moment moment, Duration length) {
         }
 
         boolean stopsBrokers() {
-            return this == RESTART || this == KILL || this == KILL_ALL;
+            return this == RESTART || this == KILL || this == KILL_ALL || this == UNCLEAN_ELECTION;
         }
     }
 
@@ -58,7 +61,7 @@ record Fault(Kind kind, int broker, Moment moment, Duration length) {
 
     @Override
     public String toString() {
-        boolean hitsOneBroker = (kind == Kind.RESTART || kind == Kind.KILL) && moment instanceof After;
+        boolean hitsOneBroker = kind.stopsBrokers() && kind != Kind.KILL_ALL && moment instanceof After;
         return kind.name().toLowerCase(Locale.ROOT).replace('_', ' ') + (hitsOneBroker ? " of broker " + broker : "")
                 + " " + moment + ", for " + length.toSeconds() + " s";
     }

@@ -1,5 +1,7 @@
 package dev.shelfmark.soak.differential;
 
+import static dev.shelfmark.soak.differential.TopicOperations.RECORDS_PER_SEGMENT;
+
 import dev.shelfmark.soak.differential.Settings.Limits;
 import dev.shelfmark.soak.differential.TopicOperations.Delivery;
 import java.time.Duration;
@@ -10,12 +12,12 @@ import java.util.SplittableRandom;
 import java.util.function.Supplier;
 
 /**
- * Draws the operations of one topic. Each history uses its own random subset of the operations, a technique known as swarm
- * testing: if every history lowered its retention sooner or later, few records would be left to lose.
+ * Draws the operations of one topic. Each history repeats a few kinds of operations and leaves out all others, a technique
+ * known as swarm testing. That makes rare sequences common, such as turning tiering off and on with no new records in between.
+ * Besides, if every history lowered its retention sooner or later, few records would be left to lose.
  */
 final class HistoryGenerator {
 
-    private static final int RECORDS_PER_SEGMENT = TopicOperations.SEGMENT_BYTES / TopicOperations.RECORD_BYTES;
     private static final int OLDEST_DAYS = 200;
     private static final int FIRST_PARTS = 8;
     private static final int MOST_PARTITIONS = 3;
@@ -40,21 +42,30 @@ final class HistoryGenerator {
     HistoryGenerator(SplittableRandom random) {
         this.random = random;
         transactional = random.nextInt(3) == 0;
-        settings = new Settings(true, false, Limits.NONE, localLimits());
-        List<Supplier<List<Step>>> optional = List.of(
+        settings = Settings.keepingLocally(localLimits());
+        List<Supplier<List<Step>>> changes = new ArrayList<>(List.of(
                 this::deleteRecords,
                 this::retainByTime,
                 this::retainBySize,
                 this::retainLocally,
                 this::switchCopying,
-                this::switchTiering,
-                this::addPartition,
-                this::move);
-        optional.stream().filter(unused -> random.nextInt(5) < 2).forEach(operations::add);
-        if (random.nextInt(8) == 0) {
-            operations.add(this::recreate);
+                this::switchDelay,
+                this::switchTiering));
+        for (int left = random.nextInt(1, 4); left > 0; left--) {
+            operations.add(changes.remove(random.nextInt(changes.size())));
         }
-        operations.add(this::produce);
+        includeInOneOf(2, this::produce);
+        includeInOneOf(2, this::move);
+        includeInOneOf(4, this::moveToOtherDirectory);
+        includeInOneOf(4, this::consume);
+        includeInOneOf(8, this::addPartition);
+        includeInOneOf(8, this::recreate);
+    }
+
+    private void includeInOneOf(int histories, Supplier<List<Step>> operation) {
+        if (random.nextInt(histories) == 0) {
+            operations.add(operation);
+        }
     }
 
     /** Returns the first round, which creates the topic and lets the brokers tier about so many segments. */
@@ -79,6 +90,33 @@ final class HistoryGenerator {
                     // The next operation follows at once.
                 }
             }
+        }
+        return steps;
+    }
+
+    /** Returns the operations of a round that ends in an unclean election. */
+    List<Step> diverge() {
+        if (random.nextBoolean()) {
+            return List.of();
+        }
+        int partition = anyPartition();
+        int count = random.nextInt(1, 25);
+        int age = ageDays;
+        return List.of(
+                new Step(
+                        "produce " + count + " doomed records to partition " + partition,
+                        topic -> topic.produceDoomed(partition, count, age)),
+                settle(Duration.ofSeconds(15)));
+    }
+
+    /**
+     * Returns the last round, which shows whether uploads still work: it ends any delay, and fills a few more segments. In a
+     * topic with transactions it commits one, which also ends an earlier transaction whose marker Kafka has lost.
+     */
+    List<Step> end() {
+        List<Step> steps = new ArrayList<>(settings.copyDelayed() ? switchDelay() : List.of());
+        for (int partition = 0; partition < records.size(); partition++) {
+            steps.add(produce(partition, 3 * RECORDS_PER_SEGMENT, transactional ? Delivery.COMMITTED : Delivery.PLAIN));
         }
         return steps;
     }
@@ -124,8 +162,11 @@ final class HistoryGenerator {
     }
 
     private Step produce(int partition, int count) {
+        return produce(partition, count, transactional ? oneOf(List.of(Delivery.values())) : Delivery.PLAIN);
+    }
+
+    private Step produce(int partition, int count, Delivery delivery) {
         int age = --ageDays;
-        Delivery delivery = transactional ? oneOf(List.of(Delivery.values())) : Delivery.PLAIN;
         int first = records.get(partition);
         records.set(partition, first + count);
         return new Step(
@@ -149,6 +190,21 @@ final class HistoryGenerator {
                 new Step("move partition " + partition + " to " + replicas, topic -> topic.move(partition, replicas)));
     }
 
+    private List<Step> moveToOtherDirectory() {
+        int partition = anyPartition();
+        return List.of(new Step(
+                "move partition " + partition + " to its leader's other log directory",
+                topic -> topic.moveToOtherDirectory(partition)));
+    }
+
+    private List<Step> consume() {
+        int partition = anyPartition();
+        int broker = random.nextInt(1, 3);
+        return List.of(new Step(
+                "consume partition " + partition + " in the rack of broker " + broker,
+                topic -> topic.consume(partition, broker)));
+    }
+
     private List<Step> retainByTime() {
         retentionDays -= random.nextInt(2);
         int days = random.nextInt(4) == 0 ? Limits.UNLIMITED : retentionDays;
@@ -162,11 +218,11 @@ final class HistoryGenerator {
     }
 
     private List<Step> retain(Limits limits) {
-        return configure(new Settings(settings.tiered(), settings.copyDisabled(), limits, settings.local()));
+        return configure(settings.withRetention(limits));
     }
 
     private List<Step> retainLocally() {
-        return configure(new Settings(settings.tiered(), settings.copyDisabled(), settings.retention(), localLimits()));
+        return configure(settings.withLocal(localLimits()));
     }
 
     private Limits localLimits() {
@@ -179,13 +235,15 @@ final class HistoryGenerator {
     }
 
     private List<Step> switchCopying() {
-        return configure(
-                new Settings(settings.tiered(), !settings.copyDisabled(), settings.retention(), settings.local()));
+        return configure(settings.withCopyDisabled(!settings.copyDisabled()));
+    }
+
+    private List<Step> switchDelay() {
+        return configure(settings.withCopyDelayed(!settings.copyDelayed()));
     }
 
     private List<Step> switchTiering() {
-        return configure(
-                new Settings(!settings.tiered(), settings.copyDisabled(), settings.retention(), settings.local()));
+        return configure(settings.withTiered(!settings.tiered()));
     }
 
     private List<Step> configure(Settings changed) {

@@ -7,13 +7,17 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -31,6 +35,14 @@ final class LivePartition {
     private static final int VALUE_BYTES = TopicOperations.RECORD_BYTES - 70;
 
     private static final Duration STUCK = Duration.ofSeconds(20);
+    private static final Duration POLL = Duration.ofMillis(500);
+
+    /** Stands in the place of the number in a record that an unclean election will discard. */
+    private static final int DOOMED = -1;
+
+    /** The settings of a consumer that gets only committed records, and is told if its offset is out of range. */
+    private static final Map<String, Object> STRICT = Map.of(
+            ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed", ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
 
     private final TestCluster cluster;
     private final TopicPartition partition;
@@ -85,7 +97,6 @@ final class LivePartition {
     }
 
     void produce(int count, int ageDays, Delivery delivery) {
-        long timestamp = System.currentTimeMillis() - Duration.ofDays(ageDays).toMillis();
         int first = offsets.size();
         KafkaProducer<byte[], byte[]> producer = producer(delivery);
         try {
@@ -93,16 +104,8 @@ final class LivePartition {
                 producer.initTransactions();
                 producer.beginTransaction();
             }
-            List<Future<RecordMetadata>> sent = new ArrayList<>();
-            for (int record = first; record < first + count; record++) {
-                byte[] value = ByteBuffer.allocate(VALUE_BYTES).putInt(record).array();
-                sent.add(producer.send(
-                        new ProducerRecord<>(partition.topic(), partition.partition(), timestamp, null, value)));
-            }
-            for (Future<RecordMetadata> each : sent) {
-                offsets.add(Concurrently.result(each, "producing to " + partition, Patience.LIMIT)
-                        .offset());
-            }
+            offsets.addAll(
+                    send(producer, IntStream.range(first, first + count).boxed().toList(), ageDays));
             if (delivery == Delivery.COMMITTED) {
                 producer.commitTransaction();
             } else if (delivery == Delivery.ABORTED) {
@@ -112,6 +115,27 @@ final class LivePartition {
         } finally {
             producer.close(Duration.ZERO);
         }
+    }
+
+    void produceDoomed(int count, int ageDays) {
+        try (KafkaProducer<byte[], byte[]> producer = producer(Delivery.PLAIN)) {
+            send(producer, Collections.nCopies(count, DOOMED), ageDays);
+        }
+    }
+
+    /** Writes a record with each of the numbers, and returns their offsets. */
+    private List<Long> send(KafkaProducer<byte[], byte[]> producer, List<Integer> numbers, int ageDays) {
+        long timestamp = System.currentTimeMillis() - Duration.ofDays(ageDays).toMillis();
+        List<Future<RecordMetadata>> sent = new ArrayList<>();
+        for (int number : numbers) {
+            byte[] value = ByteBuffer.allocate(VALUE_BYTES).putInt(number).array();
+            sent.add(producer.send(
+                    new ProducerRecord<>(partition.topic(), partition.partition(), timestamp, null, value)));
+        }
+        return sent.stream()
+                .map(each -> Concurrently.result(each, "producing to " + partition, Patience.LIMIT)
+                        .offset())
+                .toList();
     }
 
     private KafkaProducer<byte[], byte[]> producer(Delivery delivery) {
@@ -143,7 +167,7 @@ final class LivePartition {
             return served;
         }
         long last = offsets.get(offsets.size() - 1);
-        try (KafkaConsumer<byte[], byte[]> consumer = consumer()) {
+        try (KafkaConsumer<byte[], byte[]> consumer = consumer(STRICT)) {
             consumer.assign(List.of(partition));
             consumer.seek(partition, Math.max(offsets.get(firstRecord), logStartOffset()));
             while (consumer.position(partition) <= last) {
@@ -160,8 +184,11 @@ final class LivePartition {
     private boolean advances(KafkaConsumer<byte[], byte[]> consumer, BitSet served) {
         long position = consumer.position(partition);
         try {
-            for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofMillis(500))) {
-                served.set(ByteBuffer.wrap(record.value()).getInt());
+            for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
+                int number = ByteBuffer.wrap(record.value()).getInt();
+                if (number != DOOMED) {
+                    served.set(number);
+                }
             }
         } catch (OffsetOutOfRangeException e) {
             consumer.seek(partition, consumer.position(partition) + 1);
@@ -169,16 +196,53 @@ final class LivePartition {
         return consumer.position(partition) > position;
     }
 
-    private KafkaConsumer<byte[], byte[]> consumer() {
-        Map<String, Object> config = Map.of(
-                ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG,
-                cluster.bootstrapServers(),
-                ConsumerConfig.ISOLATION_LEVEL_CONFIG,
-                "read_committed",
+    /** Reads from the log start offset for a while, whatever comes, so that the broker has recently served the partition. */
+    void consume(int broker, Duration length) {
+        try (KafkaConsumer<byte[], byte[]> consumer = ordinaryConsumer(broker)) {
+            Patience.until(length, Duration.ZERO, () -> isAtEnd(consumer.poll(POLL)));
+        }
+    }
+
+    /**
+     * Returns whether an ordinary consumer in a broker's rack gets from the start of the log to its end. The consumer is stuck if
+     * it gets no further than before, which includes being sent back to the start again and again.
+     */
+    boolean reachesEnd(int broker) {
+        AtomicLong furthest = new AtomicLong(-1);
+        try (KafkaConsumer<byte[], byte[]> consumer = ordinaryConsumer(broker)) {
+            while (furthest.get() < offsets.get(offsets.size() - 1)) {
+                long before = furthest.get();
+                boolean advances = Patience.until(STUCK, Duration.ZERO, () -> {
+                    ConsumerRecords<byte[], byte[]> unused = consumer.poll(POLL);
+                    return furthest.accumulateAndGet(consumer.position(partition) - 1, Math::max) > before;
+                });
+                if (!advances) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    private boolean isAtEnd(ConsumerRecords<byte[], byte[]> records) {
+        return records.records(partition).stream()
+                .anyMatch(record -> record.offset() >= offsets.get(offsets.size() - 1));
+    }
+
+    private KafkaConsumer<byte[], byte[]> ordinaryConsumer(int broker) {
+        KafkaConsumer<byte[], byte[]> consumer = consumer(Map.of(
                 ConsumerConfig.AUTO_OFFSET_RESET_CONFIG,
-                "none",
-                ConsumerConfig.ENABLE_METRICS_PUSH_CONFIG,
-                false);
+                "earliest",
+                ConsumerConfig.CLIENT_RACK_CONFIG,
+                TestCluster.rackOf(broker)));
+        consumer.assign(List.of(partition));
+        return consumer;
+    }
+
+    private KafkaConsumer<byte[], byte[]> consumer(Map<String, Object> settings) {
+        Map<String, Object> config = new HashMap<>(settings);
+        config.put(ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG, cluster.bootstrapServers());
+        config.put(ConsumerConfig.ENABLE_METRICS_PUSH_CONFIG, false);
         return new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
     }
 }

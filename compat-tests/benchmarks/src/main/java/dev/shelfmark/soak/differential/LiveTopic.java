@@ -1,10 +1,13 @@
 package dev.shelfmark.soak.differential;
 
 import dev.shelfmark.compat.broker.Kafka;
+import dev.shelfmark.compat.broker.KafkaDistribution;
 import dev.shelfmark.compat.broker.TopicSpec;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +18,7 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.AlterReplicaLogDirsOptions;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DeleteRecordsOptions;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
@@ -26,6 +30,7 @@ import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionReplica;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidPartitionsException;
@@ -37,6 +42,7 @@ final class LiveTopic implements TopicOperations {
 
     private static final Duration POLL = Duration.ofMillis(500);
     private static final Duration ELECTION_LIMIT = Duration.ofSeconds(5);
+    private static final Duration CONSUMING = Duration.ofSeconds(3);
 
     /** Longer than the interval of Kafka's tasks. */
     private static final Duration QUIET = Duration.ofMillis(2500);
@@ -46,11 +52,29 @@ final class LiveTopic implements TopicOperations {
     private final String name;
     private final List<Uuid> ids = new CopyOnWriteArrayList<>();
     private final List<LivePartition> partitions = new ArrayList<>();
+    private final Set<String> discarded = new HashSet<>();
 
     LiveTopic(Side side, String name) {
         this.side = side;
         this.admin = side.cluster().admin();
         this.name = name;
+    }
+
+    KafkaDistribution kafka() {
+        return side.kafka();
+    }
+
+    /** Returns the manifests that existed at a time when tiering was turned off. */
+    Set<String> discarded() {
+        return Set.copyOf(discarded);
+    }
+
+    /** Returns the partitions whose replicas on both brokers are in sync. */
+    List<TopicPartition> replicated() {
+        return description().partitions().stream()
+                .filter(partition -> partition.isr().size() == 2)
+                .map(partition -> new TopicPartition(name, partition.partition()))
+                .toList();
     }
 
     LivePartition partition(int number) {
@@ -88,12 +112,11 @@ final class LiveTopic implements TopicOperations {
 
     @Override
     public void create(List<Integer> replicas, Settings settings) {
-        TopicSpec spec = new TopicSpec(name, List.of(replicas), settings.config())
+        TopicSpec spec = new TopicSpec(name, List.of(replicas), settings.config(kafka()))
                 .with("internal.segment.bytes", Integer.toString(SEGMENT_BYTES))
-                .with("segment.index.bytes", "1024")
                 .with("file.delete.delay.ms", "1000");
         NewTopic topic = new NewTopic(name, Map.of(0, replicas))
-                .configs(side.kafka().suiting(spec).config());
+                .configs(kafka().suiting(spec).config());
         Patience.answer(
                 "creating " + name,
                 () -> unlessRepeated(admin.createTopics(List.of(topic)).all(), TopicExistsException.class));
@@ -142,6 +165,19 @@ final class LiveTopic implements TopicOperations {
         partitions.get(partition).produce(records, ageDays, delivery);
     }
 
+    @Override
+    public void produceDoomed(int partition, int records, int ageDays) {
+        LivePartition log = partitions.get(partition);
+        if (side.willElectUncleanly(log.id())) {
+            log.produceDoomed(records, ageDays);
+        }
+    }
+
+    @Override
+    public void consume(int partition, int broker) {
+        partitions.get(partition).consume(broker, CONSUMING);
+    }
+
     /** Asks for the log start offset instead of trusting the answer, which waits for followers that may be stuck. */
     @Override
     public void deleteRecords(int partition, int lastRecord) {
@@ -159,7 +195,10 @@ final class LiveTopic implements TopicOperations {
 
     @Override
     public void configure(Settings settings) {
-        List<AlterConfigOp> changes = settings.config().entrySet().stream()
+        if (!settings.tiered()) {
+            objectNames().forEach(discarded::addAll);
+        }
+        List<AlterConfigOp> changes = settings.config(kafka()).entrySet().stream()
                 .map(each ->
                         new AlterConfigOp(new ConfigEntry(each.getKey(), each.getValue()), AlterConfigOp.OpType.SET))
                 .toList();
@@ -181,6 +220,23 @@ final class LiveTopic implements TopicOperations {
                 () -> succeeds(admin.electLeaders(ElectionType.PREFERRED, Set.of(id))
                                 .all())
                         || leader(partition) == replicas.get(0));
+    }
+
+    /** Makes one attempt, because the broker may be down or the partition may be on its way to the other broker. */
+    @Override
+    public void moveToOtherDirectory(int partition) {
+        int leader = leader(partition);
+        if (leader < 0) {
+            return;
+        }
+        TopicPartition id = partitions.get(partition).id();
+        var replica = new TopicPartitionReplica(name, partition, leader);
+        side.cluster().broker(leader).logDirectories().stream()
+                .filter(directory -> !Files.exists(directory.resolve(id.toString())))
+                .findFirst()
+                .ifPresent(other -> succeeds(admin.alterReplicaLogDirs(
+                                Map.of(replica, other.toString()), new AlterReplicaLogDirsOptions().timeoutMs(5000))
+                        .all()));
     }
 
     private static boolean succeeds(Future<?> request) {

@@ -2,6 +2,7 @@ package dev.shelfmark.soak.differential;
 
 import java.util.BitSet;
 import java.util.List;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.LongToIntFunction;
 
@@ -10,9 +11,16 @@ import java.util.function.LongToIntFunction;
  *
  * @param served the numbers of the protected records that a consumer gets
  * @param objects the segments in the remote storage, by start offset
+ * @param discarded the manifests that Kafka was told to delete when tiering was turned off
  * @param recordsBelow returns the number of records that were written below an offset
  */
-record Outcome(BitSet served, long logStartOffset, List<StoredSegment> objects, LongToIntFunction recordsBelow) {
+record Outcome(
+        BitSet served,
+        long logStartOffset,
+        long localStartOffset,
+        List<StoredSegment> objects,
+        Set<String> discarded,
+        LongToIntFunction recordsBelow) {
 
     /** Reads a partition of the topic that exists now. */
     static Outcome of(LiveTopic topic, int partition, int firstProtected) {
@@ -20,7 +28,9 @@ record Outcome(BitSet served, long logStartOffset, List<StoredSegment> objects, 
         return new Outcome(
                 log.served(firstProtected),
                 log.logStartOffset(),
+                log.localStartOffset(),
                 StoredSegment.in(topic.objects(partition)),
+                topic.discarded(),
                 log::recordsBelow);
     }
 
@@ -35,6 +45,34 @@ record Outcome(BitSet served, long logStartOffset, List<StoredSegment> objects, 
         return recordsBelow.applyAsInt(Math.min(logStartOffset, firstStored));
     }
 
+    /** Returns the number of the first record that is still waiting for its upload. */
+    int firstWaiting() {
+        return recordsBelow.applyAsInt(
+                Math.max(logStartOffset, offsetsIn(objects).length()));
+    }
+
+    /** Returns whether some offsets of the log are neither in an object nor on the leader's disk. */
+    boolean hasGap() {
+        return offsetsIn(objects).nextClearBit((int) logStartOffset) < localStartOffset;
+    }
+
+    /** Returns the objects from before tiering was turned off whose offsets have all been uploaded again since. */
+    List<StoredSegment> replaced() {
+        BitSet uploadedAgain = offsetsIn(objects.stream()
+                .filter(object -> !discarded.contains(object.manifest()))
+                .toList());
+        return objects.stream()
+                .filter(object -> discarded.contains(object.manifest()))
+                .filter(object -> uploadedAgain.nextClearBit((int) object.startOffset()) > object.endOffset())
+                .toList();
+    }
+
+    private static BitSet offsetsIn(List<StoredSegment> objects) {
+        BitSet offsets = new BitSet();
+        objects.forEach(object -> offsets.set((int) object.startOffset(), (int) object.endOffset() + 1));
+        return offsets;
+    }
+
     /** Formats numbers as ranges, such as "0-95, 120-122". */
     static String ranges(BitSet numbers) {
         StringJoiner ranges = new StringJoiner(", ").setEmptyValue("none");
@@ -46,9 +84,8 @@ record Outcome(BitSet served, long logStartOffset, List<StoredSegment> objects, 
 
     @Override
     public String toString() {
-        BitSet stored = new BitSet();
-        objects.forEach(object -> stored.set((int) object.startOffset(), (int) object.endOffset() + 1));
-        return "log start offset " + logStartOffset + ", " + objects.size() + " objects with the offsets "
-                + ranges(stored) + ", protected records served: " + ranges(served);
+        return "log start offset " + logStartOffset + ", on disk from " + localStartOffset + ", " + objects.size()
+                + " objects with the offsets " + ranges(offsetsIn(objects)) + ", protected records served: "
+                + ranges(served);
     }
 }

@@ -24,17 +24,24 @@ record Script(List<Round> rounds) {
     /** How many segments of large partitions a run can afford, as Kafka's manager uploads about ten per second. */
     private static final int LARGE_SEGMENTS = 1000;
 
-    private static final List<Kind> OUTAGES =
-            List.of(Kind.RESTART, Kind.KILL, Kind.KILL, Kind.KILL_ALL, Kind.DATABASE_OUTAGE, Kind.DATABASE_OUTAGE);
+    private static final List<Kind> OUTAGES = List.of(Kind.RESTART, Kind.KILL, Kind.KILL_ALL, Kind.DATABASE_OUTAGE);
     private static final List<Kind> STORAGE_FAULTS = List.of(
             Kind.SLOW_STORAGE,
-            Kind.SLOW_STORAGE,
+            Kind.COPY_QUOTA,
             Kind.REFUSED_DELETIONS,
             Kind.REFUSED_UPLOADS,
             Kind.UNACKNOWLEDGED_UPLOADS);
 
     /** The steps of each topic, and the faults meanwhile. */
-    record Round(List<List<Step>> steps, List<Fault> faults) {}
+    record Round(List<List<Step>> steps, List<Fault> faults) {
+
+        /** Returns the unclean election that ends this round, if there is one. It is then the only fault. */
+        Optional<Fault> uncleanElection() {
+            return faults.stream()
+                    .filter(fault -> fault.kind() == Kind.UNCLEAN_ELECTION)
+                    .findAny();
+        }
+    }
 
     /** Draws a script in which the first topics have more segments than fit into one commit of the store. */
     static Script generate(long seed, int topics, int segmentsPerCommit) {
@@ -49,26 +56,47 @@ record Script(List<Round> rounds) {
             first.add(history.begin(segments));
         }
         List<Round> rounds = new ArrayList<>(List.of(new Round(first, List.of())));
+        List<List<Kind>> faultKinds = List.of(twoOf(STORAGE_FAULTS, random), twoOf(OUTAGES, random));
+        int uncleanRound = random.nextInt(1, 2 * ROUNDS);
         while (rounds.size() <= ROUNDS) {
+            if (rounds.size() == uncleanRound) {
+                Fault election = new Fault(
+                        Kind.UNCLEAN_ELECTION, random.nextInt(1, 3), new Fault.After(Duration.ZERO), Duration.ZERO);
+                rounds.add(new Round(
+                        histories.stream().map(HistoryGenerator::diverge).toList(), List.of(election)));
+                continue;
+            }
             List<List<Step>> steps =
                     histories.stream().map(HistoryGenerator::next).toList();
             Optional<Integer> largestDeletion = IntStream.range(0, topics)
                     .filter(topic -> steps.get(topic).stream().anyMatch(Step::deletesAll))
                     .boxed()
                     .max(Comparator.comparing(topic -> histories.get(topic).size()));
-            rounds.add(new Round(steps, faults(random, largestDeletion)));
+            rounds.add(new Round(steps, faults(random, faultKinds, largestDeletion)));
         }
+        rounds.add(new Round(histories.stream().map(HistoryGenerator::end).toList(), List.of()));
         return new Script(rounds);
     }
 
-    private static List<Fault> faults(SplittableRandom random, Optional<Integer> deletedTopic) {
+    /** Like a history with its operations, a script repeats a few kinds of faults and leaves out the others. */
+    private static List<Kind> twoOf(List<Kind> kinds, SplittableRandom random) {
+        return random.ints(0, kinds.size())
+                .distinct()
+                .limit(2)
+                .mapToObj(kinds::get)
+                .toList();
+    }
+
+    /** Draws at most one fault from each group of kinds. */
+    private static List<Fault> faults(
+            SplittableRandom random, List<List<Kind>> groups, Optional<Integer> deletedTopic) {
         List<Fault> faults = new ArrayList<>();
-        for (List<Kind> kinds : List.of(STORAGE_FAULTS, OUTAGES)) {
+        for (List<Kind> kinds : groups) {
             if (random.nextInt(3) < 2) {
                 Kind kind = kinds.get(random.nextInt(kinds.size()));
-                Fault.Moment moment = deletedTopic.isPresent() && kind.interruptsDeletions() && random.nextInt(3) > 0
+                Fault.Moment moment = deletedTopic.isPresent() && kind.interruptsDeletions() && random.nextBoolean()
                         ? new Fault.AmidDeletion(deletedTopic.get(), 50 * random.nextInt(3))
-                        : new Fault.After(Duration.ofMillis(kind == Kind.SLOW_STORAGE ? 0 : random.nextInt(4000)));
+                        : new Fault.After(Duration.ofMillis(random.nextBoolean() ? 0 : random.nextInt(4000)));
                 int seconds = random.nextInt(12) == 0 ? random.nextInt(60, 90) : random.nextInt(2, 16);
                 faults.add(new Fault(kind, random.nextInt(1, 3), moment, Duration.ofSeconds(seconds)));
             }

@@ -21,14 +21,22 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 
 /** One of the two clusters, with two brokers. It runs a script at its own pace. */
@@ -40,6 +48,10 @@ final class Side implements AutoCloseable {
     /** How many requests of one thread fit into a period of slow storage. So the longer it lasts, the slower it is. */
     private static final int SLOW_REQUESTS = 150;
 
+    /** The quota lets a broker upload about one segment a second. */
+    private static final ConfigEntry COPY_QUOTA = new ConfigEntry(
+            "remote.log.manager.copy.max.bytes.per.second", Integer.toString(TopicOperations.SEGMENT_BYTES));
+
     private final String name;
     private final KafkaDistribution kafka;
     private final TestCluster cluster;
@@ -48,6 +60,9 @@ final class Side implements AutoCloseable {
     private final List<LiveTopic> topics;
     private final Map<Integer, String> abandoned = new ConcurrentHashMap<>();
     private final AtomicInteger markers = new AtomicInteger();
+
+    /** The partitions for which the current round ends in an unclean election. */
+    private volatile Set<TopicPartition> diverging = Set.of();
 
     /** A deletion of all of a topic's objects that is about to begin, as seen on partition 0. */
     private record Deletion(Path directory, int objects, int leader) {}
@@ -89,8 +104,12 @@ final class Side implements AutoCloseable {
         return TestCluster.builder()
                 .kafka(kafka)
                 .brokers(2)
+                .racks()
+                .twoLogDirectories()
                 // On a busy machine, shorter limits would cause faults that are not in the script.
                 .nodeConfig("broker.session.timeout.ms", "12000")
+                // Not set for each topic, because a broker cannot start if it finds an index that is larger than the setting.
+                .brokerConfig("log.index.size.max.bytes", "1024")
                 .brokerConfig("remote.fetch.max.wait.ms", "10000")
                 .brokerConfig("remote.log.manager.task.interval.ms", "1000")
                 // Kafka's default is likewise twice the interval of the tasks.
@@ -109,6 +128,10 @@ final class Side implements AutoCloseable {
         return topics.get(number);
     }
 
+    boolean willElectUncleanly(TopicPartition partition) {
+        return diverging.contains(partition);
+    }
+
     /** Returns why a topic's history has ended early, if the cluster did not accept one of its operations. */
     Optional<String> abandonedBecause(int topic) {
         return Optional.ofNullable(abandoned.get(topic));
@@ -119,13 +142,42 @@ final class Side implements AutoCloseable {
         for (int number = 0; number < script.rounds().size(); number++) {
             Script.Round round = script.rounds().get(number);
             System.out.println(now() + " " + name + ": round " + number + " " + round.faults());
-            run(round);
+            round.uncleanElection()
+                    .ifPresentOrElse(election -> runAndElectUncleanly(round, election), () -> run(round));
             awaitMetadata();
         }
         Patience.untilSteady(
                 Patience.LIMIT,
                 Duration.ofSeconds(10),
                 () -> topics.stream().map(LiveTopic::objectNames).toList());
+    }
+
+    /**
+     * Runs a round on one broker alone, and then makes the other one the leader. Only partitions that were in sync take part,
+     * so that both clusters lose the same records, namely the doomed ones of this round.
+     */
+    private void runAndElectUncleanly(Script.Round round, Fault election) {
+        Broker stale = cluster.broker(election.broker());
+        Broker other = cluster.broker(3 - election.broker());
+        diverging = IntStream.range(0, topics.size())
+                .filter(topic -> !abandoned.containsKey(topic))
+                .boxed()
+                .flatMap(topic -> topics.get(topic).replicated().stream())
+                .collect(Collectors.toSet());
+        note("begin: " + election + " of " + diverging);
+        stale.stop();
+        run(new Script.Round(round.steps(), List.of()));
+        other.stop();
+        cluster.awaitDown(other);
+        startAfter(Duration.ZERO, List.of(stale));
+        Patience.answer(
+                "an unclean election",
+                () -> cluster.admin()
+                        .electLeaders(ElectionType.UNCLEAN, diverging)
+                        .partitions());
+        startAfter(Duration.ZERO, List.of(other));
+        note("end: " + election);
+        diverging = Set.of();
     }
 
     private void run(Script.Round round) {
@@ -196,6 +248,12 @@ final class Side implements AutoCloseable {
                 cluster.brokers().forEach(Broker::kill);
                 startAfter(length, cluster.brokers());
             }
+            case UNCLEAN_ELECTION -> throw new IllegalArgumentException("an unclean election needs a round of its own");
+            case COPY_QUOTA -> {
+                changeQuota(AlterConfigOp.OpType.SET);
+                Patience.sleep(length);
+                changeQuota(AlterConfigOp.OpType.DELETE);
+            }
             case DATABASE_OUTAGE -> {
                 Optional.ofNullable(database).ifPresent(CatalogueServer::stop);
                 Patience.sleep(length);
@@ -210,6 +268,15 @@ final class Side implements AutoCloseable {
                         length,
                         StoragePoint.values());
         }
+    }
+
+    private void changeQuota(AlterConfigOp.OpType how) {
+        ConfigResource allBrokers = new ConfigResource(ConfigResource.Type.BROKER, "");
+        Patience.answer(
+                "changing the copy quota",
+                () -> cluster.admin()
+                        .incrementalAlterConfigs(Map.of(allBrokers, List.of(new AlterConfigOp(COPY_QUOTA, how))))
+                        .all());
     }
 
     private void startAfter(Duration length, List<Broker> brokers) {
@@ -243,8 +310,9 @@ final class Side implements AutoCloseable {
                         .thenApply(created -> topic + "-0");
             });
             for (Broker broker : cluster.brokers()) {
-                Path directory = broker.data().resolve(marker);
-                if (!Patience.until(Patience.LIMIT, Duration.ofMillis(100), () -> Files.exists(directory))) {
+                BooleanSupplier appeared = () ->
+                        broker.logDirectories().stream().anyMatch(directory -> Files.exists(directory.resolve(marker)));
+                if (!Patience.until(Patience.LIMIT, Duration.ofMillis(100), appeared)) {
                     throw new IllegalStateException(broker + " of the cluster '" + name + "' applies no more changes");
                 }
             }

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** A segment in the remote storage, as its manifest describes it. */
-record StoredSegment(long startOffset, long endOffset, long maxTimestampMs) {
+record StoredSegment(String manifest, long startOffset, long endOffset, long maxTimestampMs) {
 
     private static final Pattern FIELDS =
             Pattern.compile("\"startOffset\":(\\d+),\"endOffset\":(\\d+),\"maxTimestampMs\":(-?\\d+)");
@@ -36,6 +36,7 @@ record StoredSegment(long startOffset, long endOffset, long maxTimestampMs) {
             return FIELDS.matcher(Files.readString(manifest))
                     .results()
                     .map(fields -> new StoredSegment(
+                            manifest.getFileName().toString(),
                             Long.parseLong(fields.group(1)),
                             Long.parseLong(fields.group(2)),
                             Long.parseLong(fields.group(3))));

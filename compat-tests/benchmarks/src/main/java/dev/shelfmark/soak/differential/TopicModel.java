@@ -19,6 +19,8 @@ import java.util.Set;
  *       Kafka counts both copies.
  *   <li>If delete-records moves the log start offset, or local retention does while copying is disabled, retention by size may
  *       still count the records below it, and so give up as many again. No manager learns of that move.
+ *   <li>Records that an unclean election has discarded count towards the limits by size from then on, because Kafka may
+ *       keep counting their segments.
  *   <li>A record that was written before tiering was turned off is protected only as long as the local limits keep it on
  *       disk. This holds even after tiering is turned on again, since a running broker still takes the record for uploaded.
  * </ul>
@@ -57,6 +59,8 @@ final class TopicModel implements TopicOperations {
         private final Set<Integer> brokers = new HashSet<>();
         private final BitSet doubtful = new BitSet();
         private int bytes;
+        private int doomedBytes;
+        private boolean changedDirectory;
         private int repeatedUploads;
         private int unprotectedBelow;
         private int offDiskBelow;
@@ -79,16 +83,21 @@ final class TopicModel implements TopicOperations {
             return doubtful;
         }
 
+        /** Returns the brokers that have had a replica at any time. */
+        Set<Integer> brokers() {
+            return brokers;
+        }
+
         /**
          * Whether a replica may have begun in the middle of the log. Kafka then forgets a transaction that was open at that
          * offset, with either manager, and serves its earlier records even if it is aborted.
          */
         boolean mayForgetTransactions() {
-            return brokers.size() > 1 && offDiskBelow > 0;
+            return (brokers.size() > 1 || changedDirectory) && offDiskBelow > 0;
         }
 
         private void allow(Settings settings, int round) {
-            int countedTwice = repeatedUploads * SEGMENT_BYTES;
+            int countedTwice = repeatedUploads * SEGMENT_BYTES + doomedBytes;
             int expired = firstWithin(settings.retention(), countedTwice);
             int excess = firstWithin(
                     new Limits(Limits.UNLIMITED, settings.retention().bytes()), countedTwice);
@@ -97,7 +106,7 @@ final class TopicModel implements TopicOperations {
             unprotectedBelow =
                     Math.max(unprotectedBelow, Math.max(expired, Math.min(records.size(), movedStart + excess)));
             if (settings.copies()) {
-                offDiskBelow = Math.max(offDiskBelow, firstWithin(settings.local(), 0));
+                offDiskBelow = Math.max(offDiskBelow, firstWithin(settings.local(), doomedBytes));
             }
         }
 
@@ -198,6 +207,14 @@ final class TopicModel implements TopicOperations {
     }
 
     @Override
+    public void produceDoomed(int partition, int records, int ageDays) {
+        current().partitions.get(partition).doomedBytes += records * RECORD_BYTES;
+    }
+
+    @Override
+    public void consume(int partition, int broker) {}
+
+    @Override
     public void deleteRecords(int partition, int lastRecord) {
         Partition log = current().partitions.get(partition);
         log.deletedBelow = Math.max(log.deletedBelow, lastRecord + 1);
@@ -220,6 +237,13 @@ final class TopicModel implements TopicOperations {
         log.brokers.addAll(replicas);
         // A reassignment may end in the next round. If it crosses a deletion, neither broker may feel responsible.
         lastDisturbedRound = round + 1;
+    }
+
+    @Override
+    public void moveToOtherDirectory(int partition) {
+        Partition log = current().partitions.get(partition);
+        log.repeatedUploads++;
+        log.changedDirectory = true;
     }
 
     @Override

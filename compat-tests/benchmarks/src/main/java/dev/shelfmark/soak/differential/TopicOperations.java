@@ -15,6 +15,8 @@ interface TopicOperations {
     /** The size of a record in the log, where each is a batch of its own. */
     int RECORD_BYTES = 320;
 
+    int RECORDS_PER_SEGMENT = SEGMENT_BYTES / RECORD_BYTES;
+
     /** How records are written. */
     enum Delivery {
         PLAIN,
@@ -32,6 +34,15 @@ interface TopicOperations {
 
     void produce(int partition, int records, int ageDays, Delivery delivery);
 
+    /**
+     * Writes records that the unclean election at the end of this round will discard. They have no number, and are written only
+     * if the partition has a replica that was in sync until the round began.
+     */
+    void produceDoomed(int partition, int records, int ageDays);
+
+    /** Reads from the start of a partition for a few seconds, as a consumer in this broker's rack. */
+    void consume(int partition, int broker);
+
     /** Deletes the records up to and including this one. */
     void deleteRecords(int partition, int lastRecord);
 
@@ -39,6 +50,9 @@ interface TopicOperations {
 
     /** Reassigns a partition, and elects the first of the replicas if it is in sync soon. */
     void move(int partition, List<Integer> replicas);
+
+    /** Begins to move the leader's replica to its broker's other log directory. */
+    void moveToOtherDirectory(int partition);
 
     void pause(Duration length);
 

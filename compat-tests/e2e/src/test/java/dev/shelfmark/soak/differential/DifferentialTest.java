@@ -7,22 +7,30 @@ import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
 import dev.shelfmark.compat.broker.catalogue.DynamoDbCatalogue;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** Runs fixed seeds of {@code bin/soak --differential}, on both stores and on the oldest and the newest Kafka. */
 @Tag("long")
 final class DifferentialTest {
 
-    @ParameterizedTest(name = "seed {0} on Kafka {1} with {2}")
-    @CsvSource({"4, 3.9.2, dynamodb", "2, newest, postgres", "7, newest, dynamodb"})
-    void noHistoryEndsWorseThanWithKafkasManager(long seed, String version, String store) {
-        SkippedBackEnds.abortIfNamed(store);
+    /** {@link FixedSeedsTest} checks that these seeds contain the sequences that matter most. */
+    static final List<Run> RUNS = List.of(
+            new Run(15, "3.9.2", "dynamodb"), new Run(22, "newest", "postgres"), new Run(14, "newest", "dynamodb"));
+
+    record Run(long seed, String kafka, String store) {}
+
+    @ParameterizedTest
+    @FieldSource("RUNS")
+    void noHistoryEndsWorseThanWithKafkasManager(Run run) {
+        SkippedBackEnds.abortIfNamed(run.store());
         KafkaDistribution kafka =
-                version.equals("newest") ? KafkaDistribution.locate() : KafkaDistribution.release(version);
-        try (CatalogueServer catalogue = store.equals("postgres") ? JdbcCatalogue.start() : DynamoDbCatalogue.start()) {
-            assertThat(new Differential(kafka, catalogue, catalogue.pluginDirectory()).findDifferences(seed))
+                run.kafka().equals("newest") ? KafkaDistribution.locate() : KafkaDistribution.release(run.kafka());
+        try (CatalogueServer catalogue =
+                run.store().equals("postgres") ? JdbcCatalogue.start() : DynamoDbCatalogue.start()) {
+            assertThat(new Differential(kafka, catalogue, catalogue.pluginDirectory()).findDifferences(run.seed()))
                     .isEmpty();
         }
     }

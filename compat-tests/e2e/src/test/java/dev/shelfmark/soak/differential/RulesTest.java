@@ -9,6 +9,7 @@ import dev.shelfmark.soak.differential.Settings.Limits;
 import dev.shelfmark.soak.differential.TopicOperations.Delivery;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 final class RulesTest {
 
     private static final Limits TEN_RECORDS = new Limits(UNLIMITED, 10 * RECORD_BYTES);
+    private static final Settings PLAIN = Settings.keepingLocally(NONE);
 
     @Test
     void aSeedAlwaysGivesTheSameHistories() {
@@ -49,26 +51,67 @@ final class RulesTest {
 
     @Test
     void anObjectIsOverdueOnlyIfItHasExpiredAndKafkasManagerHasDeletedItsRecords() {
-        Settings limited = new Settings(true, false, TEN_RECORDS, NONE);
-        Settings unlimited = new Settings(true, false, NONE, NONE);
+        Settings limited = PLAIN.withRetention(TEN_RECORDS);
         Outcome ours = keeping(0);
         assertThat(Comparison.overdue(limited, 30, ours, keeping(30))).hasSize(2);
         assertThat(Comparison.overdue(limited, 30, ours, keeping(10))).hasSize(1);
-        assertThat(Comparison.overdue(unlimited, 30, ours, keeping(30))).isEmpty();
+        assertThat(Comparison.overdue(PLAIN, 30, ours, keeping(30))).isEmpty();
     }
 
     @Test
     void retentionByTimeMustContinueWhileCopyingIsDisabled() {
-        Settings readOnly = new Settings(true, true, new Limits(1, UNLIMITED), NONE);
+        Settings readOnly = PLAIN.withCopyDisabled(true).withRetention(new Limits(1, UNLIMITED));
         assertThat(Comparison.overdue(readOnly, 30, keeping(0), keeping(30))).hasSize(3);
+    }
+
+    @Test
+    void uploadsStallOnlyIfMoreThanTheActiveSegmentWaitsAndKafkasManagerHasUploadedIt() {
+        Outcome upToDate = storing(objects("new", 0, 40));
+        assertThat(Comparison.stalls(PLAIN, 42, keeping(0), upToDate)).isTrue();
+        assertThat(Comparison.stalls(PLAIN, 42, upToDate, upToDate)).isFalse();
+        assertThat(Comparison.stalls(PLAIN, 42, keeping(0), keeping(0))).isFalse();
+        assertThat(Comparison.stalls(PLAIN.withCopyDisabled(true), 42, keeping(0), upToDate))
+                .isFalse();
+    }
+
+    @Test
+    void anObjectIsReplacedOnlyOnceAllItsOffsetsHaveBeenUploadedAgain() {
+        Outcome both = storing(objects("old", 0, 40), objects("new", 0, 30));
+        Outcome onlyNew = storing(objects("new", 0, 30));
+        assertThat(both.replaced()).isEqualTo(objects("old", 0, 30));
+        assertThat(Comparison.keepsReplaced(PLAIN, both, onlyNew)).isTrue();
+        assertThat(Comparison.keepsReplaced(PLAIN, both, both)).isFalse();
+        assertThat(Comparison.keepsReplaced(PLAIN, storing(objects("old", 0, 40)), onlyNew))
+                .isFalse();
+    }
+
+    @Test
+    void aGapIsAnOffsetThatIsNeitherInAnObjectNorOnDisk() {
+        assertThat(storing(objects("new", 0, 30)).hasGap()).isFalse();
+        assertThat(storing(objects("new", 0, 10), objects("new", 20, 30)).hasGap())
+                .isTrue();
     }
 
     /** Returns a log of 30 records in objects of ten. */
     private static Outcome keeping(int from) {
-        List<StoredSegment> objects = IntStream.iterate(from, start -> start < 30, start -> start + 10)
-                .mapToObj(start -> new StoredSegment(start, start + 9L, 0))
+        return new Outcome(new BitSet(), from, 30, objects("new", from, 30), Set.of(), Math::toIntExact);
+    }
+
+    private static Outcome storing(List<StoredSegment> objects) {
+        return storing(objects, List.of());
+    }
+
+    /** Returns a log that is on disk from offset 30, and whose objects named "old" should have been deleted. */
+    private static Outcome storing(List<StoredSegment> some, List<StoredSegment> more) {
+        List<StoredSegment> objects =
+                Stream.concat(some.stream(), more.stream()).toList();
+        return new Outcome(new BitSet(), 0, 30, objects, Set.of("old"), Math::toIntExact);
+    }
+
+    private static List<StoredSegment> objects(String manifest, int from, int below) {
+        return IntStream.iterate(from, start -> start < below, start -> start + 10)
+                .mapToObj(start -> new StoredSegment(manifest, start, start + 9L, 0))
                 .toList();
-        return new Outcome(new BitSet(), from, objects, Math::toIntExact);
     }
 
     private static List<String> histories(long seed) {
@@ -88,11 +131,14 @@ final class RulesTest {
     }
 
     private static Step create(Limits retention, Limits local) {
-        return new Step("create", topic -> topic.create(List.of(1), new Settings(true, false, retention, local)));
+        return new Step(
+                "create",
+                topic -> topic.create(List.of(1), PLAIN.withRetention(retention).withLocal(local)));
     }
 
     private static Step configure(boolean tiered, Limits retention) {
-        return new Step("configure", topic -> topic.configure(new Settings(tiered, false, retention, NONE)));
+        return new Step(
+                "configure", topic -> topic.configure(PLAIN.withTiered(tiered).withRetention(retention)));
     }
 
     private static Step produce(int records, int ageDays) {
