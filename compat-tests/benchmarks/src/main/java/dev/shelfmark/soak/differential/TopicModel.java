@@ -20,7 +20,8 @@ import java.util.Set;
  *   <li>If delete-records moves the log start offset, or local retention does while copying is disabled, retention by size may
  *       still count the records below it, and so give up as many again. No manager learns of that move.
  *   <li>Records that an unclean election has discarded count towards the limits by size from then on, because Kafka may
- *       keep counting their segments.
+ *       keep counting their segments. If the old leader may have dropped all earlier records from its disk, they lose their
+ *       protection, because that broker then starts its log afresh and deletes their objects when it leads again.
  *   <li>A record that was written before tiering was turned off is protected only as long as the local limits keep it on
  *       disk. This holds even after tiering is turned on again, since a running broker still takes the record for uploaded.
  * </ul>
@@ -60,6 +61,7 @@ final class TopicModel implements TopicOperations {
         private final BitSet doubtful = new BitSet();
         private int bytes;
         private int doomedBytes;
+        private int doomedInRound = -1;
         private boolean changedDirectory;
         private int repeatedUploads;
         private int unprotectedBelow;
@@ -107,6 +109,9 @@ final class TopicModel implements TopicOperations {
                     Math.max(unprotectedBelow, Math.max(expired, Math.min(records.size(), movedStart + excess)));
             if (settings.copies()) {
                 offDiskBelow = Math.max(offDiskBelow, firstWithin(settings.local(), doomedBytes));
+            }
+            if (round == doomedInRound && offDiskBelow == records.size()) {
+                unprotectedBelow = records.size();
             }
         }
 
@@ -208,7 +213,9 @@ final class TopicModel implements TopicOperations {
 
     @Override
     public void produceDoomed(int partition, int records, int ageDays) {
-        current().partitions.get(partition).doomedBytes += records * RECORD_BYTES;
+        Partition log = current().partitions.get(partition);
+        log.doomedBytes += records * RECORD_BYTES;
+        log.doomedInRound = round;
     }
 
     @Override

@@ -50,6 +50,13 @@ final class RulesTest {
     }
 
     @Test
+    void anUncleanElectionEndsTheProtectionOnlyIfTheOldLeaderMayHaveDroppedEveryEarlierRecord() {
+        List<Step> first = List.of(create(NONE, TEN_RECORDS), produce(30, 9));
+        assertThat(firstProtected(first, List.of(produceDoomed(9)))).isZero();
+        assertThat(firstProtected(first, List.of(produceDoomed(10)))).isEqualTo(30);
+    }
+
+    @Test
     void anObjectIsOverdueOnlyIfItHasExpiredAndKafkasManagerHasDeletedItsRecords() {
         Settings limited = PLAIN.withRetention(TEN_RECORDS);
         Outcome ours = keeping(0);
@@ -139,6 +146,10 @@ final class RulesTest {
     private static Step configure(boolean tiered, Limits retention) {
         return new Step(
                 "configure", topic -> topic.configure(PLAIN.withTiered(tiered).withRetention(retention)));
+    }
+
+    private static Step produceDoomed(int records) {
+        return new Step("produce doomed records", topic -> topic.produceDoomed(0, records, 1));
     }
 
     private static Step produce(int records, int ageDays) {
