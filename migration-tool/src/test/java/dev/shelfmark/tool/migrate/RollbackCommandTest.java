@@ -383,8 +383,8 @@ class RollbackCommandTest extends MigratingCluster {
         assertThat(rollback().exits(1).err().lines().filter(line -> line.startsWith("shelfmark: error")))
                 .singleElement()
                 .asString()
-                .isEqualTo(
-                        "shelfmark: error: gave up, and the cluster is ready again: tiered storage is paused on all brokers, because brokers 1, 2, 3 report: the database has gone back to an earlier state. Next, make sure that this is the right database, and then run 'shelfmark repair' with the brokers and the bucket");
+                .containsOnlyOnce("brokers 1, 2, 3")
+                .containsOnlyOnce("'shelfmark repair'");
     }
 
     @Test

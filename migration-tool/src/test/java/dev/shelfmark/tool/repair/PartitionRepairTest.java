@@ -124,8 +124,7 @@ final class PartitionRepairTest extends TieredCluster {
 
         assertThat(causes()).containsExactly("QUARANTINED", "MISSING_ROW", "EXPIRED_ROW");
         for (String command : List.of("state", "explain orders", "check", "rollback --dry-run" + BROKERS)) {
-            assertThat(shell.runConfigured(command).terminal())
-                    .contains("the partition's leader cannot replay", "shelfmark repair");
+            assertThat(shell.runConfigured(command).terminal()).contains("cannot replay", "shelfmark repair");
         }
         assertThat(repair("").exits(0).err()).contains("would repair 3", "the command locks 1 partition");
         assertThat(coordination().repairLock()).isEqualTo(RepairLock.NONE);

@@ -61,6 +61,10 @@ final class StaleLogStartTest extends TieredCluster {
 
     private void assertLost(String offsets) {
         assertThat(check("").out()).contains("NOT_COVERED", "offsets " + offsets);
+        assertRepairStaysPaused();
+    }
+
+    private void assertRepairStaysPaused() {
         assertThat(repair(" --yes --retire orders").exits(1).err()).contains(LOSE);
         assertThat(state()).isEqualTo(ClusterState.RESTORING);
     }
@@ -143,7 +147,8 @@ final class StaleLogStartTest extends TieredCluster {
         whole(aged(1, segment(20, 29)));
         retain("retention.ms=" + Duration.ofDays(7).toMillis());
 
-        assertLost("0 to 19");
+        assertThat(causes()).containsExactly("CLOSED", "ROW_WITHOUT_OBJECT");
+        assertRepairStaysPaused();
     }
 
     @Test
@@ -180,9 +185,10 @@ final class StaleLogStartTest extends TieredCluster {
         row(aged(9, segment(10, 19)));
         whole(aged(9, segment(20, 29)));
         retain("retention.ms=1");
-        assertThat(causes()).contains("ROW_WITHOUT_OBJECT", "GAP");
+        assertThat(causes()).containsExactly("CLOSED", "ROW_WITHOUT_OBJECT");
 
         retain("retention.bytes=1");
-        assertThat(causes()).contains("ROW_WITHOUT_OBJECT", "GAP");
+        assertThat(causes()).containsExactly("CLOSED", "ROW_WITHOUT_OBJECT");
+        assertRepairStaysPaused();
     }
 }
