@@ -788,6 +788,8 @@
             <!-- A session zone that is neither UTC nor the database's finds every place that relies on one. -->
             <!-- Tests end before the second compiler pays. -->
             <argLine>-Duser.timezone=Pacific/Chatham ${tests.language} -Xmx1g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=200m -XX:+UseSerialGC</argLine>
+            <!-- The same order on every machine. It also starts the contracts first, which take longest. -->
+            <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
             <groups>${tests.included}</groups>
             <excludedGroups>${tests.excluded}</excludedGroups>

@@ -17,9 +17,11 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.CatalogueListing;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A login can be read-only on a primary, which is different from a server that a switchover has made read-only. */
+@Tag("integration")
 final class ReadOnlyLoginTest {
 
     private final TestDatabase database = TestServer.shared().database();

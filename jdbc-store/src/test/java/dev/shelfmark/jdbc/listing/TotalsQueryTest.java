@@ -24,9 +24,11 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The server adds up a bounded number of rows in each statement, and agrees with the listing on which are unreadable. */
+@Tag("integration")
 final class TotalsQueryTest {
 
     private static final SegmentCriteria ALL = SegmentCriteria.inStates(EnumSet.allOf(SegmentState.class));

@@ -29,11 +29,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** The views for SQL users: the queries of docs/guides/audit.md, run as an auditor, and each anomaly that is planted. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("integration")
 final class AuditViewsTest {
 
     private static final Pattern QUERY = Pattern.compile("### ([^\\n]*)\\n```sql\\n(.*?)```", Pattern.DOTALL);
