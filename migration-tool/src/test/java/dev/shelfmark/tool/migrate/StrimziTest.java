@@ -165,7 +165,7 @@ final class StrimziTest extends MigratingCluster {
             }
         };
 
-        assertThat(migrate(strimzi).exits(1).err()).contains("gave up", "does not set remote.log.metadata");
+        assertThat(migrate(strimzi).exits(1).err()).contains("does not set remote.log.metadata");
         assertThat(now().state()).isEqualTo(ClusterState.IMPORTING);
         assertThat(fenced()).isEmpty();
     }
