@@ -58,7 +58,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <compiler.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -Xep:DefaultLocale:ERROR -XepOpt:NullAway:OnlyNullMarked=true</compiler.checks>
+    <!-- The profile "lint" adds Error Prone, which makes compiling several times slower. -->
+    <compiler.checks>-proc:none</compiler.checks>
     <!-- Steps that the short tests do without: making archives and single jars, fetching jars for tests, and running npm. -->
     <downloads.phase>none</downloads.phase>
     <tests.jars.phase>none</tests.jars.phase>
@@ -849,15 +850,6 @@
             <removeUnusedImports></removeUnusedImports>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <id>format</id>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <phase>validate</phase>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -875,16 +867,6 @@
             <version>${checkstyle.version}</version>
           </dependency>
         </dependencies>
-        <executions>
-          <execution>
-            <id>complexity</id>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <!-- Not earlier, so that the commands in bin/ need not download it. -->
-            <phase>verify</phase>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -942,12 +924,49 @@
       <!-- Only what the commands in bin/ run: no checks, no tests, no downloads. -->
       <id>quick</id>
       <properties>
-        <checkstyle.skip>true</checkstyle.skip>
-        <compiler.checks>-proc:none</compiler.checks>
         <enforcer.skip>true</enforcer.skip>
         <maven.test.skip>true</maven.test.skip>
-        <spotless.check.skip>true</spotless.check.skip>
       </properties>
+    </profile>
+    <profile>
+      <!-- The static checks. Error Prone sees only what is compiled, so begin with "clean". -->
+      <id>lint</id>
+      <properties>
+        <compiler.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -Xep:DefaultLocale:ERROR -XepOpt:NullAway:OnlyNullMarked=true</compiler.checks>
+      </properties>
+      <modules>
+        <module>compat-tests/kafka-unit-suite</module>
+      </modules>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>format</id>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <phase>validate</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-checkstyle-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>complexity</id>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <phase>verify</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- The tests that start servers of their own, need other programs, or take several seconds each. -->

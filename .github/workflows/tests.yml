@@ -19,7 +19,7 @@ jobs:
       fail-fast: false
       matrix:
         java: [17, 21]
-        part: [short-tests, integration-tests, dynamodb-tests, pages, release]
+        part: [lint, short-tests, integration-tests, dynamodb-tests, pages, release]
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5

@@ -16,12 +16,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What leaves the command: names from outside, files, and pipes. */
 @Timeout(120)
+@Tag("integration")
 final class OutputTest {
 
     private static final String HOSTILE = "=cmd|x\u001b[2J\u009b" + (char) 0x202e + "\rover\nforged";

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A store detects a change of server before it runs a request there. */
 @Timeout(180)
+@Tag("integration")
 final class ServerWatchTest {
 
     private static final String CLUSTER = "c";

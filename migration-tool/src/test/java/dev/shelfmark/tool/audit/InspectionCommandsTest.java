@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +57,7 @@ final class InspectionCommandsTest {
     }
 
     @Test
+    @Tag("integration")
     void interruptedListingNeverLooksComplete() {
         Map<String, Integer> pages = Map.of("topics", 9, "segments", 6, "history", 5, "check", 9);
         pages.forEach((command, enough) -> {

@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.parallel.Resources;
 
 /** A lost catalogue is recovered from a bucket that holds more, or other things, than a tidy plugin writes. */
 @ResourceLock(Resources.SYSTEM_PROPERTIES)
+@Tag("integration")
 final class ForeignBucketTest extends TieredCluster {
 
     private static final String WITHOUT_BROKERS = "repair --yes --unknown-topics --cluster " + Shell.CLUSTER;

@@ -32,6 +32,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * the cause first, and {@code state} names it too. The ways come from the plugin's own types, so a new state, refusal,
  * quarantine or verdict is tested, or fails here until it has a row.
  */
+@Tag("integration")
 final class StandstillTest extends TieredCluster {
 
     private static final String ID = "catalogue";

@@ -46,6 +46,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -55,6 +56,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * uploads that were whole but never reported and deletions that had only begun count as finished, times are the objects', versions
  * are new.
  */
+@Tag("integration")
 final class RandomHistoryTest {
 
     private static final int STEPS = 40;

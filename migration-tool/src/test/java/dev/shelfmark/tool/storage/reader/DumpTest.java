@@ -22,10 +22,12 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code dump} on segments that Kafka's own classes wrote. */
+@Tag("integration")
 final class DumpTest {
 
     private final TieredPartition orders;

@@ -30,10 +30,12 @@ import javax.crypto.AEADBadTagException;
 import javax.net.ssl.SSLException;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code check --read-data} on segments that Kafka's own classes wrote. */
+@Tag("integration")
 final class ReadDataTest {
 
     private final TieredPartition orders;

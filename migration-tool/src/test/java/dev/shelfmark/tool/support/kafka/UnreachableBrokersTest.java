@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Properties;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What Kafka's own client says of brokers that it cannot even begin to ask. */
+@Tag("integration")
 class UnreachableBrokersTest {
 
     private static CommandException failure(String bootstrapServers) {
