@@ -190,7 +190,7 @@ public final class Failover {
                 ? assignments.topicNameOf(first) + "-" + first.partition()
                 : first.toString();
         String where = affected.size() == 1 ? name : affected.size() + " partitions, such as " + name;
-        return Optional.of("the replay of commits that the database has lost in " + where
+        return Optional.of("the replay of commits that the catalogue lacks in " + where
                 + ". The broker replays a partition once it is the leader and the cluster is ready");
     }
 
@@ -300,7 +300,7 @@ public final class Failover {
                 () -> quarantinedPartitions().size());
         metrics.gauge(
                 "partitions-behind",
-                "partitions of which the database has lost uploads",
+                "partitions in which the catalogue lacks uploads",
                 () -> partitionsWithLostCommits().size());
         metrics.gauge("replayed-changes-total", "changes of segments that were replayed", replay::changesReplayed);
         metrics.gauge("journal-records", "entries of the journal", journal::size);
