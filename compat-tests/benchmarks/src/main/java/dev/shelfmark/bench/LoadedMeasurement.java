@@ -186,6 +186,7 @@ final class LoadedMeasurement {
         measureCommand("topics --topic t0", ofTopic);
         measureCommand("explain t0", ofTopic + " segments");
         measureCommand("segments --topic t0 --partition 1 --offset 5", "COPY_SEGMENT_FINISHED");
+        measureCommand("check --topic t0", ofTopic + " segments");
         measureCommand("check --quick", "no findings: " + Formats.count(catalogue.partitions(), "partition"));
     }
 

@@ -84,10 +84,13 @@ public final class CheckCommand extends ToolCommand {
     @Override
     protected void run() {
         options.validate();
+        options.thresholds.listSelectedTopicsOnly();
         if (quick) {
             limitToQuickCheck();
         }
-        Optional<CheckMetrics> metrics = Optional.ofNullable(metricsFile).map(file -> new CheckMetrics(file, quick));
+        boolean partial = !only.isEmpty() || options.selection.filter().isPartial();
+        Optional<CheckMetrics> metrics =
+                Optional.ofNullable(metricsFile).map(file -> new CheckMetrics(file, quick, partial));
         useMetadataTopicIfNoStore(options.brokers);
         try (CheckSession session = new CheckSession(options, target(), context(), out(), progress());
                 DataCheck data = readData.start(plugin, context(), progress())) {

@@ -8,11 +8,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /** Writes the findings of a completed check for the textfile collector of Prometheus' node exporter. */
 final class CheckMetrics {
@@ -22,11 +21,14 @@ final class CheckMetrics {
     private static final String COMPLETED = "shelfmark_check_completed_timestamp_seconds";
     private static final String QUICK = "scope=\"quick\"";
     private static final String FULL = "scope=\"full\"";
+    private static final String PARTIAL = "# This check has left out some topics, partitions or kinds of findings.";
 
     private final ResultFile file;
 
     /** The label that keeps the series of the two checks apart, so that a quick one never clears what a full one found. */
     private final String scope;
+
+    private final boolean partial;
 
     /** The number of findings for each set of labels. */
     private final Map<String, Long> counts = new TreeMap<>();
@@ -37,29 +39,40 @@ final class CheckMetrics {
     /**
      * Checks that the file can be used, before the check begins.
      *
+     * @param partial whether the check leaves out some topics, partitions or kinds of findings
      * @throws CommandException if the collector would ignore a file of this name, if the file cannot be written, or
      *     if it has the metrics of the other kind of check
      */
-    CheckMetrics(Path file, boolean quick) {
+    CheckMetrics(Path file, boolean quick, boolean partial) {
         if (!file.toString().endsWith(SUFFIX)) {
             throw CommandException.usage("--metrics: the name of " + file + " must end in " + SUFFIX
                     + ", or node exporter would ignore the file");
         }
         this.file = new ResultFile("--metrics", file);
         this.scope = quick ? QUICK : FULL;
-        if (completionIn(file).filter(line -> line.contains(QUICK) != quick).isPresent()) {
-            throw CommandException.usage("--metrics: " + file + " has the metrics of a " + (quick ? "full" : "quick")
-                    + " check, whose findings this check would erase. Give each of the two its own file");
+        this.partial = partial;
+        List<String> earlier = linesOf(file);
+        // Up to 0.4.0, this line had no label, and the file did not say whether its check was partial.
+        String completion = earlier.stream()
+                .filter(line -> line.startsWith(COMPLETED))
+                .findFirst()
+                .orElse(null);
+        if (completion != null && completion.contains(QUICK) != quick) {
+            throw wouldErase(file, quick ? "a full check" : "a quick check");
+        }
+        if (completion != null && completion.contains(scope) && partial && !earlier.contains(PARTIAL)) {
+            throw wouldErase(file, "a check without --only, --topic and --partition");
         }
     }
 
-    /** Returns the line with which an earlier check has recorded its end. Up to 0.4.0, that line had no label. */
-    private static Optional<String> completionIn(Path file) {
-        if (!Files.exists(file)) {
-            return Optional.empty();
-        }
-        try (Stream<String> lines = Files.lines(file, StandardCharsets.ISO_8859_1)) {
-            return lines.filter(line -> line.startsWith(COMPLETED)).findFirst();
+    private static CommandException wouldErase(Path file, String otherCheck) {
+        return CommandException.usage("--metrics: " + file + " has the metrics of " + otherCheck
+                + ", whose findings this check would erase. Leave out --metrics, or use another file");
+    }
+
+    private static List<String> linesOf(Path file) {
+        try {
+            return Files.exists(file) ? Files.readAllLines(file, StandardCharsets.ISO_8859_1) : List.of();
         } catch (IOException e) {
             throw CommandException.usage("--metrics: cannot read " + file + ": " + FileErrors.reason(e), e);
         }
@@ -86,7 +99,8 @@ final class CheckMetrics {
         Map<String, Long> ended = Map.of("{" + scope + "}", completed.getEpochSecond());
         Map<String, Long> total =
                 Map.of("{" + scope + "}", counts.values().stream().reduce(0L, Long::sum));
-        String text = gauge(COMPLETED, "When the last complete check ended.", ended)
+        String text = (partial ? PARTIAL + "\n" : "")
+                + gauge(COMPLETED, "When the last complete check ended.", ended)
                 + gauge("shelfmark_check_findings", "Findings of the last check.", total)
                 + gauge(
                         "shelfmark_findings",

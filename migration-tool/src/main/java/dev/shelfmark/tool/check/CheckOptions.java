@@ -34,6 +34,9 @@ public final class CheckOptions {
     /** Whether excerpts of the partitions are enough. Only {@code check} sets this, because a repair needs every row. */
     boolean quick;
 
+    /** Whether the partitions of the topics that are not selected can stay unlisted. */
+    boolean selectedTopicsOnly;
+
     /** How long after a segment's deletion its row must have been purged. */
     Duration purgeAfter = Duration.ofDays(7).plus(PURGE_DELAY);
 
@@ -42,6 +45,14 @@ public final class CheckOptions {
         // Rows that were deleted before the setting was lowered may stay for the default time.
         purgeAfter =
                 Collections.max(List.of(purgeAfter, retention.deletedSegments().plus(PURGE_DELAY)));
+    }
+
+    /**
+     * Lets a check of some topics ignore the rest of the catalogue. Commands that change something must not call this, because
+     * they look for signs of lost rows in all topics.
+     */
+    public void listSelectedTopicsOnly() {
+        selectedTopicsOnly = true;
     }
 
     /** Returns the default options, but with this {@code --stalled-after}. */

@@ -1,7 +1,6 @@
 package dev.shelfmark.tool.check;
 
 import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.storage.bucket.Bucket;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.StoreHandle;
@@ -15,8 +14,8 @@ import java.io.PrintWriter;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -118,7 +117,7 @@ public final class CheckSession implements AutoCloseable {
                         new ConsistencyChecker.Sources(id, filter, listing, store.administration(), brokers, ownership))
                 .map(sources -> new ConsistencyChecker(sources, options.thresholds, context, progress))
                 .toList();
-        requireMatch(filter, checkers);
+        requireMatch(filter, listing, checkers);
         return checkers;
     }
 
@@ -136,14 +135,19 @@ public final class CheckSession implements AutoCloseable {
         return filter.clusters(listing);
     }
 
-    private static void requireMatch(PartitionFilter filter, List<ConsistencyChecker> checkers) {
+    private static void requireMatch(
+            PartitionFilter filter, CatalogueListing listing, List<ConsistencyChecker> checkers) {
         if (filter.isPartial()
                 && checkers.stream()
                         .allMatch(checker -> checker.topics().selected().isEmpty())) {
-            throw filter.noMatch(checkers.stream()
-                    .flatMap(checker -> checker.topics().listed().values().stream())
-                    .map(ListedPartition::topicName)
-                    .collect(Collectors.toCollection(TreeSet::new)));
+            Set<String> names = new TreeSet<>();
+            for (ConsistencyChecker checker : checkers) {
+                // The checker may have listed only the selected topics, which is not enough to suggest a name.
+                listing.partitions(checker.sources().clusterId())
+                        .onUnreadable(hasNoName -> {})
+                        .forEach(partition -> names.add(partition.topicName()));
+            }
+            throw filter.noMatch(names);
         }
     }
 

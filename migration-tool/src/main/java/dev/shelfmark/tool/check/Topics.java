@@ -7,7 +7,9 @@ import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.store.admin.ListedPartition;
+import dev.shelfmark.store.admin.Pages;
 import dev.shelfmark.store.admin.PartitionScan;
+import dev.shelfmark.store.admin.TopicPattern;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.tool.storage.bucket.ObjectName;
@@ -90,7 +92,7 @@ public final class Topics {
     static Topics read(
             ConsistencyChecker.Sources sources, CheckOptions options, Set<PartitionKey> inBucket, Instant now) {
         Topics read = new Topics(sources, QuarantineStatus.read(sources.administration(), sources.clusterId()));
-        read.listPartitions();
+        read.listPartitions(options.selectedTopicsOnly ? sources.filter().topic() : null);
         Brokers brokers = sources.brokers();
         if (brokers != null) {
             read.askBrokers(brokers);
@@ -99,12 +101,18 @@ public final class Topics {
         return read;
     }
 
-    /** Lists this cluster's partitions, and notes which topics belong to the catalogue's other clusters. */
-    private void listPartitions() {
+    /**
+     * Lists this cluster's partitions, and notes which topics belong to the catalogue's other clusters.
+     *
+     * @param pattern the topics to list; null for all
+     */
+    private void listPartitions(@Nullable String pattern) {
         CatalogueListing listing = sources.listing();
         for (ClusterRecord cluster : listing.clusters()) {
             String id = cluster.clusterId();
-            for (ListedPartition partition : listing.partitions(id).onUnreadable(row -> addUnreadable(id, row))) {
+            Pages<ListedPartition> pages =
+                    pattern == null ? listing.partitions(id) : listing.partitions(id, new TopicPattern(pattern));
+            for (ListedPartition partition : pages.onUnreadable(row -> addUnreadable(id, row))) {
                 if (id.equals(sources.clusterId())) {
                     partitions.put(partition.key(), partition);
                 } else {
@@ -278,7 +286,7 @@ public final class Topics {
         return topic != null && topic.existence().isDeleted();
     }
 
-    /** The partitions that the catalogue lists. */
+    /** The partitions that the catalogue lists, perhaps {@linkplain CheckOptions#listSelectedTopicsOnly only of some topics}. */
     public Map<PartitionKey, ListedPartition> listed() {
         return partitions;
     }

@@ -337,8 +337,9 @@ final class CheckCommandTest {
         assertThat(collected.toFile().list()).hasSize(1);
         assertThat(Files.getPosixFilePermissions(file)).contains(PosixFilePermission.OTHERS_READ);
 
-        check("--metrics", file.toString(), "--only", "ORPHAN").exits(0);
-        assertThat(file)
+        Path ofOrphans = collected.resolve("orphans.prom");
+        check("--metrics", ofOrphans.toString(), "--only", "ORPHAN").exits(0);
+        assertThat(ofOrphans)
                 .content()
                 .contains("shelfmark_check_findings{scope=\"full\"} 0\n")
                 .doesNotContain("shelfmark_findings" + cluster);

@@ -216,6 +216,24 @@ final class QuickCheckTest {
                         "shelfmark_check_findings{scope=\"quick\"} 0");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"--only=STALLED_UPLOAD", "--topic=orders", "--partition=0"})
+    void aPartialCheckNeverClearsWhatAWholeOneHasFound(String selection) {
+        tier(0, 49);
+        tier(51, 99);
+        Path whole = directory.resolve("whole.prom");
+        Path own = directory.resolve("own.prom");
+        check("--metrics", whole.toString()).exits(1);
+
+        check(selection, "--metrics", whole.toString()).exits(2);
+
+        assertThat(whole).content().contains("kind=\"GAP\"");
+        int first = check(selection, "--metrics", own.toString()).exit();
+        assertThat(check(selection, "--metrics", own.toString()).exit())
+                .isEqualTo(first)
+                .isLessThan(2);
+    }
+
     @Test
     void aFileWithoutTheLabelIsThatOfAFullCheck() throws IOException {
         tier(0, 99);

@@ -203,6 +203,9 @@ final class AuditAtScaleTest {
             assertThat(requestsOfTopics(small, 10_000)).isEqualTo(1 + 2 * 10);
 
             assertThat(ofOneThousand).isLessThan(20);
+            assertThat(requestsOfCheck(small, new PartitionFilter(null, "topic-5000", Set.of()), 1))
+                    .as("a check of one topic")
+                    .isLessThanOrEqualTo(ofOneThousand);
             assertThat(ofTenThousand - ofOneThousand).isLessThanOrEqualTo(9 * 2);
         }
     }
@@ -224,10 +227,16 @@ final class AuditAtScaleTest {
     }
 
     private static long requestsOfCheck(PostgresDatabase of, long partitions) {
+        return requestsOfCheck(of, PartitionFilter.ALL, partitions);
+    }
+
+    private static long requestsOfCheck(PostgresDatabase of, PartitionFilter filter, long partitions) {
+        CheckOptions options = new CheckOptions();
+        options.listSelectedTopicsOnly();
         return requestsOf(of, store -> {
-            ConsistencyChecker.Sources sources = new ConsistencyChecker.Sources(
-                    "c", PartitionFilter.ALL, store.listing(), store.administration(), null);
-            assertThat(new ConsistencyChecker(sources, new CheckOptions(), context(), noProgress())
+            ConsistencyChecker.Sources sources =
+                    new ConsistencyChecker.Sources("c", filter, store.listing(), store.administration(), null);
+            assertThat(new ConsistencyChecker(sources, options, context(), noProgress())
                             .check(findings -> assertThat(findings).isEmpty()))
                     .isEqualTo(new CheckSummary(partitions, partitions, Set.of()));
         });
