@@ -1,11 +1,15 @@
 package dev.shelfmark.tool.audit;
 
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.tool.audit.Statement.Subject;
 import dev.shelfmark.tool.audit.TopicExplanation.Preview;
+import dev.shelfmark.tool.check.BucketComparison;
 import dev.shelfmark.tool.check.CheckOptions;
+import dev.shelfmark.tool.check.ConsistencyChecker;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
+import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.SelectionOptions;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.cli.TopicCopy;
@@ -14,16 +18,21 @@ import dev.shelfmark.tool.support.console.Column;
 import dev.shelfmark.tool.support.console.Column.Form;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.OutputOption;
+import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code shelfmark explain}: tells whether a topic is tiered, where its data is, and what retention deletes. */
 @Command(
@@ -32,6 +41,8 @@ import picocli.CommandLine.Parameters;
             "Explains whether a topic is being tiered and, if not, why. It also shows how much data"
                     + " is in remote storage and on disk, and what retention will delete next. Use --retention"
                     + " or --retention-bytes to preview a different retention.",
+            "It also reports what 'check' finds in the topic. Lost objects are only found if the configuration"
+                    + " file names a bucket, in which the command then lists the topic's objects.",
             "If no store is configured, the command reads __remote_log_metadata from the brokers, so"
                     + " it also works on a cluster without Shelfmark.",
             "This command is read-only. With a store it needs the auditor's privileges, and most"
@@ -91,6 +102,9 @@ public final class ExplainCommand extends ToolCommand {
     @Mixin
     private final OutputOption output = new OutputOption();
 
+    @Spec
+    private CommandSpec command = CommandSpec.create();
+
     @Override
     protected boolean onlyReads() {
         return true;
@@ -125,9 +139,40 @@ public final class ExplainCommand extends ToolCommand {
                     : CatalogueStatus.read(target().administration(), listing, found, brokers, now);
             CheckOptions options = CheckOptions.stalledAfter(stalledAfter);
             options.expect(target().retention());
-            TopicExplanation explanation = new TopicExplainer(found, status, brokers, now, stalledAfter)
-                    .explain(listing, options, overrides, key -> showProgress(key, found));
+            options.listSelectedTopicsOnly();
+            List<String> omissions = new ArrayList<>();
+            BucketFindings withBucket = status.isSourceOfTruth()
+                    ? compareBucket(sources(found, listing, brokers), options, omissions)
+                    : null;
+            TopicExplanation explanation = new TopicExplainer(found, status, brokers, withBucket, now, stalledAfter)
+                    .explain(listing, options, overrides, key -> showProgress(key, found))
+                    .withOmissions(omissions);
             return problemsOfCopy.map(explanation::fromMetadataTopic).orElse(explanation);
+        }
+    }
+
+    private ConsistencyChecker.Sources sources(
+            TopicLookup.Topic found, CatalogueListing listing, @Nullable Brokers brokers) {
+        String id = TextualId.of(found.keys().get(0).topicId());
+        PartitionFilter filter = new PartitionFilter(found.clusterId(), id, Set.of());
+        return new ConsistencyChecker.Sources(found.clusterId(), filter, listing, target().administration(), brokers);
+    }
+
+    /** Returns null if there is no bucket, or if it fails. An operator needs the other answers most when the storage is down. */
+    private @Nullable BucketFindings compareBucket(
+            ConsistencyChecker.Sources sources, CheckOptions options, List<String> omissions) {
+        try (BucketComparison bucket = BucketComparison.ofFile(command, context())) {
+            if (bucket == null) {
+                return null;
+            }
+            ConsistencyChecker checker = new ConsistencyChecker(sources, options, context(), progress());
+            bucket.listFor(checker);
+            BucketFindings findings = BucketFindings.of(checker);
+            omissions.addAll(findings.notExamined());
+            return findings;
+        } catch (CommandException e) {
+            omissions.add(BucketComparison.whyNotExamined(e));
+            return null;
         }
     }
 

@@ -135,7 +135,8 @@ public final class SegmentsCommand extends InspectCommand {
     protected void run(CatalogueReader reader) {
         validate();
         if (layout != null && prefix == null) {
-            prefix = BucketOptions.prefixInFile(command).orElse(null);
+            prefix =
+                    BucketOptions.inFile(command).map(BucketOptions::readPrefix).orElse(null);
             if (prefix == null) {
                 printNote("the keys lack the storage plugin's key.prefix. If it has one, add --prefix");
             }

@@ -102,6 +102,7 @@ record Statement(
         REMOTE_FUTURE_TIMESTAMP(Subject.RETENTION),
         PREVIEW(Subject.PREVIEW),
         BROKERS_NOT_ASKED(Subject.UNKNOWN),
+        NOT_EXAMINED(Subject.UNKNOWN, FindingType.NOT_EXAMINED),
         OLD_KAFKA(Subject.UNKNOWN);
 
         private final Subject subject;

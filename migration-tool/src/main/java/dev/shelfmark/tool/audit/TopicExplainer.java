@@ -30,11 +30,13 @@ import org.jspecify.annotations.Nullable;
  * Explains a topic, with the rows of one partition in memory at a time.
  *
  * @param brokers null if they are not asked
+ * @param withBucket null if no bucket was compared. Otherwise, these findings replace those that the rows alone suggest
  */
 record TopicExplainer(
         TopicLookup.Topic topic,
         CatalogueStatus catalogue,
         @Nullable Brokers brokers,
+        @Nullable BucketFindings withBucket,
         Instant now,
         Duration stalledAfter) {
 
@@ -60,7 +62,8 @@ record TopicExplainer(
                     check.check(key, tieredOffsets(log, latestTiered), !catalogue.blocksUploads(log));
             PartitionFacts partition = PartitionFacts.of(key.partition(), log, checked);
             sizes.add(partition);
-            notes.addAll(findings.notes(checked.findings().stream()
+            List<Finding> found = withBucket == null ? checked.findings() : withBucket.of(key);
+            notes.addAll(findings.notes(found.stream()
                     .filter(finding -> isWorthStating(finding, log))
                     .toList()));
             notes.addAll(explainPartition(partition));
@@ -78,7 +81,7 @@ record TopicExplainer(
                         "",
                         "queued")
                 : note);
-        List<Finding> last = check.finish();
+        List<Finding> last = withBucket == null ? check.finish() : withBucket.ofTopic();
         statements.addAll(findings.ofTopic(last));
         notes.addAll(findings.notes(last));
         statements.addAll(PartitionNote.merge(notes));
@@ -119,7 +122,7 @@ record TopicExplainer(
     private boolean isWorthStating(Finding finding, @Nullable PartitionLog log) {
         return catalogue.isSourceOfTruth()
                 && switch (finding.kind()) {
-                    case STALLED_UPLOAD -> false;
+                    case STALLED_UPLOAD, QUARANTINED -> false;
                     case GAP -> log == null || !catalogue.mayLackRows(log);
                     default -> true;
                 };

@@ -38,6 +38,14 @@ record TopicExplanation(List<Statement> statements, List<Preview> preview) {
         return new TopicExplanation(all, preview);
     }
 
+    /** Returns this explanation with a statement for each of these clauses, which say what could not be examined. */
+    TopicExplanation withOmissions(List<String> reasons) {
+        List<Statement> all = new ArrayList<>(statements);
+        reasons.forEach(reason ->
+                all.add(Statement.of(Situation.NOT_EXAMINED, "Not everything was examined: " + reason + ".")));
+        return new TopicExplanation(all, preview);
+    }
+
     /** Returns this explanation with a statement that sums up the preview. */
     TopicExplanation withPreviewTotal() {
         long bytes = preview.stream().mapToLong(row -> row.cycle().bytes()).sum();

@@ -7,6 +7,7 @@ import dev.shelfmark.tool.support.cli.Workers;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** Lets a checker compare its catalogue with a bucket, for commands that have no {@link CheckSession}. */
 public final class BucketComparison implements AutoCloseable {
@@ -22,6 +23,18 @@ public final class BucketComparison implements AutoCloseable {
         this.bucket = options.open();
         this.workDirectory = options.workDirectory();
         this.requests = new Workers(REQUESTS, CheckSession.READ_AHEAD, context.stopped());
+    }
+
+    /** Opens the bucket that a command's configuration file names; null if it names none. */
+    public static @Nullable BucketComparison ofFile(CommandSpec command, ToolContext context) {
+        return BucketOptions.inFile(command)
+                .map(options -> new BucketComparison(options, context))
+                .orElse(null);
+    }
+
+    /** Words the failure of a comparison as a clause, for a command that goes on without the bucket. */
+    public static String whyNotExamined(CommandException failure) {
+        return "did not look for missing or orphaned objects: " + failure.getMessage();
     }
 
     /**

@@ -283,6 +283,48 @@ final class AccidentsTest extends TieredCluster {
     }
 
     @Test
+    void explainAndTheReportFindALostObjectInTheBucketOfTheConfigurationFile() throws IOException {
+        logStartsAt(0);
+        upload(tier(0));
+        tier(100);
+        upload(tier(200));
+        Path report = directory.resolve("report.html");
+        assertThat(explainedKinds()).isEmpty();
+
+        shell.configure("bucket=" + bucket, "bucket.prefix=prod");
+
+        assertThat(explainedKinds()).containsExactly("MISSING_OBJECT");
+        shell.runConfigured("report --file " + report + BROKERS).exits(0);
+        assertThat(report).content().contains("MISSING_OBJECT");
+    }
+
+    @Test
+    void explainAndTheReportSayWhenTheyHadToDoWithoutTheBucket() throws IOException {
+        logStartsAt(0);
+        tier(0);
+        tier(200);
+        localStart(300);
+        shell.brokers.logs.computeIfPresent(
+                partition, (id, log) -> new PartitionLog(log.partition(), log.topic(), 3, 0, 300, 300, 300, 0, -1));
+        Path report = directory.resolve("report.html");
+
+        shell.configure("bucket=" + directory.resolve("missing"));
+
+        assertThat(explainedKinds()).containsExactly("GAP", "NOT_EXAMINED");
+        shell.runConfigured("report --file " + report + BROKERS).exits(1);
+        assertThat(report).content().contains("GAP", "did not look for missing or orphaned objects");
+    }
+
+    private List<String> explainedKinds() throws IOException {
+        Result explained =
+                shell.runConfigured("explain orders --output json" + BROKERS).exits(0);
+        return Json.MAPPER.readTree(explained.out()).findValues("kind").stream()
+                .filter(JsonNode::isTextual)
+                .map(JsonNode::asText)
+                .toList();
+    }
+
+    @Test
     void theLeftoversOfADeletedTopicHaveWholeKeysAndASizeUntilTheyAreGone() throws IOException {
         SegmentRecord only = upload(report(tier(0), 601, DELETE_SEGMENT_STARTED));
         shell.topic(UUID.randomUUID(), "other", -1);

@@ -4,22 +4,30 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.tool.audit.CatalogueReader;
 import dev.shelfmark.tool.audit.InspectCommand;
 import dev.shelfmark.tool.check.Advice;
+import dev.shelfmark.tool.check.BucketComparison;
 import dev.shelfmark.tool.check.CheckOptions;
 import dev.shelfmark.tool.check.CheckSummary;
 import dev.shelfmark.tool.check.ConsistencyChecker;
+import dev.shelfmark.tool.check.Finding;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cluster.SourceOfTruthNotice;
 import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** {@code shelfmark report}: writes an HTML file about the catalogue. */
 @Command(
@@ -27,8 +35,8 @@ import picocli.CommandLine.Option;
         description = {
             "Writes a self-contained HTML report with totals, uploads per day, the biggest topics, a"
                     + " map of each partition's offsets, and the findings of 'check'.",
-            "Needs the auditor's privileges. The report uses the brokers if they are configured, but"
-                    + " does not look at the bucket. The exit code is 1 if something could not be examined,"
+            "Needs the auditor's privileges. The report uses the brokers if they are configured, and"
+                    + " the bucket if the configuration file names one. The exit code is 1 if something could not be examined,"
                     + " and is not affected by findings."
         },
         footer = {"", "Example:", "  shelfmark report --file tiered.html"})
@@ -47,10 +55,14 @@ public final class ReportCommand extends InspectCommand {
     @Mixin
     private final CheckOptions options = new CheckOptions();
 
+    @Spec
+    private CommandSpec command = CommandSpec.create();
+
     @Override
     protected void run(CatalogueReader reader) {
         ResultFile result = new ResultFile("--file", file);
         options.expect(target().retention());
+        options.listSelectedTopicsOnly();
         try (Brokers brokers = brokerOptions.connect(context(), null)) {
             ReportPage page = readPage(reader, brokers);
             progress().end();
@@ -69,17 +81,44 @@ public final class ReportCommand extends InspectCommand {
 
         List<String> clusters = filter().clusters(listing);
         for (String cluster : clusters) {
-            CheckSummary summary = checker(cluster, listing, brokers).check(found -> found.forEach(report::add));
-            for (String warning : summary.warnings()) {
-                err().println("warning: " + warning);
-                report.warn("Not everything was examined: " + warning + ".");
-            }
+            Supplier<ConsistencyChecker> newChecker = () -> checker(cluster, listing, brokers);
+            // Among several clusters, the file's bucket is taken to belong to the brokers' own.
+            boolean ownsBucket = clusters.size() == 1
+                    || (brokers != null && brokers.clusterId().equals(cluster));
+            Optional<CheckSummary> withBucket = ownsBucket ? checkWithBucket(newChecker, report) : Optional.empty();
+            CheckSummary summary =
+                    withBucket.orElseGet(() -> newChecker.get().check(found -> found.forEach(report::add)));
+            summary.warnings().forEach(warning -> warn(report, warning));
             if (!summary.isComplete()) {
                 exitWith(ExitCode.REFUSED.code());
             }
         }
 
         return report.readPage(reader, filter(), brokers, scope(clusters), now);
+    }
+
+    /** Returns empty if the configuration file names no bucket, or if the comparison fails. The report then does without. */
+    private Optional<CheckSummary> checkWithBucket(Supplier<ConsistencyChecker> newChecker, Report report) {
+        try (BucketComparison bucket = BucketComparison.ofFile(command, context())) {
+            if (bucket == null) {
+                return Optional.empty();
+            }
+            ConsistencyChecker checker = newChecker.get();
+            bucket.listFor(checker);
+            List<Finding> findings = new ArrayList<>();
+            CheckSummary summary = checker.check(findings::addAll);
+            findings.forEach(report::add);
+            return Optional.of(summary);
+        } catch (CommandException e) {
+            warn(report, BucketComparison.whyNotExamined(e));
+            exitWith(ExitCode.REFUSED.code());
+            return Optional.empty();
+        }
+    }
+
+    private void warn(Report report, String reason) {
+        err().println("warning: " + reason);
+        report.warn("Not everything was examined: " + reason + ".");
     }
 
     private ConsistencyChecker checker(String cluster, CatalogueListing listing, @Nullable Brokers brokers) {

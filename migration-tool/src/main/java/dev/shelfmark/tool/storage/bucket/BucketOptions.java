@@ -272,15 +272,17 @@ public final class BucketOptions {
         return withoutSlash && storage.list(given + "/").findAny().isPresent() ? given + "/" : given;
     }
 
-    /** Returns the prefix of the bucket in a command's configuration file; empty if the file names no bucket. */
-    public static Optional<String> prefixInFile(CommandSpec command) {
+    /** Returns the bucket of the configuration file, for a command that lacks these options; empty if the file names none. */
+    public static Optional<BucketOptions> inFile(CommandSpec command) {
         BucketOptions ofFile = new BucketOptions();
         ofFile.spec = command;
-        if (!ofFile.given()) {
-            return Optional.empty();
-        }
-        try (Bucket opened = ofFile.open()) {
-            return Optional.of(opened.prefix());
+        return Optional.of(ofFile).filter(BucketOptions::given);
+    }
+
+    /** Returns the prefix of all keys. This may take a request, to find out whether the prefix is a folder. */
+    public String readPrefix() {
+        try (Bucket opened = open()) {
+            return opened.prefix();
         }
     }
 }
