@@ -18,7 +18,7 @@ record Accident(String name, Reach reach, String alert, String words, Set<String
         ALL,
         /** All but the quick check. */
         NOT_QUICK,
-        /** Only the commands that list the bucket. */
+        /** The full check, {@code explain} and {@code assess}, provided that they have the bucket. */
         BUCKET,
         /** Both checks, which report it for the whole cluster. */
         CLUSTER,

@@ -7,6 +7,7 @@ import dev.shelfmark.compat.broker.Accident.Reach;
 import dev.shelfmark.compat.broker.WatchedCluster.Checks;
 import dev.shelfmark.compat.broker.WatchedCluster.Manager;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
+import dev.shelfmark.servers.PgBouncer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,6 +48,7 @@ final class AccidentDrillTest {
     void everyAccidentFiresAnAlertThatItsCureEnds(Manager manager, @TempDir Path directory) throws Exception {
         SkippedBackEnds.abortIfNamed("postgres");
         Prometheus.abortIfMissing();
+        PgBouncer.abortIfMissing();
         try (WatchedCluster healthy = new WatchedCluster(manager, directory.resolve("healthy"));
                 WatchedCluster watched = new WatchedCluster(manager, directory.resolve("accidents"));
                 HealthyLoad load = new HealthyLoad(healthy)) {
@@ -60,6 +62,7 @@ final class AccidentDrillTest {
                 for (Accident accident : Accidents.ONE_AT_A_TIME) {
                     drill(watched, List.of(accident));
                 }
+                drill(watched, Accidents.WITH_A_RESTART);
             }
             load.assertQuiet(softly);
         }
@@ -139,9 +142,14 @@ final class AccidentDrillTest {
 
     private static void assertAgreement(Accident accident, WatchedCluster watched, List<JsonNode> assessed) {
         Predicate<JsonNode> hasKind = row -> row.path("kind").asText().equals(accident.kind());
-        if (accident.reach() == Reach.ALL || accident.reach() == Reach.NOT_QUICK) {
-            assertThat(watched.explain(accident.name()))
-                    .as("explain %s", accident.name())
+        List<Boolean> bucketChoices = switch (accident.reach()) {
+            case ALL, NOT_QUICK -> List.of(false, true);
+            case BUCKET -> List.of(true);
+            case CLUSTER, NONE -> List.of();
+        };
+        for (boolean withBucket : bucketChoices) {
+            assertThat(watched.explain(accident.name(), withBucket))
+                    .as("explain %s, with the bucket: %s", accident.name(), withBucket)
                     .anyMatch(hasKind.and(
                             statement -> statement.path("text").asText().contains(accident.words())));
         }

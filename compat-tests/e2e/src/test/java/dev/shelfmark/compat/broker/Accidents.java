@@ -17,6 +17,7 @@ import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,7 @@ final class Accidents {
     private static final String UPLOADS = "ShelfmarkCheckFoundError STALLED_UPLOAD";
     private static final String DELETIONS = "ShelfmarkCheckFoundError STALLED_DELETION";
     private static final String SAFEGUARD = "ShelfmarkCheckFoundError SAFEGUARD_OFF";
+    private static final String RISK = "ShelfmarkCheckFoundRisk SAFEGUARD_OFF";
     private static final String QUARANTINE = "ShelfmarkCheckFoundError QUARANTINED";
 
     /** These can happen with either manager, and side by side. */
@@ -111,10 +113,20 @@ final class Accidents {
             new Accident(
                     "durable-commits",
                     Reach.CLUSTER,
-                    "ShelfmarkCheckFoundRisk SAFEGUARD_OFF",
+                    RISK,
                     "fsync",
                     (watched, topic) -> setInDatabase(watched, "fsync", "off"),
                     (watched, topic) -> setInDatabase(watched, "fsync", "on")),
+            new Accident(
+                    "log-comparison",
+                    Reach.CLUSTER,
+                    RISK,
+                    "cannot be compared with the catalogue",
+                    Accidents::tierALogWithAnUnknownFile,
+                    (watched, topic) -> Files.move(
+                            copyOfMetadata(watched),
+                            metadataOfUnknownLog(watched),
+                            StandardCopyOption.REPLACE_EXISTING)),
             // An empty metadata topic is what retention leaves of the marker.
             new Accident(
                     "cutover-marker",
@@ -150,6 +162,13 @@ final class Accidents {
                     },
                     (watched, topic) -> setInDatabase(watched, "default_transaction_read_only", "off")),
             new Accident(
+                    "hidden-log-start",
+                    Reach.CLUSTER,
+                    RISK,
+                    "metrics.jmx.exclude",
+                    (watched, topic) -> watched.restartWith("metrics.jmx.exclude", ".*LogStartOffset.*"),
+                    (watched, topic) -> watched.restartWith("metrics.jmx.exclude", "")),
+            new Accident(
                     "abandoned-epoch",
                     Reach.NOT_QUICK,
                     "ShelfmarkCheckFoundLoss GAP",
@@ -172,7 +191,47 @@ final class Accidents {
                         watched.mend("repair");
                     }));
 
+    /** These safeguards depend on how the broker was started. */
+    static final List<Accident> WITH_A_RESTART = List.of(
+            new Accident(
+                    "thread-names",
+                    Reach.CLUSTER,
+                    RISK,
+                    "whose name this release of Shelfmark does not know",
+                    (watched, topic) -> watched.restartWithChangedKafka("rlm-expiration", "rlm-EXPIRATION"),
+                    // The advice is to upgrade Shelfmark, which comes to the same: the names are known again.
+                    (watched, topic) -> watched.restartWithChangedKafka("rlm-EXPIRATION", "rlm-expiration")),
+            new Accident(
+                    "statement-timeout",
+                    Reach.CLUSTER,
+                    RISK,
+                    "statement_timeout",
+                    (watched, topic) -> watched.restartWith("rlmm.config.jdbc.url", watched.startPooler()),
+                    (watched, topic) -> {
+                        sql(watched, "alter role broker set statement_timeout = '20s'");
+                        // The limit applies to the pooler's new connections.
+                        sql(watched, "select pg_terminate_backend(pid) from pg_stat_activity where usename = 'broker'");
+                    }));
+
     private Accidents() {}
+
+    /** Kafka reads this file only when it loads a log, whereas the plugin reads it when tiering is turned on. */
+    private static void tierALogWithAnUnknownFile(WatchedCluster watched, TieredTopic topic) throws IOException {
+        TieredTopic unknown =
+                watched.cluster().create(TopicSpec.named("unknown-file", 1).with("remote.storage.enable", "false"));
+        write(unknown);
+        Files.copy(metadataOfUnknownLog(watched), copyOfMetadata(watched));
+        Files.writeString(metadataOfUnknownLog(watched), "version: 1\ntopic_id: in another format\n");
+        unknown.configure("remote.storage.enable", "true");
+    }
+
+    private static Path metadataOfUnknownLog(WatchedCluster watched) {
+        return watched.broker().data().resolve("unknown-file-0/partition.metadata");
+    }
+
+    private static Path copyOfMetadata(WatchedCluster watched) {
+        return watched.cluster().directory().resolve("copy-of-metadata");
+    }
 
     private static Accident refusedDeletions(String how, Accident.Step expire) {
         return new Accident(

@@ -2,6 +2,9 @@ package dev.shelfmark.compat.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.audit.Catalogue;
+import dev.shelfmark.audit.Filter;
+import dev.shelfmark.audit.Segment;
 import dev.shelfmark.compat.broker.ShelfmarkCommand.Result;
 import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
 import dev.shelfmark.store.SegmentRecord;
@@ -16,7 +19,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Properties;
@@ -31,12 +36,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * {@code check} beside real brokers. It reports nothing while they copy, delete, lose topics and change leaders.
- * Afterwards it finds each fault that is planted in the remote storage, and nothing else.
+ * Meanwhile the audit API lists every segment exactly once. Afterwards {@code check} finds each fault that is planted in the remote storage, and nothing else.
  */
 abstract class AuditScenarios {
 
@@ -146,11 +152,33 @@ abstract class AuditScenarios {
         }
 
         private void checkRepeatedly() {
-            while (!over.get()) {
-                assertThat(check("6h")).isEmpty();
-                checks.incrementAndGet();
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500));
+            try (Catalogue api = Catalogue.open(catalogue.auditorSettings())) {
+                while (!over.get()) {
+                    assertThat(check("6h")).isEmpty();
+                    listWithTheApi(api);
+                    checks.incrementAndGet();
+                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500));
+                }
             }
+        }
+
+        /** A segment that is finished both before and after a call must be in its answer. */
+        private void listWithTheApi(Catalogue api) {
+            Filter finished = Filter.all().states(Segment.State.COPY_SEGMENT_FINISHED);
+            Set<String> throughout =
+                    api.segments(finished).map(Segment::id).collect(Collectors.toCollection(HashSet::new));
+            List<String> listed = api.segments(finished.olderThan(Instant.now()))
+                    .map(Segment::id)
+                    .toList();
+            long counted = api.topics(finished).stream()
+                    .mapToLong(topic -> topic.totals().segments())
+                    .sum();
+            throughout.retainAll(api.segments(finished).map(Segment::id).toList());
+
+            assertThat(throughout).isNotEmpty();
+            assertThat(listed).doesNotHaveDuplicates().containsAll(throughout);
+            assertThat(counted).isGreaterThanOrEqualTo(throughout.size());
+            assertThat(api.warnings(finished)).isEmpty();
         }
 
         private int found(Future<?> checker) {

@@ -1,6 +1,5 @@
 package dev.shelfmark.compat.broker;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.catalogue.rules.MetadataEvent;
@@ -10,12 +9,8 @@ import dev.shelfmark.compat.remote.StoragePoint;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import java.io.IOException;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.junit.jupiter.api.BeforeAll;
@@ -50,7 +45,7 @@ final class RenamedThreadsBrokerTest {
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
                 TestCluster cluster = TestCluster.builder()
                         .brokers(replicas)
-                        .kafka(kafkaWith(threadName, newName, ".class", directory))
+                        .kafka(new ChangedKafka(directory).replace(threadName, newName, ".class"))
                         .catalogue(catalogue.brokerProperties())
                         .startAfter(catalogue::register)) {
             turnTieringOnDuringADeletion(
@@ -166,36 +161,6 @@ final class RenamedThreadsBrokerTest {
                     () -> assertThat(leader.logLines(REFUSED)).hasSizeGreaterThan(failures + 20));
 
             assertThat(topic.offsets(0).start()).as("the log start").isBetween(1L, RECORDS / 4L);
-        }
-    }
-
-    /** Returns a copy of Kafka in which a text is replaced in the class files whose names end as given. */
-    static KafkaDistribution kafkaWith(String oldText, String newText, String ending, Path directory)
-            throws IOException {
-        Path original = KafkaDistribution.locate().directory();
-        Path release = directory.resolve(original.getFileName());
-        Path libs = Files.createDirectories(release.resolve("libs"));
-        try (Stream<Path> jars = Files.list(original.resolve("libs"))) {
-            for (Path jar : jars.toList()) {
-                Path copy = Files.copy(jar, libs.resolve(jar.getFileName()));
-                if (jar.getFileName().toString().matches("kafka-(storage|metadata)-[0-9].*")) {
-                    replaceInClasses(copy, oldText, newText, ending);
-                }
-            }
-        }
-        return new KafkaDistribution(release);
-    }
-
-    private static void replaceInClasses(Path jar, String oldText, String newText, String ending) throws IOException {
-        try (FileSystem archive = FileSystems.newFileSystem(jar, Map.of());
-                Stream<Path> entries = Files.walk(archive.getPath("/"))) {
-            for (Path entry :
-                    entries.filter(path -> path.toString().endsWith(ending)).toList()) {
-                String bytes = Files.readString(entry, ISO_8859_1);
-                if (bytes.contains(oldText)) {
-                    Files.writeString(entry, bytes.replace(oldText, newText), ISO_8859_1);
-                }
-            }
         }
     }
 }

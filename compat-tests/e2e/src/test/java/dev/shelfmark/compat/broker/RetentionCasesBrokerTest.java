@@ -87,8 +87,8 @@ final class RetentionCasesBrokerTest {
     @Test
     void aKafkaThatRemovesUnfinishedUploadsEarlyKeepsAllRecords() throws IOException {
         // In a class file, each name follows its length.
-        KafkaDistribution changed = RenamedThreadsBrokerTest.kafkaWith(
-                "\0\026DELETE_SEGMENT_STARTED", "\0\024COPY_SEGMENT_STARTED", "$RLMExpirationTask.class", directory);
+        KafkaDistribution changed = new ChangedKafka(directory)
+                .replace("\0\026DELETE_SEGMENT_STARTED", "\0\024COPY_SEGMENT_STARTED", "$RLMExpirationTask.class");
         try (Cases cases = new Cases(changed)) {
             TieredTopic topic = cases.cluster.create(TopicSpec.named("orders", 1));
             try (Ledger ledger = new Ledger(topic, 0)) {
@@ -272,6 +272,16 @@ final class RetentionCasesBrokerTest {
             log.limitToSegmentsFrom(4);
 
             log.awaitNoRowsBefore(5);
+
+            // Retention must keep up when more records arrive, and pass both segments.
+            try (Ledger ledger = new Ledger(log.topic, 0)) {
+                ledger.write(RECORDS);
+            }
+            eventually(
+                    "the log to shrink to its limit again",
+                    () -> assertThat(log.liveRows())
+                            .noneMatch(row -> row.startOffset() < RECORDS)
+                            .hasSizeBetween(log.segments.size() - 6, log.segments.size() - 2));
         }
 
         /** Before 4.4, the restarted leader has never learned the highest tiered offset. */

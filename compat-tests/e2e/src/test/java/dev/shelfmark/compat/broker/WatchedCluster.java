@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
 import dev.shelfmark.compat.broker.ShelfmarkCommand.Result;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
+import dev.shelfmark.servers.LocalPostgres;
+import dev.shelfmark.servers.PgBouncer;
 import dev.shelfmark.servers.Ports;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -19,7 +21,9 @@ import java.time.Clock;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -41,11 +45,13 @@ final class WatchedCluster implements AutoCloseable {
     private final Path directory;
     private final Deque<Runnable> closeActions = new ArrayDeque<>();
     private final @Nullable JdbcCatalogue catalogue;
+    private final ChangedKafka kafka;
     private final TestCluster cluster;
     private final Prometheus prometheus;
 
     WatchedCluster(Manager manager, Path directory) throws IOException {
         this.directory = Files.createDirectories(directory);
+        this.kafka = new ChangedKafka(directory);
         try {
             HttpServer textfiles = serveMetricsFiles();
             List<Integer> targets =
@@ -84,6 +90,7 @@ final class WatchedCluster implements AutoCloseable {
         FileTrees.writeProperties(directory.resolve("auditor.properties"), store.auditorSettings());
         FileTrees.writeProperties(directory.resolve("owner.properties"), store.ownerSettings());
         return TestCluster.builder()
+                .kafka(kafka.distribution())
                 .catalogue(store.brokerProperties())
                 .brokerConfig("rlmm.config.cache.outage.max.staleness.ms", "20000")
                 .brokerConfig("rlmm.config.write.timeout.ms", "15000")
@@ -116,6 +123,28 @@ final class WatchedCluster implements AutoCloseable {
 
     Broker broker() {
         return cluster.broker(1);
+    }
+
+    /** Restarts the broker with another value of a setting. */
+    void restartWith(String key, String value) {
+        broker().configure(key, value);
+        cluster.restart(broker());
+    }
+
+    /** Restarts the broker with a Kafka whose classes have another text of the same length. */
+    void restartWithChangedKafka(String oldText, String newText) throws IOException {
+        broker().stop();
+        kafka.replace(oldText, newText, ".class");
+        broker().start();
+        cluster.awaitUp(broker());
+    }
+
+    /** Starts a pooler for the broker's login, and returns its URL. */
+    String startPooler() {
+        LocalPostgres server = catalogue().server();
+        PgBouncer pooler = new PgBouncer(server, PgBouncer.Mode.TRANSACTION, Map.of("broker", server.password()));
+        closeActions.addLast(pooler::close);
+        return catalogue().address().replace(":" + server.port() + "/", ":" + pooler.port() + "/");
     }
 
     Prometheus prometheus() {
@@ -152,10 +181,16 @@ final class WatchedCluster implements AutoCloseable {
                 : new Checks(List.of(), List.of(), errors.toString());
     }
 
-    /** Returns the statements of {@code explain}. */
-    List<JsonNode> explain(String topic) {
+    /** Returns the statements of {@code explain}, which takes its bucket from the configuration file. */
+    List<JsonNode> explain(String topic, boolean withBucket) {
+        Map<String, String> settings =
+                new HashMap<>(hasCatalogue() ? catalogue().auditorSettings() : Map.of());
+        settings.put("bucket", withBucket ? cluster.remoteTier().toString() : "none");
+        Path file = directory.resolve("explain.properties");
+        FileTrees.writeProperties(file, settings);
         StringWriter errors = new StringWriter();
-        Result result = audit("explain " + topic + STALLED_AFTER + " --output json", errors);
+        String line = "explain " + topic + STALLED_AFTER + " --output json --config " + file + brokers();
+        Result result = ShelfmarkCommand.inProcess(Clock.systemUTC(), errors, line.split(" ", -1));
         assertThat(result.exit()).as("explain: %s", errors).isZero();
         return rows(parse(result));
     }
