@@ -15,9 +15,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prefetches what a follower needs for its first poll of each partition, so that a starting broker does not send a
- * request for each one. It reads the summary and the segments that the guard will ask for, and keeps them only until
- * that poll. {@link FollowedPartitions} handles the later polls. Thread-safe.
+ * Prefetches what a follower needs when it first asks for a partition's highest tiered offset, so that a starting
+ * broker does not send a request for each partition. Kafka repeats that question periodically, which we call a poll,
+ * and {@link FollowedPartitions} handles the later polls.
+ *
+ * <p>Besides the summary, we read the recent segments that the {@link PartitionGuard} writes to the broker's journal
+ * before the poll is answered. The result is kept only until that poll. Thread-safe.
  */
 final class FirstPolls implements SetReader.Purpose {
 
@@ -54,7 +57,6 @@ final class FirstPolls implements SetReader.Purpose {
         partitions.forEach(this::invalidate);
     }
 
-    /** Drops what was read of a partition. */
     void invalidate(PartitionKey key) {
         slots.remove(key);
     }

@@ -86,7 +86,6 @@ public final class CataloguePlugin {
      * Builds the parts, and opens the store without waiting for it. The caller must {@link #start} the plugin.
      *
      * @param loader finds the class of Kafka's own manager
-     * @param probe says whether Kafka's own manager could start
      */
     public CataloguePlugin(RlmmConfig config, ClassLoader loader, TopicProbe probe, PluginEnvironment environment) {
         this.config = config;
@@ -123,7 +122,7 @@ public final class CataloguePlugin {
         this.catalogue = new SegmentCatalogue(storeReads, failover.guard(), config.catalogueSettings(), metrics, loads);
         failover.attach(catalogue);
 
-        // The polls, and the gate that follows them.
+        // The polls, and the gate that admits calls based on their results.
         String process = ManagementFactory.getRuntimeMXBean().getName() + "/" + UUID.randomUUID();
         BrokerIdentity broker = new BrokerIdentity(clusterId, brokerId, process, config.clusterStatePoll());
         CatalogueGuard guard =
@@ -140,7 +139,7 @@ public final class CataloguePlugin {
                 gate, queues, deletions, guard, metrics, config.duration(RlmmConfig.WRITE_TIMEOUT_MS), ticker);
         CatalogueReads reads = new CatalogueReads(gate, catalogue, failover, deletions, metrics, ticker);
 
-        // The choice between the catalogue and Kafka's topic, and Kafka's calls on top.
+        // The choice between the catalogue and Kafka's topic, and the entry point for Kafka's calls.
         Bridge.Catalogue catalogueSide =
                 new Bridge.Catalogue(watch, gate, writes, deletions, failover, this::countSegments);
         this.bridge = new Bridge(catalogueSide, config, loader, probe, metrics, environment);
@@ -172,7 +171,6 @@ public final class CataloguePlugin {
                 .liveSegments();
     }
 
-    /** Starts the polls and the background work. */
     public void start() {
         watch.start(new ClusterObserver() {
             @Override
@@ -190,8 +188,8 @@ public final class CataloguePlugin {
                 return now.waitingFor().isEmpty() ? now.withWaitingFor(quarantineNote()) : now;
             }
         });
-        // Registering the metrics takes as long as connecting, so we postpone it until the first calls have been
-        // answered.
+        // Registering the metrics takes as long as connecting, so we delay it briefly to let the first calls be
+        // answered sooner.
         Future<?> unused = background.schedule(this::publishMetrics, METRICS_AFTER_MS, TimeUnit.MILLISECONDS);
         new Purges(config, store, gate, background, environment.ticker()).start();
         LOG.info(
@@ -211,7 +209,6 @@ public final class CataloguePlugin {
                         + " quarantined";
     }
 
-    /** Returns the methods that Kafka calls. */
     public BrokerCalls calls() {
         return calls;
     }

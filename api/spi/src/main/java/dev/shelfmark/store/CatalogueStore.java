@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  *   <li><b>Interrupts</b>: a call on an interrupted thread may end with {@link StoreException.Unavailable}, or, if it
  *       is a commit, with {@link StoreException.OutcomeUnknown}. The thread's interrupt flag is then set.
  *   <li><b>Failures</b>: every method may throw {@link StoreException.Unavailable}, {@link StoreException.AccessDenied}
- *       and {@link StoreException.SchemaMismatch}. Methods declare the others. A failure is never reported as an empty
+ *       and {@link StoreException.SchemaMismatch}. Each method documents any further exceptions. A failure is never reported as an empty
  *       answer.
  *   <li><b>Clusters</b>: records of one cluster id are never seen or changed under another.
  * </ul>
@@ -43,8 +43,8 @@ public interface CatalogueStore extends AutoCloseable {
     void verify();
 
     /**
-     * Returns the safeguards that the settings of the server or of this login switch off, each with the cause and the
-     * cure. A broker asks once a minute, so this may make a request.
+     * Returns the safeguards that are off because of how the server or this login is configured, each with the cause
+     * and what to do about it. A broker asks only once a minute, so this method may make a request.
      */
     default Map<Safeguard, String> safeguardsOff() {
         return Map.of();
@@ -210,7 +210,10 @@ public interface CatalogueStore extends AutoCloseable {
     /** Returns a listing that uses this store's connections. Closing either may close both. */
     CatalogueListing listing();
 
-    /** Returns an administration that uses this store's connections and login. Closing either may close both. */
+    /**
+     * Returns the administrative operations, which share this store's connections and login. Closing either object may
+     * close both.
+     */
     StoreAdministration administration();
 
     /**

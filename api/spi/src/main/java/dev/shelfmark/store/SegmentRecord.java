@@ -146,7 +146,7 @@ public record SegmentRecord(
             return this;
         }
 
-        /** Sets what the storage plugin returned for it; null for nothing. */
+        /** Sets the custom metadata that the storage plugin returned for the segment, or null if there is none. */
         public Builder customMetadata(@Nullable CustomMetadata value) {
             customMetadata = value;
             return this;

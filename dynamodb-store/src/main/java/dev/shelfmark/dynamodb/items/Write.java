@@ -58,7 +58,7 @@ public final class Write {
         return this;
     }
 
-    /** Adds the condition that the item does not exist. */
+    /** Sets the condition that the item does not exist, replacing any earlier condition. */
     public Write ifAbsent() {
         return onlyIf("attribute_not_exists(pk)");
     }

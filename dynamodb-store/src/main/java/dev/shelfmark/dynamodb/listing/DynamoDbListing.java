@@ -72,7 +72,10 @@ public final class DynamoDbListing implements CatalogueListing {
         TableSchema.require(table);
     }
 
-    /** About 3,000 read units a second. DynamoDB's latency does not tell how much of the table's capacity is left. */
+    /**
+     * This is about 3,000 read units a second. We need a fixed limit, because DynamoDB's latency does not show how much
+     * of the table's capacity is left.
+     */
     @Override
     public double rowsPerSecond() {
         return 20_000;
@@ -90,8 +93,8 @@ public final class DynamoDbListing implements CatalogueListing {
     }
 
     /**
-     * Reads the registry in pages of a megabyte, which is about 8,000 partitions, and then only the summaries of the topics.
-     * Kafka cannot rename a topic, so the registry's name is as good as the summary's.
+     * Reads the registry in pages of a megabyte, which is about 8,000 partitions, and then reads the summaries of the
+     * matching topics only. We can filter by the name in the registry, because Kafka cannot rename a topic.
      */
     @Override
     public Page<ListedPartition> partitions(String clusterId, TopicPattern topics, @Nullable String after, int limit) {

@@ -61,7 +61,7 @@ record PostgresUrl(String text, Properties parsed) {
             throw refused("user and password do not belong in the URL, which is logged and listed in plain text: use "
                     + JdbcStoreConfig.USER + " and " + JdbcStoreConfig.PASSWORD);
         }
-        // The driver would take this for a part of the database's name, and the server would quote it in its error
+        // The driver would treat this as part of the database's name, and the server would quote it in its error
         // message.
         if (url.split("\\?", 2)[0].contains("=")) {
             throw refused(

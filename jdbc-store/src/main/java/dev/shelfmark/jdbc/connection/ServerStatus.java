@@ -56,7 +56,7 @@ record ServerStatus(boolean writable, boolean readOnlyLogin, boolean pooled) {
     }
 
     /**
-     * Whether a client may take the server for the primary. A read-only login hides whether a switchover has also fenced the
+     * Whether a client may treat the server as the primary. A read-only login hides whether a switchover has also fenced the
      * server. So it is accepted only from a client that deletes nothing, and only if the URL offers no other server.
      */
     boolean isPrimaryFor(Role client, PostgresUrl url) {

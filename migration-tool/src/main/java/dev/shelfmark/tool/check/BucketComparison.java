@@ -9,7 +9,9 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Lets a checker compare its catalogue with a bucket, for commands that have no {@link CheckSession}. */
+/**
+ * Lets a {@link ConsistencyChecker} compare the catalogue with a bucket, in commands that have no {@link CheckSession}.
+ */
 public final class BucketComparison implements AutoCloseable {
 
     private static final int REQUESTS = 32;
@@ -25,14 +27,14 @@ public final class BucketComparison implements AutoCloseable {
         this.requests = new Workers(REQUESTS, CheckSession.READ_AHEAD, context.stopped());
     }
 
-    /** Opens the bucket that a command's configuration file names; null if it names none. */
+    /** Opens the bucket named in a command's configuration file, or returns null if the file names no bucket. */
     public static @Nullable BucketComparison ofFile(CommandSpec command, ToolContext context) {
         return BucketOptions.inFile(command)
                 .map(options -> new BucketComparison(options, context))
                 .orElse(null);
     }
 
-    /** Words the failure of a comparison as a clause, for a command that goes on without the bucket. */
+    /** Describes a failed comparison, for a command that continues without the bucket. The text has no subject. */
     public static String whyNotExamined(CommandException failure) {
         return "did not look for missing or orphaned objects: " + failure.getMessage();
     }
@@ -40,7 +42,7 @@ public final class BucketComparison implements AutoCloseable {
     /**
      * Lists the bucket, so that all later runs of the checker compare the catalogue with it. Call it once.
      *
-     * @throws CommandException if the bucket looks like a wrong one
+     * @throws CommandException if the bucket appears to be the wrong one
      */
     public void listFor(ConsistencyChecker checker) {
         BucketIndex listed = new BucketIndex(

@@ -161,7 +161,7 @@ public final class CheckSession implements AutoCloseable {
         return index;
     }
 
-    /** Fails if the bucket looks like a wrong one, unless the operator trusts it. */
+    /** Fails if the bucket appears to be the wrong one, unless the operator trusts it. */
     public void requireRightBucket(ConsistencyChecker checker, CatalogueMode mode) {
         BucketIndex index = checker.bucketIndex();
         if (index == null || options.trustBucket) {

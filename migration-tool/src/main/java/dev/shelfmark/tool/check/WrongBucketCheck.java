@@ -34,7 +34,7 @@ final class WrongBucketCheck {
     }
 
     /**
-     * Fails if the bucket looks like a wrong one.
+     * Fails if the bucket appears to be the wrong one.
      *
      * @param wayOut sentences to append to the error, each with a full stop before it; may be empty
      */
@@ -47,7 +47,7 @@ final class WrongBucketCheck {
         }
     }
 
-    /** Says why the bucket looks like a wrong one, as words that follow its name; empty if it does not. */
+    /** Returns why the bucket appears to be the wrong one, as a phrase to follow its name, or empty if it looks right. */
     private Optional<String> evaluate() {
         if (bucket.partitions().stream().anyMatch(key -> topics.isOurs(key.topicId()))) {
             return whyOldCopy();

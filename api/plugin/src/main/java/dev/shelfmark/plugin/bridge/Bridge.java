@@ -89,7 +89,6 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
      * Creates the bridge. The caller must pass it every poll.
      *
      * @param loader finds the class of Kafka's own manager
-     * @param probe says whether Kafka's own manager could start
      */
     public Bridge(
             Catalogue catalogue,

@@ -105,7 +105,6 @@ final class ConfirmedWrites {
         return "during a migration: " + why;
     }
 
-    /** Returns the number of updates that are not done. */
     int waiting() {
         return pendingWrites.size();
     }
@@ -246,7 +245,6 @@ final class ConfirmedWrites {
         }
     }
 
-    /** Accepts no more updates, waits for those under way until a deadline, and fails the rest. */
     void close(Deadline deadline) {
         pendingWrites.close(deadline, thread);
     }

@@ -45,7 +45,6 @@ final class InFlightWrites {
      */
     record Permit(SourceOfTruth source, long changes) {}
 
-    /** Records the result of a poll. */
     synchronized void onPoll(ClusterSnapshot next) {
         snapshot = next;
         if (next.state() == null || next.hasSameRecordAs(lastRead)) {

@@ -123,7 +123,6 @@ final class TopicManager {
         return Set.copyOf(partitions);
     }
 
-    /** Returns Kafka's manager, if it is started. */
     Optional<RemoteLogMetadataManager> current() {
         return Optional.ofNullable(current);
     }
@@ -353,7 +352,6 @@ final class TopicManager {
         notifyManager(manager -> manager.onPartitionLeadershipChanges(leaders, followers));
     }
 
-    /** Forgets partitions that the broker no longer has, and passes them on to Kafka's manager. */
     synchronized void onStopPartitions(Set<TopicIdPartition> stopped) {
         partitions.removeAll(stopped);
         notifyManager(manager -> manager.onStopPartitions(stopped));

@@ -3,8 +3,7 @@
  * otherwise the catalogue.
  *
  * <p>{@link dev.shelfmark.plugin.bridge.Bridge} is the entry point. For the topic, it uses Kafka's
- * {@code TopicBasedRemoteLogMetadataManager} from the broker's class path. docs/design/why-the-bridge-is-safe.md
- * explains why no write can be lost.
+ * {@code TopicBasedRemoteLogMetadataManager} from the broker's class path.
  */
 @NullMarked
 package dev.shelfmark.plugin.bridge;

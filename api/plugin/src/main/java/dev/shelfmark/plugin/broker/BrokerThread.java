@@ -75,7 +75,6 @@ public enum BrokerThread {
         return named(Thread.currentThread().getName());
     }
 
-    /** Returns the kind of a thread with this name. */
     public static BrokerThread named(String name) {
         if (name.startsWith("remote-log-reader")) {
             return REMOTE_READER;
@@ -106,7 +105,6 @@ public enum BrokerThread {
         return current() == OTHER;
     }
 
-    /** Returns how long the calling thread may wait for the store. */
     public static ReadPolicy currentReadPolicy() {
         return current().readPolicy();
     }

@@ -49,7 +49,6 @@ public final class FollowerPolls {
         return Optional.ofNullable(highest);
     }
 
-    /** Drops the unfinished poll of a partition that this broker no longer has. */
     public void forget(PartitionKey key) {
         unfinished.remove(key);
     }

@@ -3,11 +3,11 @@ package dev.shelfmark.plugin.broker;
 import dev.shelfmark.store.PartitionKey;
 import java.io.IOException;
 
-/** Says what Kafka's own files show about a broker's logs. This needs neither the catalogue nor the journal. */
+/** Reads a broker's logs as Kafka's own files describe them, independently of the catalogue and the journal. */
 public interface LocalLogs {
 
     /**
-     * Returns the last record of a partition's log that this broker no longer has on its disk, or {@link EpochOffset#NONE}
+     * Returns the last offset of a partition's log that this broker no longer has on its disk, or {@link EpochOffset#NONE}
      * if the whole log is local.
      *
      * @throws IOException if the log cannot be found or read; the message says which
@@ -24,8 +24,9 @@ public interface LocalLogs {
     /**
      * A log start offset.
      *
-     * @param isExact false if the offset comes from the file of leader epochs. That file is too high after a kill has set the log
-     *     start offset back, and too low in a replica that was built from the remote tier, until the offset moves again
+     * @param isExact false if the offset comes from the file of leader epochs. Such an offset is too high if a kill has
+     *     set the log start offset back, and too low in a replica that was built from the remote tier. Either error lasts
+     *     until the log start offset moves again
      */
     record LogStart(long offset, boolean isExact) {}
 }

@@ -12,7 +12,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 /**
  * Keeps an unfinished deletion of a partition's segments from moving the log start offset.
  *
- * <p>When a leader begins to copy, Kafka takes the first listed segment for the start of the log, whatever that segment's
+ * <p>When a leader begins to copy, Kafka treats the first listed segment as the start of the log, whatever that segment's
  * state. Suppose that offsets 0 to 1200 are both tiered and on disk, and that tiering is turned off and on again. If the rows up
  * to offset 863 are gone by then and the others are not, Kafka moves the log start offset to 864, and deletes the records before
  * it from the disk. Two rules prevent that:
@@ -47,7 +47,7 @@ public final class LogStartProtection {
 
     /**
      * Whether the copy task must find none of a partition's segments. Hiding only some would be dangerous, because Kafka would
-     * then take a later segment for the start of the log.
+     * then treat a later segment as the start of the log.
      */
     public static boolean mustHide(Iterator<RemoteLogSegmentMetadata> ofPartition) {
         while (ofPartition.hasNext()) {

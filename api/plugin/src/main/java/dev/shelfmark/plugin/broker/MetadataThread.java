@@ -14,7 +14,6 @@ public final class MetadataThread {
 
     private volatile @Nullable Thread announcer;
 
-    /** Records that the calling thread announces leaderships. */
     public void onAnnouncement() {
         announcer = Thread.currentThread();
     }

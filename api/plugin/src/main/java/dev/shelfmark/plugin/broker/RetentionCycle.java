@@ -111,7 +111,10 @@ final class RetentionCycle {
         return logStartOffset;
     }
 
-    /** Returns how many cycles in a row, just before this one, have expired nothing for want of the highest tiered offset. */
+    /**
+     * Returns how many cycles in a row, just before this one, expired nothing because the broker did not know the
+     * highest tiered offset.
+     */
     int earlierWaits() {
         return earlierWaits;
     }
@@ -177,7 +180,6 @@ final class RetentionCycle {
         };
     }
 
-    /** Records that Kafka tries to delete a segment. */
     void onDeletion() {
         hasTriedToDelete = true;
     }

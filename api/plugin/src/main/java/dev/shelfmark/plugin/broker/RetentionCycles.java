@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recognises the cycles of Kafka's retention among the broker's calls, and gathers what each {@link RetentionCycle} needs to know.
+ * Recognises Kafka's retention cycles among the broker's calls, and gathers what each {@link RetentionCycle} needs to know.
  *
  * <p>A cycle begins when a thread lists a partition, and belongs to that thread. Only a thread that is known by its
  * name to run retention gets shortened lists, because the copy task would interpret an empty list as an order to move
@@ -32,10 +32,12 @@ public final class RetentionCycles {
 
     private static final Logger LOG = LoggerFactory.getLogger(RetentionCycles.class);
 
-    /** After so many cycles without the highest tiered offset, the copy task is probably not just late. */
+    /** After this many cycles without the highest tiered offset, the copy task is probably not just late. */
     private static final int WAITS_UNTIL_WARNING = 10;
 
-    /** What a leader knows once it has asked, because all later uploads are its own. */
+    /**
+     * A leader that has asked once always knows the highest tiered offset, because it makes all later uploads itself.
+     */
     private static final long EVERY_OFFSET = Long.MAX_VALUE;
 
     private final String clusterId;
@@ -65,11 +67,10 @@ public final class RetentionCycles {
         /** Whether the broker has asked for the highest tiered offset since its election. Its uploads then keep it current. */
         private volatile boolean hasAsked;
 
-        /** What operators should know about the partition's retention; null for nothing. */
+        /** A warning for operators about the partition's retention, or null if there is none. */
         private volatile @Nullable String problem;
     }
 
-    /** Creates the instance for the running broker. */
     public RetentionCycles(String clusterId, LocalLogs logs) {
         // Kafka 4.0 added this method. It identifies 3.9 also under a vendor's own version number.
         this(
@@ -90,12 +91,10 @@ public final class RetentionCycles {
         partitions.forEach(partition -> led.computeIfAbsent(partition, unused -> new Leadership()));
     }
 
-    /** Records that this broker no longer leads these partitions. */
     public void onResignation(Collection<TopicIdPartition> partitions) {
         partitions.forEach(led::remove);
     }
 
-    /** Forgets partitions that this broker no longer has. */
     public void onStopPartitions(Collection<TopicIdPartition> partitions) {
         onResignation(partitions);
         partitions.forEach(lastAnswers::remove);
@@ -181,12 +180,10 @@ public final class RetentionCycles {
         return taskOver(partition).isPresent();
     }
 
-    /** Records that the calling thread is about to list an epoch. */
     public void onListing(TopicIdPartition partition, int epoch) {
         cycleOver(partition).ifPresent(cycle -> cycle.onListing(epoch));
     }
 
-    /** Returns the segments of an epoch that the calling thread may see. */
     public Iterator<RemoteLogSegmentMetadata> ofEpoch(
             TopicIdPartition partition, Iterator<RemoteLogSegmentMetadata> segments) {
         return cycleOver(partition).map(cycle -> cycle.ofEpoch(segments)).orElse(segments);
@@ -197,7 +194,6 @@ public final class RetentionCycles {
         cycleOver(partition).ifPresent(RetentionCycle::onDeletion);
     }
 
-    /** Records that a read of the calling thread has failed. */
     public void onReadFailure() {
         Optional.ofNullable(currentTask.get()).map(Task::cycle).ifPresent(RetentionCycle::onReadFailure);
     }

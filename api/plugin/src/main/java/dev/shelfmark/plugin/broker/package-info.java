@@ -1,6 +1,6 @@
 /**
  * What the plugin assumes about the internals of Kafka's broker, beyond its interface. For each new version of Kafka,
- * read its {@code RemoteLogManager} beside this package, and add the version to {@code KafkaVersionsBrokerTest} and to
+ * compare its {@code RemoteLogManager} with this package, and add the version to {@code KafkaVersionsBrokerTest} and to
  * {@code KafkaVersion}. The tests below run on real brokers.
  *
  * <p>Only this package looks at the names of threads, and outside this package and the bridge the plugin uses only classes that
@@ -21,14 +21,14 @@
  *       <td>{@code LogDirectories}<td>{@code RetentionBySizeBrokerTest}
  *   <tr><td>deletes all segments of a partition on the thread that announces leaderships
  *       <td>{@code MetadataThread}<td>{@code RenamedThreadsBrokerTest}
- *   <tr><td>lists an epoch twice in a cycle of retention when it adds up sizes for the first time in a leadership
+ *   <tr><td>lists an epoch twice in a retention cycle when it adds up sizes for the first time in a leadership
  *       <td>{@code RetentionCycle}<td>{@code KafkaVersionsBrokerTest}
  *   <tr><td>counts local and tiered segments twice until a new leader knows the highest tiered offset
  *       <td>{@code RetentionCycle}<td>{@code KafkaVersionsBrokerTest}
  *   <tr><td>runs retention by listing a partition and then its epochs on one thread, and does not move the log start offset
  *       for a segment below that offset, nor since 4.0 for a segment that is being deleted
  *       <td>{@code RetentionCycles}, {@code RetentionCycle}<td>{@code RetentionBySizeBrokerTest}
- *   <tr><td>takes the first listed segment for the start of the log when it begins to copy, and reports a partition's
+ *   <tr><td>treats the first listed segment as the start of the log when it begins to copy, and reports a partition's
  *       deletion in the order of its list
  *       <td>{@code LogStartProtection}<td>{@code RenamedThreadsBrokerTest}
  *   <tr><td>reports all segments of a deleted partition before it waits for any, and then stops the partition
@@ -37,7 +37,7 @@
  *       <td>the command's {@code CutoverMarker}<td>{@code MigrationBrokerTest}
  *   <tr><td>has a manager of its own that the plugin can create by name and configure as the broker would
  *       <td>the bridge's {@code TopicManager}<td>{@code MigrationBrokerTest}
- *   <tr><td>polls as a follower on threads with a name of their own
+ *   <tr><td>polls as a follower on dedicated threads with a distinct name
  *       <td>{@code FollowerPolls}<td>{@code RetentionBySizeBrokerTest}
  * </table>
  */

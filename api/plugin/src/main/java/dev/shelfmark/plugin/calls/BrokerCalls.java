@@ -49,7 +49,6 @@ public final class BrokerCalls {
         this.retention = retention;
     }
 
-    /** Records that the upload of a segment begins. */
     public CompletableFuture<Void> add(RemoteLogSegmentMetadata segment) {
         TopicIdPartition partition = segment.topicIdPartition();
         retention.onLeaderAsked(partition);
@@ -57,7 +56,6 @@ public final class BrokerCalls {
                 "add", partition, KafkaMapping.event(segment), topic -> topic.addRemoteLogSegmentMetadata(segment)));
     }
 
-    /** Records a segment's next state. */
     public CompletableFuture<Void> update(RemoteLogSegmentMetadataUpdate update) {
         MetadataEvent event = KafkaMapping.event(update).because(metadataThread.reasonFor(update.state()));
         retention.onUpdate(update.topicIdPartition());
@@ -65,7 +63,6 @@ public final class BrokerCalls {
                 "update", update.topicIdPartition(), event, topic -> topic.updateRemoteLogSegmentMetadata(update)));
     }
 
-    /** Records the next state of a partition's deletion. */
     public CompletableFuture<Void> deletePartition(RemotePartitionDeleteMetadata deletion) {
         return bridge.write(new WriteRequest(
                 "delete-partition",
@@ -74,7 +71,6 @@ public final class BrokerCalls {
                 topic -> topic.putRemotePartitionDeleteMetadata(deletion)));
     }
 
-    /** Returns the finished segment that holds an offset of a leader epoch. */
     public Optional<RemoteLogSegmentMetadata> lookup(TopicIdPartition partition, int epoch, long offset)
             throws RemoteStorageException {
         return read(
@@ -83,7 +79,6 @@ public final class BrokerCalls {
                 topic -> topic.remoteLogSegmentMetadata(partition, epoch, offset));
     }
 
-    /** Returns the first segment from an offset on that may have a transaction index. */
     public Optional<RemoteLogSegmentMetadata> nextWithTxnIndex(TopicIdPartition partition, int epoch, long offset)
             throws RemoteStorageException {
         return read(
@@ -92,7 +87,6 @@ public final class BrokerCalls {
                 topic -> topic.nextSegmentWithTxnIndex(partition, epoch, offset));
     }
 
-    /** Returns the highest tiered offset of a leader epoch. */
     public Optional<Long> highestOffset(TopicIdPartition partition, int epoch) throws RemoteStorageException {
         Optional<Long> highest = read(
                 Read.HIGHEST_OFFSET,
@@ -121,7 +115,6 @@ public final class BrokerCalls {
         }
     }
 
-    /** Lists the segments of a leader epoch. */
     public Iterator<RemoteLogSegmentMetadata> list(TopicIdPartition partition, int epoch)
             throws RemoteStorageException {
         retention.onListing(partition, epoch);
@@ -140,13 +133,11 @@ public final class BrokerCalls {
                 read(Read.LIST_EPOCH, () -> reads.peek(partition), topic -> topic.listRemoteLogSegments(partition)));
     }
 
-    /** Returns the bytes of the segments of a leader epoch. */
     public long sizeInBytes(TopicIdPartition partition, int epoch) throws RemoteStorageException {
         return read(
                 Read.SIZE, () -> reads.sizeInBytes(partition, epoch), topic -> topic.remoteLogSize(partition, epoch));
     }
 
-    /** A read of the catalogue. */
     private interface CatalogueCall<T> {
         T get() throws RemoteStorageException;
     }

@@ -24,7 +24,6 @@ public record ClusterSnapshot(
         Duration lease,
         long seenAtNanos) {
 
-    /** Returns the snapshot of a broker that has not polled yet. */
     public static ClusterSnapshot beforeFirstPoll(long nowNanos) {
         return new ClusterSnapshot(null, "the database has not been reached yet", 0, false, Duration.ZERO, nowNanos);
     }

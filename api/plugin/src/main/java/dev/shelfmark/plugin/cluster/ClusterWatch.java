@@ -30,7 +30,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClusterWatch implements AutoCloseable {
 
-    /** This build's version. */
     public static final String VERSION = Objects.requireNonNullElse(
             ClusterWatch.class.getPackage().getImplementationVersion(), "(unpackaged build)");
 
@@ -101,12 +100,10 @@ public final class ClusterWatch implements AutoCloseable {
         Acknowledgement acknowledgement();
     }
 
-    /** Returns the safeguards that this broker's heartbeat reports on. */
     public Safeguards safeguards() {
         return safeguards;
     }
 
-    /** Returns the last result. */
     public ClusterSnapshot snapshot() {
         return snapshot;
     }
@@ -116,7 +113,6 @@ public final class ClusterWatch implements AutoCloseable {
         return Optional.ofNullable(failure);
     }
 
-    /** Starts to poll, and passes each result to an observer. */
     public void start(ClusterObserver receiver) {
         observer = receiver;
         thread.execute(this::pollAgain);
@@ -235,10 +231,8 @@ public final class ClusterWatch implements AutoCloseable {
         }
     }
 
-    /** The result of a poll, and the guard's verdict that has led to it. */
     private record Examination(ClusterSnapshot snapshot, Verdict verdict) {}
 
-    /** Reads the cluster's record, and lets the guard examine the database. */
     private Examination examine(long began) {
         long serverChanges = store.serverChanges();
         polledServerChanges = serverChanges;

@@ -26,7 +26,6 @@ public final class Safeguards {
         watched.put(safeguard, whyOff);
     }
 
-    /** Returns the safeguards that are off now, each with the reason. */
     Map<Safeguard, String> off() {
         Map<Safeguard, String> reasons = new EnumMap<>(Safeguard.class);
         watched.forEach((safeguard, whyOff) -> whyOff.get().ifPresent(reason -> reasons.put(safeguard, reason)));

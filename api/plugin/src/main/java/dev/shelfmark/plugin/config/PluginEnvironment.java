@@ -19,7 +19,6 @@ import java.util.concurrent.ThreadPoolExecutor;
  */
 public interface PluginEnvironment {
 
-    /** The real environment. */
     PluginEnvironment SYSTEM = new PluginEnvironment() {};
 
     /** Returns the clock that measures durations. */
@@ -32,12 +31,10 @@ public interface PluginEnvironment {
         return Clock.systemUTC();
     }
 
-    /** Returns a pool for a purpose. See {@link PluginThreads#pool}. */
     default ThreadPoolExecutor pool(int brokerId, String purpose, int threads, int maxQueued) {
         return new PluginThreads(brokerId, purpose).pool(threads, maxQueued);
     }
 
-    /** Returns a single thread for a purpose. See {@link PluginThreads#scheduler}. */
     default ScheduledExecutorService scheduler(int brokerId, String purpose) {
         return new PluginThreads(brokerId, purpose).scheduler();
     }
@@ -50,7 +47,6 @@ public interface PluginEnvironment {
         return new DiskStateDirectory(path, logDirectory);
     }
 
-    /** Returns the broker's logs, which are in these directories. */
     default LocalLogs localLogs(LogDirectories directories) {
         return directories;
     }
@@ -66,7 +62,6 @@ public interface PluginEnvironment {
         return Runtime.getRuntime().maxMemory() - live;
     }
 
-    /** Whether metrics are published through JMX. */
     default boolean hasJmx() {
         return true;
     }

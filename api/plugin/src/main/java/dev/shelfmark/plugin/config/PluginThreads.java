@@ -17,7 +17,6 @@ public final class PluginThreads implements ThreadFactory {
     private final String prefix;
     private final AtomicInteger created = new AtomicInteger();
 
-    /** Creates a factory whose threads are named after the broker and the purpose. */
     public PluginThreads(int brokerId, String purpose) {
         this.prefix = "shelfmark-" + brokerId + "-" + purpose + "-";
     }

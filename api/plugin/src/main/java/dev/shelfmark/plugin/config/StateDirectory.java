@@ -8,7 +8,6 @@ import java.util.Optional;
 /** The text files that a broker keeps across restarts. */
 public interface StateDirectory {
 
-    /** Returns where the files are. */
     Path path();
 
     /** Returns the lines of a file, or empty if there is none or if the directory cannot be entered. */

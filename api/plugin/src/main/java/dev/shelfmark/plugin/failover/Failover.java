@@ -148,7 +148,6 @@ public final class Failover {
         logComparison.compareOnce(key, topic);
     }
 
-    /** Returns why {@link #compareWithLocalLog} has failed for one of this broker's partitions, if it has. */
     public Optional<String> logComparisonFailure() {
         return logComparison.failure();
     }
@@ -261,10 +260,6 @@ public final class Failover {
         }
     }
 
-    /**
-     * Whether Kafka has announced any partition, which shows that the controller has accepted this process as the
-     * broker.
-     */
     public boolean hasAssignments() {
         return assignments.hasBegun();
     }
@@ -292,7 +287,6 @@ public final class Failover {
                 .toList();
     }
 
-    /** Adds the gauges of the journal. */
     public void addGauges(RlmmMetrics metrics) {
         metrics.gauge(
                 "quarantined-partitions",

@@ -67,16 +67,16 @@ final class Journal {
         private volatile Watermark watermark = Watermark.NONE;
 
         /**
-         * The highest offset that the watermark has ever had. It is kept when the partition is stopped, because Kafka
-         * also stops a partition whose tiering is turned off, and its files may then still show offsets that were
-         * deleted on purpose.
+         * The highest offset that the watermark has ever had. We keep it even after Kafka has stopped the partition.
+         * Kafka also stops a partition when its tiering is turned off, and Kafka's files may then still show offsets
+         * that were deleted on purpose.
          */
         private EpochOffset highestRecorded = EpochOffset.NONE;
 
         /**
-         * False if the file did not record that offset, so that a new generation may have erased it. Release 0.4.0 can
-         * leave such partitions behind, because it keeps older entries as they are until it first examines the
-         * partition.
+         * False if the file did not contain {@link #highestRecorded}. The watermark is no substitute, because a new
+         * generation may have erased its offsets. Release 0.4.0 can leave such partitions behind, because it keeps
+         * older entries as they are until it first examines the partition.
          */
         private boolean knowsHighestRecorded;
 
@@ -165,7 +165,10 @@ final class Journal {
         }
     }
 
-    /** Records that Kafka has dropped the records up to an offset without relying on the catalogue, which need not have them. */
+    /**
+     * Records that Kafka has deleted the local records up to an offset without relying on a tiered copy, for example
+     * because they had expired. The watermark stays where it is, because the catalogue need not have these records.
+     */
     synchronized void acceptDropped(PartitionKey key, EpochOffset lastDropped) {
         Partition partition = partitions.get(key);
         if (lastDropped.isAbove(partition == null ? EpochOffset.NONE : partition.highestRecorded)) {
@@ -173,15 +176,15 @@ final class Journal {
         }
     }
 
-    /** Whether the last entry of a partition says that Kafka has stopped it. */
     synchronized boolean isStopped(PartitionKey key) {
         Partition partition = partitions.get(key);
         return partition != null && partition.isStopped;
     }
 
     /**
-     * Says why a summary has not reached the watermark. The database is blamed only if this broker has seen the missing commit,
-     * because Kafka's files also raise a watermark, and they do not show whether the dropped records were ever uploaded.
+     * Explains why a summary has not reached the watermark. We blame the database only if this broker has seen the
+     * missing commit. Otherwise the watermark may have come from Kafka's files, which do not show whether the deleted
+     * records were ever uploaded.
      */
     String causeOfShortfall(PartitionKey key, PartitionSummary summary) {
         List<JournalLine> uploads = lines(key, Kind.UPLOADS);
@@ -201,7 +204,7 @@ final class Journal {
     /** Adds an entry. This never blocks, so call {@link #awaitSync} to be sure that the entry is on disk. */
     synchronized void append(PartitionKey key, JournalEntry entry) {
         if (!partitions.containsKey(key)) {
-            // Without this line, the next start would take the highest recorded offset to be unknown.
+            // Without this line, the next start would treat the highest recorded offset as unknown.
             JournalEntry first = new JournalEntry.Position(Watermark.NONE, Optional.of(EpochOffset.NONE));
             write(key, first);
         }
@@ -293,7 +296,6 @@ final class Journal {
         partition.lines.removeIf(isDropped);
     }
 
-    /** Records that the catalogue has reached a partition's watermark. */
     void onReached(PartitionKey key) {
         Partition partition = partitions.get(key);
         if (partition != null) {
@@ -302,7 +304,6 @@ final class Journal {
         }
     }
 
-    /** Records that the catalogue has not reached a partition's watermark, so the database has lost commits. */
     void onLostCommits(PartitionKey key) {
         Partition partition = partitions.get(key);
         if (partition != null) {
@@ -310,7 +311,6 @@ final class Journal {
         }
     }
 
-    /** Returns the partitions whose last read showed lost commits. */
     List<PartitionKey> partitionsWithLostCommits() {
         return partitions.entrySet().stream()
                 .filter(partition -> partition.getValue().hasLostCommits)
@@ -319,7 +319,7 @@ final class Journal {
     }
 
     /**
-     * Drops old entries, and partitions that have been gone for long. An entry expires only when we have seen it in the
+     * Drops old entries, and partitions that have long been unassigned. An entry expires only when we have seen it in the
      * catalogue at least {@link #HORIZON} after it was made. So entries never expire during an outage, or before a lost
      * commit has been replayed.
      */
@@ -362,7 +362,6 @@ final class Journal {
                 : partition.lines.stream().filter(line -> line.kind() == kind).toList();
     }
 
-    /** Returns the partitions that have entries of a kind. */
     synchronized List<PartitionKey> partitionsWith(Kind kind) {
         return partitions.keySet().stream()
                 .filter(key -> !lines(key, kind).isEmpty())

@@ -57,14 +57,14 @@ final class JournalFile {
     private final ScheduledExecutorService thread;
     private final Supplier<Content> content;
 
-    /** The batch that waits for the thread. */
+    /** The batch that the thread will write next. */
     private @Nullable Batch next;
 
     private Future<?> lastWrite = DONE;
     private int unfinishedBatches;
     private long bytesUntilRewrite;
 
-    /** False from a failed write until the next attempt, which writes all that is in memory. */
+    /** False from a failed write until the next attempt, which rewrites the whole file from memory. */
     private boolean takesLines = true;
 
     private boolean isClosed;
@@ -79,13 +79,12 @@ final class JournalFile {
      */
     record Content(String catalogueId, List<JournalLine> lines, boolean isDamaged) {}
 
-    /** The lines of one sync. */
     private static final class Batch {
         private final List<String> lines = new ArrayList<>();
         private boolean rewritesFile;
     }
 
-    /** @param content returns all that is in memory, for a rewrite */
+    /** @param content returns the whole journal from memory, for a rewrite */
     JournalFile(
             StateDirectory directory,
             String clusterId,
@@ -160,7 +159,7 @@ final class JournalFile {
         return submit(batch);
     }
 
-    /** Replaces the file by what is in memory, in the background. */
+    /** Rewrites the whole file from memory, in the background. */
     synchronized void rewrite() {
         Batch batch = next == null ? new Batch() : next;
         batch.rewritesFile = true;
@@ -282,7 +281,7 @@ final class JournalFile {
         return Optional.ofNullable(failure);
     }
 
-    /** Makes a last attempt if the file has failed, and waits for the last lines. */
+    /** Tries once more if the last write has failed, and waits until the queued lines are written. */
     void close() {
         try {
             await(submitLastWrite());

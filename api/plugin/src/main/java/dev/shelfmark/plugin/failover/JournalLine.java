@@ -132,7 +132,6 @@ record JournalLine(Kind kind, long timeMs, String text) {
                 : Optional.empty();
     }
 
-    /** Decodes a line of the kind {@link Kind#UPLOADS}. */
     JournalEntry.Uploads uploads() {
         List<String> words = wordsOfKind();
         List<SegmentRecord> segments =
@@ -140,7 +139,6 @@ record JournalLine(Kind kind, long timeMs, String text) {
         return new JournalEntry.Uploads(watermark(), decodeOffsets(words.get(0)), segments);
     }
 
-    /** Decodes a line of the kind {@link Kind#DELETIONS}. */
     JournalEntry.Deletions deletions() {
         List<String> words = wordsOfKind();
         Map<UUID, SegmentState> states = new LinkedHashMap<>();

@@ -322,7 +322,6 @@ final class JournalReplay {
                 "another writer has changed partition " + key + " during its replay", null);
     }
 
-    /** Returns how many changes of segments this process has replayed. */
     long changesReplayed() {
         return changesReplayed.get();
     }

@@ -37,7 +37,7 @@ final class JournalWriter {
     private static final int ROWS_AT_FIRST_SIGHT = 50;
 
     /**
-     * The maximum number of rows in one entry, so that a replica that was away for long does not evict other
+     * The maximum number of rows in one entry, so that a replica that was offline for a long time does not evict other
      * partitions' entries.
      */
     private static final int MAX_ROWS = 1_000;
@@ -161,7 +161,6 @@ final class JournalWriter {
                 .filter(known -> Watermark.reach(known.summary().storedOffsets(), Map.of(epoch, offset)));
     }
 
-    /** Reads the rows between the watermark and an offset. */
     private JournalEntry.Uploads readUploads(PartitionKey key, Map<Integer, Long> previous, int epoch, long offset) {
         boolean continues = continues(previous, offset);
         Optional<KnownSegments> known = knownUpTo(key, epoch, offset);

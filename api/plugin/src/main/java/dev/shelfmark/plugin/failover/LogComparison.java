@@ -124,14 +124,13 @@ final class LogComparison {
         failures.keySet().removeIf(assignments::isUnassigned);
     }
 
-    /** Forgets a partition that this broker no longer has. */
     void onStopped(PartitionKey key) {
         tried.remove(key);
         returned.remove(key);
         failures.remove(key);
     }
 
-    /** Returns why one of this broker's partitions is not compared; empty if all are. */
+    /** Returns why the comparison has failed for one of this broker's partitions, or empty if none has failed. */
     Optional<String> failure() {
         return failures.entrySet().stream()
                 .filter(failure -> assignments.isAssigned(failure.getKey()))

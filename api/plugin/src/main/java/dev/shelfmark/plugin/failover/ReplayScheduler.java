@@ -34,11 +34,11 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>Only the leader replays uploads. A follower would race with a leader that uploads the same offsets again, and
  *       retention would count both copies.
- *   <li>The broker that has deleted a whole partition replays the deletion, because no other journal has it.
- *   <li>If Kafka's deletion was interrupted, its deletion mark is lifted by the broker that has set it, and by a leader that
+ *   <li>The broker that deleted a whole partition replays the deletion, because no other journal has it.
+ *   <li>If Kafka's deletion was interrupted, its deletion mark is lifted by the broker that set it, and by a leader that
  *       needs the partition again.
  *   <li>A leader whose replay does not reach the watermark quarantines the partition, until a repair or a leader change. So does a
- *       follower that has seen a lost generation, because no upload brings a generation back.
+ *       follower if the catalogue has gone back to an earlier generation, because new uploads cannot restore a generation.
  * </ul>
  *
  * <p>For example, broker 1 has uploaded offsets 100 to 199, and a failover loses that commit. If broker 1 still leads the
@@ -70,7 +70,7 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
 
     private final Map<PartitionKey, Quarantine> quarantines = new ConcurrentHashMap<>();
 
-    /** The deleted partitions whose deletion this server was seen to have, and until when that counts. */
+    /** The deleted partitions whose deletion we have found in the catalogue, each with the time of its next check. */
     private final Map<PartitionKey, Deadline> confirmedDeletions = new ConcurrentHashMap<>();
 
     private final AtomicBoolean isScheduled = new AtomicBoolean();
@@ -87,13 +87,15 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
     enum Permission {
         /** The database is not trusted, or another process may be working as this broker. */
         NONE,
-        /** A rollback to Kafka's topic is under way, and nobody may commit. The rollback must still learn of lost commits. */
+        /**
+         * The cluster is not ready, so a replay may not commit. We still look for lost commits, because a rollback to
+         * Kafka's topic must know about them.
+         */
         READ,
         /** The cluster is ready. */
         COMMIT
     }
 
-    /** @param onReplayed called after a replay has changed a partition */
     ReplayScheduler(
             String clusterId,
             Journal journal,
@@ -117,7 +119,7 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
         this.ticker = ticker;
     }
 
-    /** Takes note of a partition in which a read has found lost commits. Returns whether a replay follows. */
+    /** Queues a partition in which a read has found lost commits. Returns whether this broker will replay them. */
     @Override
     public boolean onLostCommits(PartitionKey key, Watermark watermark, PartitionSummary summary) {
         if (!isResponsible(key, watermark, summary) || quarantines.containsKey(key)) {
@@ -148,9 +150,12 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
     }
 
     /**
-     * Checks that the catalogue still has the journal's deletions, because no read of Kafka's would show that they are lost.
-     * A partition whose log is gone is read again only after a failover, and before its entries expire. Any other is
-     * read every time, because its tiering may be turned on again, and a restored snapshot looks like the same server.
+     * Checks that the catalogue still has the deletions in the journal. We have to look for ourselves, because none of
+     * Kafka's reads would reveal that a deletion was lost.
+     *
+     * <p>If a partition's log is gone, we repeat the check only after a failover, and before the partition's entries
+     * expire. Other partitions are checked every time, because their tiering may be turned on again, and we cannot tell
+     * a restored snapshot from the original server.
      */
     void examineDeletions() {
         confirmedDeletions.entrySet().removeIf(confirmed -> confirmed.getValue().passed());
@@ -221,7 +226,7 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
         }
     }
 
-    /** Replays what a partition lacks, and begins or ends its quarantine. Returns false if that must be repeated. */
+    /** Replays a partition's lost commits, and begins or ends its quarantine. Returns false if we must try again. */
     private boolean examine(PartitionKey key) {
         Permission allowed = permission.get();
         if (allowed == Permission.NONE) {
@@ -253,7 +258,10 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
         return true;
     }
 
-    /** Lifts a part of a deletion mark. The rest comes after the other partitions that are due, because it may take hours. */
+    /**
+     * Writes the deletion mark into the next few batches of rows. Lifting the whole mark may take hours, so the other
+     * partitions that are due get a turn before we continue.
+     */
     private void liftMark(PartitionKey key, PartitionSummary marked) {
         // Wait until Kafka has finished deleting. Our commits would make its updates fail, and it does not retry a
         // deletion.
@@ -314,7 +322,6 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
         }
     }
 
-    /** Returns the partitions whose lost commits this broker cannot replay. */
     Map<PartitionKey, Quarantine> quarantines() {
         return Collections.unmodifiableMap(quarantines);
     }

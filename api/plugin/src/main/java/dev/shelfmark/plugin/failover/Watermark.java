@@ -31,7 +31,6 @@ record Watermark(long minVersion, NavigableMap<Integer, Long> offsets, long rais
         offsets = Collections.unmodifiableNavigableMap(new TreeMap<>(offsets));
     }
 
-    /** Returns a watermark that requires only a version. */
     static Watermark atVersion(long minVersion) {
         return new Watermark(minVersion, Collections.emptyNavigableMap(), 0);
     }
@@ -103,7 +102,7 @@ record Watermark(long minVersion, NavigableMap<Integer, Long> offsets, long rais
     }
 
     /**
-     * Whether the catalogue has all that was acknowledged. Otherwise the database has lost commits. Only the watermark's own epochs
+     * Whether the catalogue has everything that was acknowledged. Otherwise the database has lost commits. Only the watermark's own epochs
      * count: after an unclean election, another epoch may have higher offsets that are not in this replica's log.
      */
     boolean isReachedBy(PartitionSummary summary) {

@@ -25,7 +25,7 @@ final class WatermarkGuard implements PartitionGuard {
     private final RepairLocks locks;
     private final Listener listener;
 
-    /** Is told about the partitions that the guard refuses. */
+    /** Receives the partitions that the guard refuses. */
     interface Listener {
         /** Returns whether a replay follows, so that waiting helps. Never blocks. */
         boolean onLostCommits(PartitionKey key, Watermark watermark, PartitionSummary summary);

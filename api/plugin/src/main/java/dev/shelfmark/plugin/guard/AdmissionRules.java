@@ -27,7 +27,6 @@ final class AdmissionRules {
 
     private AdmissionRules() {}
 
-    /** The result of the comparison. */
     sealed interface Admission {
 
         /** The database holds the catalogue that the broker knows. It may still have lost commits of single partitions. */
@@ -191,7 +190,6 @@ final class AdmissionRules {
         return source == SourceOfTruth.NOWHERE && wasCatalogue ? SourceOfTruth.CATALOGUE : source;
     }
 
-    /** Whether the catalogue is the source of truth. */
     static boolean isAuthoritative(@Nullable CatalogueCheckpoint seen, Observation now) {
         return sourceOfTruth(seen, now) == SourceOfTruth.CATALOGUE;
     }

@@ -5,8 +5,6 @@ import java.time.Duration;
 /**
  * Identifies this broker and its process, and says how often brokers poll.
  *
- * @param clusterId Kafka's cluster id
- * @param brokerId Kafka's broker id
  * @param process the process id and host, with a suffix that is unique to this start
  * @param poll how often brokers read the cluster's state
  */

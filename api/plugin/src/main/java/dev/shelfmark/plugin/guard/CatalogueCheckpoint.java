@@ -116,7 +116,6 @@ record CatalogueCheckpoint(
         };
     }
 
-    /** Returns the content of the file. */
     List<String> lines(int brokerId) {
         List<String> lines = new ArrayList<>();
         lines.add("catalogue " + catalogueId);

@@ -62,7 +62,6 @@ final class CheckpointFile {
         return Optional.of(lines.subList(header.size(), lines.size() - 1));
     }
 
-    /** Replaces the file. */
     void write(List<String> content) throws IOException {
         List<String> lines = new ArrayList<>(header);
         lines.addAll(content);

@@ -82,7 +82,6 @@ final class IdentityCheck {
         return Optional.empty();
     }
 
-    /** Returns a note if this process has started without the files of an earlier one. */
     Optional<String> lostStateNote() {
         return Optional.ofNullable(lostState);
     }

@@ -47,7 +47,6 @@ final class LivenessProbe {
         return answers >= ANSWERS_THAT_PROVE_LIFE;
     }
 
-    /** Records that a question was written. */
     void onAsked(String serverId) {
         isWaiting = true;
         askedServerId = serverId;

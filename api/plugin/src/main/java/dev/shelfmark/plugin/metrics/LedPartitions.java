@@ -42,7 +42,6 @@ public final class LedPartitions implements LedPartitionsMXBean {
         partitions.forEach(partition -> led.putIfAbsent(partition, new Led()));
     }
 
-    /** Drops the figures of partitions that this broker no longer leads. */
     public void onResignation(Set<TopicIdPartition> partitions) {
         partitions.forEach(led::remove);
     }
@@ -58,7 +57,6 @@ public final class LedPartitions implements LedPartitionsMXBean {
         }
     }
 
-    /** Records that a partition has no pending upload any more. */
     public void onUploadFinished(TopicIdPartition partition) {
         Led known = led.get(partition);
         if (known != null) {

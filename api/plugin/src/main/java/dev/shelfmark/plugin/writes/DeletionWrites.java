@@ -56,7 +56,6 @@ public final class DeletionWrites {
         this.ticker = environment.ticker();
     }
 
-    /** Expects the updates of the segments that the metadata thread has just listed. */
     public void onListed(TopicIdPartition partition, List<RemoteLogSegmentMetadata> segments) {
         marked.onListed(
                 partition,
@@ -66,12 +65,10 @@ public final class DeletionWrites {
                         .toList());
     }
 
-    /** Expects no more updates, and writes those that still wait. */
     public void onDeletionEnded() {
         marked.onDeletionEnded();
     }
 
-    /** Stops collecting updates, and writes those that are waiting. */
     public void close() {
         marked.close();
     }

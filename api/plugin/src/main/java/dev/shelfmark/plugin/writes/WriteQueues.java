@@ -88,7 +88,6 @@ public final class WriteQueues {
         });
     }
 
-    /** Returns the number of calls that are not done. */
     public int waiting() {
         return pendingWrites.size();
     }
@@ -197,7 +196,6 @@ public final class WriteQueues {
                 "the catalogue was not changed, or the outcome is unknown: " + failure.getMessage(), failure));
     }
 
-    /** Accepts no more calls, waits until the deadline for calls in flight, and fails the rest. */
     public void close(Deadline deadline) {
         pendingWrites.close(deadline, writers);
     }

@@ -27,7 +27,6 @@ public final class WriteWindow {
 
     private record Waiting(Supplier<CompletableFuture<Void>> write, CompletableFuture<Void> outcome) {}
 
-    /** @param size the maximum number of writes in flight */
     public WriteWindow(int size) {
         this.size = size;
     }

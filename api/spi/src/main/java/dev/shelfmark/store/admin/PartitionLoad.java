@@ -15,12 +15,13 @@ import java.util.stream.Stream;
  * @param key the partition
  * @param expectedVersion the version on which the change is based. The change is applied only if the partition still
  *     has this version
- * @param summary the summary after the change, but {@code storedOffsets} has only the epochs that changed
+ * @param summary the summary after the change, except that {@code storedOffsets} has only the epochs that changed
  * @param added records of segments that the partition does not have yet
  * @param replaced new records of segments that the partition has
  * @param removed segments whose records are removed, without keeping them as deleted
- * @param source the number of the source that the events came from
- * @param nextOffset after the change, all of the partition's events before this offset of the source are applied
+ * @param source where the events came from, such as the number of a partition of the metadata topic
+ * @param nextOffset how far the source has been loaded. After this change, the catalogue has all of the partition's
+ *     events below this offset of the source
  */
 public record PartitionLoad(
         PartitionKey key,
