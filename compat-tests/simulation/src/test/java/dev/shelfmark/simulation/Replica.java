@@ -104,7 +104,7 @@ final class Replica {
         return 0;
     }
 
-    /** Unlike Kafka, this also lowers what it takes for tiered. Kafka would lose records without any fault of the catalogue. */
+    /** Unlike Kafka, this also lowers what it counts as tiered. Kafka would lose records without any fault of the catalogue. */
     void truncateTo(long offset) {
         logEnd = offset;
         epochs.values().removeIf(start -> start >= offset);

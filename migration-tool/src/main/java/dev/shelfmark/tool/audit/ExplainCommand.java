@@ -6,6 +6,7 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.tool.audit.Statement.Subject;
 import dev.shelfmark.tool.audit.TopicExplanation.Preview;
 import dev.shelfmark.tool.check.BucketComparison;
+import dev.shelfmark.tool.check.BucketFindings;
 import dev.shelfmark.tool.check.CheckOptions;
 import dev.shelfmark.tool.check.ConsistencyChecker;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
@@ -22,7 +23,6 @@ import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -130,49 +130,39 @@ public final class ExplainCommand extends ToolCommand {
         listing.verify();
         target().warnOfRefusals();
         try (Brokers brokers = brokerOptions.connect(context(), cluster)) {
-            // Asked first, because reading the topic may take minutes, after which the leaders' answers would be old.
+            CheckOptions options = CheckOptions.stalledAfter(stalledAfter);
+            options.expect(target().retention());
+            options.listSelectedTopicsOnly();
+            // These two come first, because they may take minutes, after which the leaders' answers would be old.
             Optional<List<String>> problemsOfCopy = TopicCopy.of(listing).map(TopicCopy::problems);
+            BucketFindings withBucket = compareBucket(listing, brokers, options);
             Instant now = context().now();
             TopicLookup.Topic found = new TopicLookup(listing, brokers, cluster).find(topic, now);
             CatalogueStatus status = problemsOfCopy.isPresent()
                     ? CatalogueStatus.UNHINDERED
                     : CatalogueStatus.read(target().administration(), listing, found, brokers, now);
-            CheckOptions options = CheckOptions.stalledAfter(stalledAfter);
-            options.expect(target().retention());
-            options.listSelectedTopicsOnly();
-            List<String> omissions = new ArrayList<>();
-            BucketFindings withBucket = status.isSourceOfTruth()
-                    ? compareBucket(sources(found, listing, brokers), options, omissions)
-                    : null;
-            TopicExplanation explanation = new TopicExplainer(found, status, brokers, withBucket, now, stalledAfter)
-                    .explain(listing, options, overrides, key -> showProgress(key, found))
-                    .withOmissions(omissions);
+            TopicExplanation explanation = new TopicExplainer(found, status, brokers, now, stalledAfter)
+                    .explain(listing, withBucket, options, overrides, key -> showProgress(key, found))
+                    .withOmissions(withBucket.notExamined());
             return problemsOfCopy.map(explanation::fromMetadataTopic).orElse(explanation);
         }
     }
 
-    private ConsistencyChecker.Sources sources(
-            TopicLookup.Topic found, CatalogueListing listing, @Nullable Brokers brokers) {
-        String id = TextualId.of(found.keys().get(0).topicId());
-        PartitionFilter filter = new PartitionFilter(found.clusterId(), id, Set.of());
-        return new ConsistencyChecker.Sources(found.clusterId(), filter, listing, target().administration(), brokers);
-    }
-
-    /** Returns null if there is no bucket, or if it fails. An operator needs the other answers most when the storage is down. */
-    private @Nullable BucketFindings compareBucket(
-            ConsistencyChecker.Sources sources, CheckOptions options, List<String> omissions) {
+    /** A failure does not end the command, because an operator needs the other answers most when the storage is down. */
+    private BucketFindings compareBucket(CatalogueListing listing, @Nullable Brokers brokers, CheckOptions options) {
         try (BucketComparison bucket = BucketComparison.ofFile(command, context())) {
             if (bucket == null) {
-                return null;
+                return BucketFindings.NONE;
             }
-            ConsistencyChecker checker = new ConsistencyChecker(sources, options, context(), progress());
-            bucket.listFor(checker);
-            BucketFindings findings = BucketFindings.of(checker);
-            omissions.addAll(findings.notExamined());
-            return findings;
+            TopicLookup.Topic found = new TopicLookup(listing, brokers, cluster)
+                    .find(topic, context().now());
+            String topicId = TextualId.of(found.keys().get(0).topicId());
+            PartitionFilter filter = new PartitionFilter(found.clusterId(), topicId, Set.of());
+            ConsistencyChecker.Sources sources = new ConsistencyChecker.Sources(
+                    found.clusterId(), filter, listing, target().administration(), brokers);
+            return BucketFindings.of(new ConsistencyChecker(sources, options, context(), progress()), bucket);
         } catch (CommandException e) {
-            omissions.add(BucketComparison.whyNotExamined(e));
-            return null;
+            return BucketFindings.after(e);
         }
     }
 

@@ -6,6 +6,7 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.tool.audit.Statement.Situation;
 import dev.shelfmark.tool.audit.TopicExplanation.Preview;
 import dev.shelfmark.tool.check.Advice;
+import dev.shelfmark.tool.check.BucketFindings;
 import dev.shelfmark.tool.check.CheckOptions;
 import dev.shelfmark.tool.check.Finding;
 import dev.shelfmark.tool.check.TopicCheck;
@@ -30,18 +31,17 @@ import org.jspecify.annotations.Nullable;
  * Explains a topic, with the rows of one partition in memory at a time.
  *
  * @param brokers null if they are not asked
- * @param withBucket null if no bucket was compared. Otherwise, these findings replace those that the rows alone suggest
  */
 record TopicExplainer(
         TopicLookup.Topic topic,
         CatalogueStatus catalogue,
         @Nullable Brokers brokers,
-        @Nullable BucketFindings withBucket,
         Instant now,
         Duration stalledAfter) {
 
     TopicExplanation explain(
             CatalogueListing listing,
+            BucketFindings withBucket,
             CheckOptions options,
             RetentionCycle.Overrides overrides,
             Consumer<PartitionKey> beforeEachPartition) {
@@ -53,7 +53,7 @@ record TopicExplainer(
         Map<TopicPartition, Map<Integer, Long>> replicaSizes =
                 brokers == null ? Map.of() : brokers.replicaSizes(topic.name());
 
-        TopicCheck check = new TopicCheck(listing, brokers, topic.name(), topic.logs(), options, now);
+        TopicCheck check = new TopicCheck(listing, brokers, topic.name(), topic.logs(), withBucket, options, now);
         FindingExplainer findings = new FindingExplainer(Advice.of(listing));
         for (PartitionKey key : topic.keys()) {
             beforeEachPartition.accept(key);
@@ -62,8 +62,7 @@ record TopicExplainer(
                     check.check(key, tieredOffsets(log, latestTiered), !catalogue.blocksUploads(log));
             PartitionFacts partition = PartitionFacts.of(key.partition(), log, checked);
             sizes.add(partition);
-            List<Finding> found = withBucket == null ? checked.findings() : withBucket.of(key);
-            notes.addAll(findings.notes(found.stream()
+            notes.addAll(findings.notes(checked.findings().stream()
                     .filter(finding -> isWorthStating(finding, log))
                     .toList()));
             notes.addAll(explainPartition(partition));
@@ -81,7 +80,7 @@ record TopicExplainer(
                         "",
                         "queued")
                 : note);
-        List<Finding> last = withBucket == null ? check.finish() : withBucket.ofTopic();
+        List<Finding> last = check.finish();
         statements.addAll(findings.ofTopic(last));
         notes.addAll(findings.notes(last));
         statements.addAll(PartitionNote.merge(notes));

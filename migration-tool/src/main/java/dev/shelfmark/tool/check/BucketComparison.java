@@ -6,6 +6,7 @@ import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cli.Workers;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -42,16 +43,30 @@ public final class BucketComparison implements AutoCloseable {
     /**
      * Lists the bucket, so that all later runs of the checker compare the catalogue with it. Call it once.
      *
-     * @throws CommandException if the bucket appears to be the wrong one
+     * @throws CommandException if the bucket seems to be the wrong one. The objects of some topics are not enough to conclude
+     *     that, because a topic that has lost its newest objects looks the same
      */
     public void listFor(ConsistencyChecker checker) {
         BucketIndex listed = new BucketIndex(
                 bucket, checker.sources().clusterId(), requests, BucketIndex.Depth.AS_NEEDED, workDirectory);
         index = listed;
         checker.listBucket(listed);
-        if (checker.whyBucketIsUnlisted().isEmpty()) {
+        if (checker.bucketIndex() != null && checker.sources().filter().topic() == null) {
             new WrongBucketCheck(checker, listed, CatalogueMode.IN_USE).require("");
         }
+    }
+
+    /** Says why a wrong bucket could also explain the objects that the selected topics lack; empty if it could not. */
+    Optional<String> doubtAboutTopic(ConsistencyChecker checker) {
+        BucketIndex listed = checker.bucketIndex();
+        if (listed == null
+                || new WrongBucketCheck(checker, listed, CatalogueMode.IN_USE)
+                        .evaluate()
+                        .isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(bucket + " lacks the topic's newest objects, as a wrong bucket or an old copy would. Run"
+                + " 'shelfmark check' for all topics to tell these apart");
     }
 
     @Override

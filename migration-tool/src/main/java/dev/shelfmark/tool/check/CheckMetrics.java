@@ -58,16 +58,19 @@ final class CheckMetrics {
                 .findFirst()
                 .orElse(null);
         if (completion != null && completion.contains(QUICK) != quick) {
-            throw wouldErase(file, quick ? "a full check" : "a quick check");
+            throw wouldErase(file, quick ? "a full check" : "a quick check", "Give each of the two its own file");
         }
         if (completion != null && completion.contains(scope) && partial && !earlier.contains(PARTIAL)) {
-            throw wouldErase(file, "a check without --only, --topic and --partition");
+            throw wouldErase(
+                    file,
+                    "a check without --only, --topic and --partition",
+                    "Leave out --metrics, or delete the file if you no longer run that check");
         }
     }
 
-    private static CommandException wouldErase(Path file, String otherCheck) {
+    private static CommandException wouldErase(Path file, String otherCheck, String advice) {
         return CommandException.usage("--metrics: " + file + " has the metrics of " + otherCheck
-                + ", whose findings this check would erase. Leave out --metrics, or use another file");
+                + ", whose findings this check would erase. " + advice);
     }
 
     private static List<String> linesOf(Path file) {

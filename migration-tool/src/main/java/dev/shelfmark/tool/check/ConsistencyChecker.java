@@ -209,9 +209,7 @@ public final class ConsistencyChecker {
      * @throws CommandException if the brokers or the bucket cannot be read, or the command is stopped
      */
     public CheckSummary check(Consumer<List<Finding>> reported) {
-        Consumer<List<Finding>> found = findings -> reported.accept(GapRules.withoutRepetitions(findings).stream()
-                .filter(this::isWorthReporting)
-                .toList());
+        Consumer<List<Finding>> found = reporting(reported);
         List<Finding> ofCluster = clusterFindings();
         if (isCopyOfMetadataTopic()) {
             // Brokers deliberately do not use such a catalogue, and it lacks whatever they have done since the import.
@@ -250,6 +248,13 @@ public final class ConsistencyChecker {
     public void checkEach(CheckScope scope, Consumer<CheckedPartition> checked) {
         new CheckRun(this, scope, null).forEachPartition(checked);
         progress.end();
+    }
+
+    /** Wraps a consumer so that it gets only the findings that an operator should see. A repair needs the others too. */
+    Consumer<List<Finding>> reporting(Consumer<List<Finding>> reported) {
+        return findings -> reported.accept(GapRules.withoutRepetitions(findings).stream()
+                .filter(this::isWorthReporting)
+                .toList());
     }
 
     private CheckSummary run(CheckRun check, Consumer<List<Finding>> found) {

@@ -35,6 +35,7 @@ public final class TopicCheck {
     private final @Nullable Brokers brokers;
     private final String name;
     private final Map<PartitionKey, PartitionLog> logs;
+    private final BucketFindings withBucket;
     private final CheckOptions options;
     private final Instant now;
     private final StallCheck stalls;
@@ -45,18 +46,21 @@ public final class TopicCheck {
      * Prepares the check.
      *
      * @param logs empty if the brokers were not asked, or do not have the topic
+     * @param withBucket if a bucket was compared, its findings replace those that the rows alone suggest
      */
     public TopicCheck(
             CatalogueListing listing,
             @Nullable Brokers brokers,
             String name,
             Map<PartitionKey, PartitionLog> logs,
+            BucketFindings withBucket,
             CheckOptions options,
             Instant now) {
         this.listing = listing;
         this.brokers = brokers;
         this.name = name;
         this.logs = logs;
+        this.withBucket = withBucket;
         this.options = options;
         this.now = now;
         Map<TopicIdPartition, PartitionLog> byId = new HashMap<>();
@@ -98,6 +102,7 @@ public final class TopicCheck {
                         finding.cause() == FindingCause.HEAD_MISMATCH || !before.contains(finding.identity()));
             }
         }
+        findings = withBucket.of(key).orElse(findings);
         if (epochs != null) {
             epochs.add(snapshot);
         }

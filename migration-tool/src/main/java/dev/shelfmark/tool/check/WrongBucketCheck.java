@@ -48,7 +48,7 @@ final class WrongBucketCheck {
     }
 
     /** Returns why the bucket appears to be the wrong one, as a phrase to follow its name, or empty if it looks right. */
-    private Optional<String> evaluate() {
+    Optional<String> evaluate() {
         if (bucket.partitions().stream().anyMatch(key -> topics.isOurs(key.topicId()))) {
             return whyOldCopy();
         }

@@ -299,6 +299,18 @@ final class AccidentsTest extends TieredCluster {
     }
 
     @Test
+    void explainFindsTheLossOfAllObjectsAndSaysThatAWrongBucketLooksTheSame() throws IOException {
+        logStartsAt(0);
+        shell.configure("bucket=" + bucket, "bucket.prefix=prod");
+        SegmentRecord first = report(segment(0, 99), 1, COPY_SEGMENT_STARTED);
+        assertThat(explainedKinds()).as("during the first upload").isEmpty();
+
+        report(first, 0, COPY_SEGMENT_FINISHED);
+
+        assertThat(explainedKinds()).containsExactly("MISSING_OBJECT", "NOT_EXAMINED");
+    }
+
+    @Test
     void explainAndTheReportSayWhenTheyHadToDoWithoutTheBucket() throws IOException {
         logStartsAt(0);
         tier(0);

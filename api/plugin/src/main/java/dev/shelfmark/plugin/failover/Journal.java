@@ -193,7 +193,7 @@ final class Journal {
                         && !uploads.get(uploads.size() - 1).watermark().isReachedBy(summary));
         return hasSeenIt
                 ? "the database has lost commits of partition " + key
-                : "the catalogue lacks offsets that this broker takes for tiered in partition " + key;
+                : "the catalogue lacks offsets that this broker counts as tiered in partition " + key;
     }
 
     Watermark watermark(PartitionKey key) {

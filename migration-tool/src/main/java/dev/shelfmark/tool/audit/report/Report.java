@@ -21,6 +21,7 @@ public final class Report {
     private final ReportFindings findings;
     private final List<String> warnings = new ArrayList<>();
     private final List<Section> summary = new ArrayList<>();
+    private boolean withoutBucket;
 
     /** Lines of plain text under a title. */
     public record Section(String title, List<String> lines) {}
@@ -45,6 +46,11 @@ public final class Report {
         warnings.add(warning);
     }
 
+    /** Records that a cluster was checked without its bucket, so that "no findings" does not promise too much. */
+    public void noteMissingBucket() {
+        withoutBucket = true;
+    }
+
     /** Writes the report about all of one cluster to a file. */
     public void write(ResultFile file, CatalogueReader reader, Brokers brokers, Instant now) {
         file.write(readPage(reader, PartitionFilter.ALL, brokers, "Cluster " + brokers.clusterId(), now)::writeTo);
@@ -65,6 +71,6 @@ public final class Report {
         if (reader.unreadableRows() > 0) {
             warn("The figures are incomplete: " + Formats.count(reader.unreadableRows(), "row") + " cannot be read.");
         }
-        return new ReportPage(scope, now, warnings, summary, figures, findings);
+        return new ReportPage(scope, now, warnings, withoutBucket, summary, figures, findings);
     }
 }

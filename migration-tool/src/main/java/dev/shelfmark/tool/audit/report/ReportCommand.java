@@ -18,9 +18,8 @@ import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -81,13 +80,10 @@ public final class ReportCommand extends InspectCommand {
 
         List<String> clusters = filter().clusters(listing);
         for (String cluster : clusters) {
-            Supplier<ConsistencyChecker> newChecker = () -> checker(cluster, listing, brokers);
-            // Among several clusters, the file's bucket is taken to belong to the brokers' own.
+            // Among several clusters, we assume that the file's bucket belongs to the cluster of the brokers.
             boolean ownsBucket = clusters.size() == 1
                     || (brokers != null && brokers.clusterId().equals(cluster));
-            Optional<CheckSummary> withBucket = ownsBucket ? checkWithBucket(newChecker, report) : Optional.empty();
-            CheckSummary summary =
-                    withBucket.orElseGet(() -> newChecker.get().check(found -> found.forEach(report::add)));
+            CheckSummary summary = check(() -> checker(cluster, listing, brokers), ownsBucket, report);
             summary.warnings().forEach(warning -> warn(report, warning));
             if (!summary.isComplete()) {
                 exitWith(ExitCode.REFUSED.code());
@@ -97,23 +93,27 @@ public final class ReportCommand extends InspectCommand {
         return report.readPage(reader, filter(), brokers, scope(clusters), now);
     }
 
-    /** Returns empty if the configuration file names no bucket, or if the comparison fails. The report then does without. */
-    private Optional<CheckSummary> checkWithBucket(Supplier<ConsistencyChecker> newChecker, Report report) {
-        try (BucketComparison bucket = BucketComparison.ofFile(command, context())) {
-            if (bucket == null) {
-                return Optional.empty();
+    /** If the bucket cannot be listed, the report says so and does without it. */
+    private CheckSummary check(Supplier<ConsistencyChecker> newChecker, boolean ownsBucket, Report report) {
+        Consumer<List<Finding>> found = findings -> findings.forEach(report::add);
+        boolean isListed = false;
+        try (BucketComparison bucket = ownsBucket ? BucketComparison.ofFile(command, context()) : null) {
+            if (bucket != null) {
+                ConsistencyChecker checker = newChecker.get();
+                bucket.listFor(checker);
+                isListed = true;
+                return checker.check(found);
             }
-            ConsistencyChecker checker = newChecker.get();
-            bucket.listFor(checker);
-            List<Finding> findings = new ArrayList<>();
-            CheckSummary summary = checker.check(findings::addAll);
-            findings.forEach(report::add);
-            return Optional.of(summary);
         } catch (CommandException e) {
+            if (isListed) {
+                // The report already has some of the findings, which a second check would add again.
+                throw e;
+            }
             warn(report, BucketComparison.whyNotExamined(e));
             exitWith(ExitCode.REFUSED.code());
-            return Optional.empty();
         }
+        report.noteMissingBucket();
+        return newChecker.get().check(found);
     }
 
     private void warn(Report report, String reason) {

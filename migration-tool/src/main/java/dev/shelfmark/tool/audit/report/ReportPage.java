@@ -37,6 +37,7 @@ record ReportPage(
         String scope,
         Instant now,
         List<String> warnings,
+        boolean withoutBucket,
         List<Report.Section> summary,
         ReportFigures figures,
         ReportFindings findings) {
@@ -70,6 +71,7 @@ record ReportPage(
         model.put("scope", scope);
         model.put("time", Formats.time(now));
         model.put("warnings", warnings);
+        model.put("withoutBucket", withoutBucket);
         model.put("hasSummary", !summary.isEmpty());
         model.put("summary", summary);
         model.put("totals", totals());

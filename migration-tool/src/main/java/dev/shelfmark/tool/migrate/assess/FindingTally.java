@@ -25,6 +25,9 @@ final class FindingTally {
         FindingTally tally = new FindingTally();
         CheckSummary summary = checker.check(found -> found.forEach(tally::add));
         summary.warnings().forEach(tally::omit);
+        if (checker.bucketIndex() == null) {
+            tally.report.noteMissingBucket();
+        }
         return tally;
     }
 
