@@ -36,7 +36,6 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
     private final PluginEnvironment environment;
     private volatile @Nullable CataloguePlugin plugin;
 
-    /** Called by the broker, which then calls {@link #configure}. */
     public CatalogueRemoteLogMetadataManager() {
         this(new KafkaTopicProbe(), PluginEnvironment.SYSTEM);
     }
@@ -123,7 +122,7 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
         }
     }
 
-    /** Forgets partitions that this broker no longer has. Never blocks or throws, for the same reason. */
+    /** Forgets partitions that this broker no longer has. Never blocks or throws. */
     @Override
     public void onStopPartitions(Set<TopicIdPartition> partitions) {
         if (plugin != null) {

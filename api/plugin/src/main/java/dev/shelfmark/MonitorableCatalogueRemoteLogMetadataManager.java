@@ -11,7 +11,6 @@ import org.apache.kafka.common.metrics.PluginMetrics;
 public final class MonitorableCatalogueRemoteLogMetadataManager extends CatalogueRemoteLogMetadataManager
         implements Monitorable {
 
-    /** Called by the broker, which then calls {@link #configure}. */
     public MonitorableCatalogueRemoteLogMetadataManager() {}
 
     @Override

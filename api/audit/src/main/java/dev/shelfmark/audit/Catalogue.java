@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Reads Shelfmark's catalogue, on PostgreSQL or DynamoDB. It needs only the auditor's privileges, and has no method that
- * changes anything.
+ * Reads Shelfmark's catalogue, on PostgreSQL or DynamoDB. It needs only the auditor's privileges, and has no method
+ * that changes anything.
  *
  * <pre>{@code
  * try (Catalogue catalogue = Catalogue.open(Path.of("auditor.properties"))) {
@@ -23,11 +23,11 @@ import java.util.stream.Stream;
  *
  * <h2>While brokers write</h2>
  *
- * The catalogue is read in many small requests, so an answer is not a snapshot of one moment. A segment that matches the
- * filter throughout a call is returned, or counted, exactly once, unless the filter combines
- * {@link Segment.State#DELETE_SEGMENT_FINISHED} with other states: a segment that is deleted meanwhile may then be included
- * once in each state. A segment that is uploaded or deleted meanwhile may or
- * may not be included. To leave capacity for the brokers, the catalogue pauses between its requests.
+ * The catalogue is read in many small requests, so an answer is not a snapshot of one moment. A segment that matches
+ * the filter throughout a call is returned, or counted, exactly once, unless the filter combines
+ * {@link Segment.State#DELETE_SEGMENT_FINISHED} with other states: a segment that is deleted meanwhile may then be
+ * included once in each state. A segment that is uploaded or deleted meanwhile may or may not be included. To leave
+ * capacity for the brokers, the catalogue pauses between its requests.
  *
  * <h2>Deleted topics</h2>
  *
@@ -38,9 +38,9 @@ import java.util.stream.Stream;
  * <h2>Failures</h2>
  *
  * Every method, and every stream while you consume it, throws an {@link AuditException} if it cannot give a complete
- * answer. That includes a row that cannot be read, unless you have asked to be {@linkplain #onUnreadable told of such
- * rows} instead. Each request has the time limits that are configured for the store.
- * A stream that has failed keeps failing, so to retry, call the method again.
+ * answer. That includes a row that cannot be read, unless you have registered a handler for such rows with
+ * {@link #onUnreadable}. Each request has the time limits that are configured for the store. A stream that has failed
+ * keeps failing, so to retry, call the method again.
  *
  * <p>A catalogue is thread-safe, and holds a pool of connections until you close it. A later release may add methods to
  * this interface, so do not implement it outside your tests.
@@ -73,7 +73,7 @@ public interface Catalogue extends AutoCloseable {
     /**
      * Returns a view of this catalogue that passes each row that cannot be read to a handler, and then continues with
      * the next row. The handler runs on the thread that calls the method or consumes the stream. A
-     * {@linkplain #lookUp(Partition, long) lookup} still fails at such a row, as it does in a broker. The view shares
+     * {@linkplain #lookUp(Partition, long) lookup} still fails on such a row, as it does in a broker. The view shares
      * this catalogue's connections, so closing either closes both.
      */
     Catalogue onUnreadable(Consumer<UnreadableRow> handler);
@@ -82,10 +82,10 @@ public interface Catalogue extends AutoCloseable {
     List<Cluster> clusters();
 
     /**
-     * Returns the reasons why answers about the filter's partitions may be out of date or incomplete, as sentences for a
-     * person. The list is empty in normal operation. It has an entry, for example, before a cluster's cutover, when the
-     * catalogue is only a copy, and after the database has lost commits. The other methods answer regardless, so call this
-     * one before you conclude that some data does not exist.
+     * Returns the reasons why answers about the filter's partitions may be out of date or incomplete, as sentences that
+     * you can show to a user. The list is empty in normal operation. It has an entry, for example, before a cluster's
+     * cutover, when the catalogue is only a copy, and after the database has lost commits. The other methods answer
+     * regardless, so call this one before you conclude that some data does not exist.
      */
     List<String> warnings(Filter filter);
 
@@ -116,15 +116,14 @@ public interface Catalogue extends AutoCloseable {
     List<Topic> topics(Filter filter, Consumer<Segment> counted);
 
     /**
-     * Returns the segments that match the filter. Unless the filter names states, these are the <em>live</em> segments, whose
-     * objects may exist: all except those that are {@link Segment.State#DELETE_SEGMENT_FINISHED}.
+     * Returns the segments that match the filter. Unless the filter names states, these are the <em>live</em> segments,
+     * whose objects may exist: all except those that are {@link Segment.State#DELETE_SEGMENT_FINISHED}.
      *
-     * <p>The list of partitions is read at once, and the segments as you consume the stream, a few thousand at a time.
-     * The stream holds no connection between its requests, so you need not close it, but you must consume it before you
-     * close the catalogue. The segments come in the order of
-     * their {@linkplain #partitions partitions}. Within a partition, the live segments come first, ordered by start
-     * offset. If you ask for deleted segments too, a segment that is deleted meanwhile may appear twice, once in each
-     * state.
+     * <p>The list of partitions is read immediately, and the segments as you consume the stream, a few thousand at a
+     * time. The stream holds no connection between its requests, so you need not close it, but you must consume it
+     * before you close the catalogue. The segments come in the order of their {@linkplain #partitions partitions}.
+     * Within a partition, the live segments come first, ordered by start offset. If you ask for deleted segments too, a
+     * segment that is deleted meanwhile may appear twice, once in each state.
      */
     Stream<Segment> segments(Filter filter);
 

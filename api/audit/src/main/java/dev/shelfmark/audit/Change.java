@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param changedAt when the broker reported the change, by its own clock; empty if it gave no time
  * @param brokerId the broker that made the change; negative if {@code shelfmark repair} made it, or if it is unknown
  * @param segmentId the segment that changed; empty if the change is about the whole partition
- * @param segment that segment as it is now, for example to learn its offsets; empty once its row has been purged, and if
+ * @param segment that segment as it is now, for example to learn its offsets; empty if its row has been purged, or if
  *     an unreadable row of the partition was reported
  * @param from the state before; empty if the segment was new, or the partition was not being deleted
  * @param to the state afterwards

@@ -12,16 +12,16 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Selects partitions, and the segments or changes in them. Start with {@link #all}, and add the conditions that must all
- * hold:
+ * Selects partitions, and the segments or changes in them. Start with {@link #all}, and add the conditions that must
+ * all hold:
  *
  * <pre>{@code
  * Filter.all().topic("payments-*").olderThan(Instant.now().minus(Duration.ofDays(90)))
  * }</pre>
  *
- * <p>A filter is immutable. Each method that takes a value returns a new filter, in which that value replaces any earlier
- * one of the same condition. The method of the same name without parameters returns the value. Times are compared in whole
- * milliseconds.
+ * <p>A filter is immutable. Each method that takes a value returns a new filter, in which that value replaces any
+ * earlier value of the same condition. To read a value back, call the method of the same name without arguments. Times
+ * are compared in whole milliseconds.
  */
 public final class Filter {
 
@@ -130,9 +130,9 @@ public final class Filter {
     }
 
     /**
-     * Selects the segments in which every record is older than this time, which means that {@link Segment#maxTimestamp} is
-     * before it or is unknown. The next segment of each partition may begin with older records too, because the catalogue
-     * knows only the timestamp of a segment's newest record.
+     * Selects the segments in which every record is older than this time, which means that {@link Segment#maxTimestamp}
+     * is before it or is unknown. The catalogue knows only the timestamp of each segment's newest record, so a segment
+     * that is not selected may still begin with older records.
      */
     public Filter olderThan(Instant time) {
         return with(next -> next.olderThan = Optional.of(time));
@@ -197,7 +197,7 @@ public final class Filter {
         return text.toString();
     }
 
-    /** Changed only before a filter is created with it, so the filter's final field publishes it safely. */
+    /** An instance is never changed once a filter holds it, so the filter's final field publishes it safely. */
     private static final class Conditions {
         Optional<String> cluster = Optional.empty();
         Optional<String> topic = Optional.empty();

@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The result of looking up an offset or a time. Usually {@link #segment} is all that you need, while the candidates explain
- * why other segments with the same offset do not qualify.
+ * The result of looking up an offset or a time. Usually {@link #segment} is all that you need, while the candidates
+ * explain why other segments with the same offset do not qualify.
  *
- * @param candidates the live segments that contain the offset, with the answers first. A lookup of a time has only its
- *     answer
+ * @param candidates the live segments that contain the offset, with the answers first. A lookup by time has no
+ *     candidates other than its answer
  */
 public record Lookup(List<Candidate> candidates) {
 
@@ -34,7 +34,7 @@ public record Lookup(List<Candidate> candidates) {
      *
      * @param segment the segment
      * @param answer whether a broker would read from it
-     * @param why the reason in words, which may change in any release
+     * @param why an explanation for people, whose wording may change in any release
      */
     public record Candidate(Segment segment, boolean answer, String why) {}
 }

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A log segment in the remote storage. Each attempt to upload has an id of its own, so several segments of a partition can
- * have the same offsets, for example after a failed upload or a leader change.
+ * A log segment in the remote storage. Each upload attempt has its own id, so several segments of a partition can have
+ * the same offsets, for example after a failed upload or a leader change.
  *
  * @param partition the partition
  * @param id the segment's id, which storage plugins use in the keys of its objects

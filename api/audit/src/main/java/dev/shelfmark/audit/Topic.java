@@ -3,7 +3,8 @@ package dev.shelfmark.audit;
 import java.util.List;
 
 /**
- * A topic with the totals of its selected segments. If a topic was deleted and created again, each id is a topic of its own.
+ * A topic with the totals of its selected segments. If a topic was deleted and created again, the old and the new topic
+ * are listed separately, each with its own id.
  *
  * @param cluster the id of the Kafka cluster
  * @param name the topic's name

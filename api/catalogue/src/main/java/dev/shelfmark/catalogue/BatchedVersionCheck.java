@@ -22,8 +22,8 @@ import java.util.function.Supplier;
 final class BatchedVersionCheck {
 
     /**
-     * Batching is off for a lower staleness, because a check would expire before a retention cycle has got through all
-     * partitions.
+     * With a lower staleness limit than this, batching is off, because a check would expire before Kafka's retention
+     * has visited all partitions.
      */
     private static final Duration MIN_STALENESS = Duration.ofSeconds(1);
 
@@ -100,8 +100,8 @@ final class BatchedVersionCheck {
     }
 
     /**
-     * Suspends batching if the checks take up more than half of the time. The first partitions would then be due again
-     * before the last ones have been used, and each of those would trigger a whole batch.
+     * Suspends batching if the checks take up more than half of the time. Otherwise, a check would expire before Kafka
+     * had used all its partitions, and each further call would trigger another whole batch.
      */
     private void pauseIfTooSlow(long tookNanos) {
         if (period.passed()) {

@@ -120,7 +120,7 @@ public final class BoundedReads {
         private volatile long rowsRead;
         private volatile boolean abandoned;
 
-        /** Called on the reading thread only. */
+        /** Only the reading thread calls this, so the increment need not be atomic. */
         @SuppressWarnings("NonAtomicVolatileUpdate")
         void recordRow() {
             stopIfAbandoned();

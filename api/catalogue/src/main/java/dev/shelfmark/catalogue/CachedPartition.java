@@ -45,7 +45,7 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
     /** The last commit that this broker has sent, whatever its outcome. */
     private volatile @Nullable PartitionCommit lastSent;
 
-    /** Set while a background load is queued or running. */
+    /** True while a background load is queued or running. */
     final AtomicBoolean loading = new AtomicBoolean();
 
     CachedPartition(PartitionKey key, BoundedReads store, CatalogueListener listener) {
@@ -130,17 +130,17 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
 
     private PartitionIndex load(long idleTimeoutNanos) {
         long began = ticker.nanoTime();
-        // Load into a new editor. After a load that failed halfway, the old editor could contain deleted segments
-        // instead of missing ones, and so still match the summary's count.
+        // Load into a new editor. If a load into the old one failed halfway, deleted segments could make up for missing
+        // ones, and the summary's count would not reveal the error.
         IndexEditor all = new IndexEditor();
         PartitionSummary summary = store.read(key, new Selection.All(), all::put, idleTimeoutNanos);
         return publishLoad(all, summary, began);
     }
 
     /**
-     * Accepts the rows that {@link SetReader} has read, unless another thread has already loaded the partition. They
-     * were read without the lock, which is safe because any commit in the meantime has {@linkplain #expire expired}
-     * them.
+     * Accepts the rows that {@link SetReader} has read, unless another thread has already loaded the partition. The
+     * rows were read without the lock. That is safe because any commit by this broker in the meantime has called
+     * {@link #expire}, so the next reader checks the store.
      *
      * @param began when the read began, which must be after this object was put into the cache
      * @return whether the rows were accepted
@@ -248,8 +248,8 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
     }
 
     /**
-     * Applies an acknowledged commit if the cached partition is at the state that the commit started from. Otherwise
-     * the next reader checks the store.
+     * Applies an acknowledged commit if the cached partition is at the state that the commit started from. Otherwise it
+     * expires the partition, so that the next reader checks the store.
      *
      * @param summary the summary after the commit, with all highest offsets
      * @param sentAtNanos when the commit was sent, at which time the store still had the expected version

@@ -9,7 +9,7 @@ import java.time.Duration;
  * @param leaderMaxStaleness how long a partition that this broker leads is answered from memory before the store is
  *     asked again. The broker sees its own commits at once, so in practice this limits how long a former leader can
  *     give outdated answers
- * @param followerMaxStaleness the same for other partitions. With zero, every answer comes from the store
+ * @param followerMaxStaleness the same for other partitions. With zero, the store is asked before every answer
  * @param outageMaxStaleness the same for the partitions that this broker leads, while the store cannot be reached
  * @param readTimeout how long a call may wait for another thread that is reading the same partition. Not used by a
  *     catalogue that has a {@link StoreHealth.ReadPolicy} for each thread

@@ -97,11 +97,11 @@ public final class CommitLoop {
                         ? fromMemory.get()
                         : prepareFromStore(key, topicName, events, attempt == 1);
                 fromMemory = Optional.empty();
-                // A commit on top of lost commits would hide the loss.
+                // Check for lost commits first, because a new commit on top of them would hide the loss.
                 check.requireComplete(update.base());
                 if (unanswered != null && unanswered.isFoundBy(update)) {
-                    // Our earlier commit was applied. Applying the events again could reject them, for example an add
-                    // that is followed by its finish.
+                    // Our earlier commit was applied after all. We must not apply its events again, because some could
+                    // now be refused. For example, a segment that has finished cannot be added again.
                     return acknowledge(key, unanswered);
                 }
                 update.withdrawOffsetsIfTieringEnded();
@@ -171,11 +171,13 @@ public final class CommitLoop {
                 key,
                 marks ? new Selection.All() : new Selection.ById(ids),
                 segment -> stored.put(segment.segmentId(), segment));
-        // An earlier attempt may have done the work, and the cache must show it before we report success.
+        // An earlier attempt may have committed these events, so make sure that the cache is not behind when we report
+        // success.
         ifCached(key).ifPresent(cached -> cached.expireUnlessAt(summary.lastCommit()));
         PartitionUpdate update = new PartitionUpdate(summary, stored::get);
         events.forEach(event -> update.apply(topicName, event));
-        // An event that is refused or ignored changes nothing, so the commit would not verify the assumption.
+        // An event that is refused or ignored is not committed, so nothing would verify that the added segments are
+        // new. In that case we start again and look them up.
         return added.isEmpty() || allDone(update) ? update : prepareFromStore(key, topicName, events, false);
     }
 
@@ -187,8 +189,8 @@ public final class CommitLoop {
             reads.trust.require();
             result = store.commit(key, commit);
         } catch (RuntimeException | Error e) {
-            // The commit may have been applied, so the cache may be outdated. However, a commit that only begins copies
-            // cannot affect a lookup, so readers need not wait for the store because of it.
+            // The commit may have been applied, so the cache may be outdated. However, a commit that only starts
+            // uploads cannot affect a lookup, so readers need not wait for the store because of it.
             if (mayBeApplied(e) && !beginsCopies(commit)) {
                 ifCached(key).ifPresent(CachedPartition::expire);
             }
@@ -206,7 +208,10 @@ public final class CommitLoop {
         return true;
     }
 
-    /** Any failure that the store did not report, for example an OutOfMemoryError, leaves the outcome unknown too. */
+    /**
+     * Whether a failed commit may have been applied. We also assume so after an unexpected failure, such as an
+     * OutOfMemoryError.
+     */
     private static boolean mayBeApplied(Throwable failure) {
         return failure instanceof StoreException.OutcomeUnknown || !(failure instanceof StoreException);
     }

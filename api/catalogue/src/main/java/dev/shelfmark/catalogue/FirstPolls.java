@@ -33,8 +33,8 @@ final class FirstPolls implements SetReader.Purpose {
     private final SetReader sets;
 
     /**
-     * The place for a partition's result. It is created before the read, so that {@link #invalidate} also discards a
-     * read in progress.
+     * Holds a partition's result. It is created before the read, so that {@link #invalidate} also discards a read in
+     * progress.
      */
     private static final class Slot {
         private final AtomicBoolean isPolled = new AtomicBoolean();
@@ -107,7 +107,7 @@ final class FirstPolls implements SetReader.Purpose {
                 .orElseGet(() -> new SetReader.Plan(new Selection.SummaryOnly(), 0)));
     }
 
-    /** There is no limit, because a set is read only when a poll needs it, and the following polls free it again. */
+    /** There is no limit, because a set is read only when a poll needs it, and the next polls release its memory. */
     @Override
     public long room() {
         return Long.MAX_VALUE;

@@ -75,7 +75,7 @@ final class FollowedPartitions {
 
     /** Returns the polled partition, together with the other partitions that need a check and will be polled next. */
     private Map<PartitionKey, Followed> batchFor(PartitionKey key, Followed polled) {
-        // The time is copied, because it may change during the sort.
+        // Copy the time of the last poll, because it may change during the sort.
         record Due(PartitionKey key, Followed partition, long waitedNanos) {}
         long now = ticker.nanoTime();
         Map<PartitionKey, Followed> batch = new HashMap<>(Map.of(key, polled));
@@ -98,19 +98,19 @@ final class FollowedPartitions {
         partitions.clear();
     }
 
-    /** The last read of a partition, and how many more polls it may answer. */
+    /** The last read of a partition, and how many more polls can be answered from it. */
     private final class Followed implements BatchedVersionCheck.Versioned {
         private final PartitionSummary summary;
         private final Map<Integer, Long> highestOffsets;
 
-        /** How many polls this read was allowed to answer without a check. */
+        /** How many polls could be answered from this read without a check. The backoff doubles this number. */
         private final int skippedPolls;
 
         private volatile long polledAtNanos;
         private long checkedAtNanos;
         private int answersLeft;
 
-        /** Whether a check has found another version, so that the next poll must read the store. */
+        /** Whether a check has found a different version, so that the next poll must read the store. */
         private boolean changed;
 
         Followed(PartitionIndex index, long readAtNanos, int skippedPolls) {
@@ -133,7 +133,7 @@ final class FollowedPartitions {
             return !changed && !mayAnswer();
         }
 
-        /** Uses up one answer. Returns false if none is left. */
+        /** Counts a poll that is answered from this read. Returns false if the read may not be used any more. */
         synchronized boolean takeAnswer() {
             if (!mayAnswer()) {
                 return false;

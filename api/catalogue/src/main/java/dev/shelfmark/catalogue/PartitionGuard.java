@@ -21,10 +21,10 @@ public interface PartitionGuard {
         Check NONE = new Check() {};
 
         /**
-         * Called before an answer that stays correct even if rows are missing, namely a successful lookup or a
-         * follower's poll.
+         * Called before an answer that is safe even if rows are missing: a lookup that has found a segment, or a
+         * follower's highest offset.
          *
-         * @throws StoreException if the partition must not be used at all
+         * @throws StoreException if the partition must not be used at all, because it is locked for a repair
          */
         default void requireUnlocked(PartitionSummary summary) {}
 

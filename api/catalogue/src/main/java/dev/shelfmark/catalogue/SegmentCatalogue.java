@@ -88,7 +88,7 @@ public final class SegmentCatalogue {
                 backgroundLoads);
     }
 
-    /** Creates a catalogue that limits how long each calling thread waits, and trusts the store. */
+    /** Creates a catalogue that limits how long each calling thread waits, but has no guard against lost commits. */
     public SegmentCatalogue(
             BoundedReads reads, CatalogueSettings settings, CatalogueListener listener, Executor backgroundLoads) {
         this(reads, PartitionGuard.NONE, settings, listener, backgroundLoads);
@@ -154,7 +154,8 @@ public final class SegmentCatalogue {
     public <T> Optional<T> nextWithTxnIndex(
             PartitionKey key, int epoch, long offset, Function<SegmentRecord, T> mapper) {
         PartitionGuard.Check check = guard.beforeRead(key);
-        // Skipping a lost row would show aborted records as committed.
+        // If the partition is known to be damaged, insist on a full load. A partial read could skip a lost row, and
+        // consumers would then see aborted records as committed.
         PartitionIndex cached = damaged.contains(key) ? fullIndex(key) : cachedIndex(key);
         if (cached != null) {
             check.requireComplete(cached.summary());
@@ -186,14 +187,17 @@ public final class SegmentCatalogue {
     }
 
     /**
-     * This is also true until a partition's first upload has finished, so the caller has to look at the segments to be
-     * sure.
+     * Whether the summary counts segments but has no highest offsets, which may mean that the offsets were lost. That
+     * is also normal until the first upload has finished, so the caller must look at the segments to be sure.
      */
     private static boolean mayHaveLostHighestOffsets(PartitionSummary summary) {
         return summary.highestOffsets().isEmpty() && summary.liveSegments() > 0;
     }
 
-    /** Returns, by epoch, the highest offset that was ever in a finished segment. Only the end of a topic's tiering lowers it. */
+    /**
+     * Returns, by epoch, the highest offset that was ever in a finished segment. Only a repair or the end of a topic's
+     * tiering can lower it.
+     */
     public Map<Integer, Long> highestOffsets(PartitionKey key) {
         return indexWithHighestOffsets(key, () -> summaryOnly(key)).highestOffsets();
     }
@@ -324,7 +328,7 @@ public final class SegmentCatalogue {
         followed.forget(partitions);
     }
 
-    /** Drops what was read of a partition, because it was replayed or repaired. */
+    /** Drops everything that is cached for a partition, after its commits were replayed or it was repaired. */
     public void invalidate(PartitionKey key) {
         cache.invalidate(key);
         firstPolls.invalidate(key);
@@ -481,7 +485,7 @@ public final class SegmentCatalogue {
         cached.updateWeight(cache);
     }
 
-    /** Drops the cached partition, because nothing may be answered from a damaged one. */
+    /** Drops the cached partition, because a damaged partition must not be used for answers. */
     private void onDamaged(PartitionKey key) {
         damaged.add(key);
         cache.invalidate(key);

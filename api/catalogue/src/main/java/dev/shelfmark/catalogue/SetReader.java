@@ -55,16 +55,16 @@ final class SetReader {
     private final Purpose purpose;
     private final AtomicReference<@Nullable CompletableFuture<Boolean>> stepUnderWay = new AtomicReference<>();
 
-    /** All partitions, in the order of their announcement. */
+    /** All partitions, in the order in which Kafka announced them. */
     private final Set<PartitionKey> announced = new LinkedHashSet<>();
 
-    /** The partitions that wait for the first step. */
+    /** The partitions whose summaries have not been read yet. */
     private final Set<PartitionKey> unplanned = new LinkedHashSet<>();
 
-    /** The partitions that wait for the second step. */
+    /** The partitions whose summaries have been read, but not their segments. */
     private final Map<PartitionKey, Plan> planned = new LinkedHashMap<>();
 
-    /** The partitions that a caller waits for. They go first. */
+    /** The partitions that a caller is waiting for, which are read first. */
     private final Set<PartitionKey> awaited = new LinkedHashSet<>();
 
     private volatile Deadline pause;
@@ -89,7 +89,7 @@ final class SetReader {
      */
     record Plan(Selection.InSet selection, long segments) {}
 
-    /** Receives one partition's share of a set. */
+    /** Receives what a set has read of one partition. */
     interface Receiver {
 
         /** Takes the result of a read that began at {@code beganNanos}. */
@@ -102,7 +102,7 @@ final class SetReader {
         this.pause = Deadline.in(Duration.ZERO, reads.ticker);
     }
 
-    /** Queues the partitions that are not known yet. Never waits for the store. */
+    /** Queues the partitions that have not been announced before. Never waits for the store. */
     synchronized void add(Collection<PartitionKey> partitions) {
         for (PartitionKey key : partitions) {
             if (announced.add(key)) {
@@ -147,7 +147,8 @@ final class SetReader {
      * Reads sets, or waits while another thread does, until the partition has been read or left out. Returns at once if
      * {@code wait} is shorter than {@link #SHORTEST_WAIT}.
      *
-     * @param wait how long the store may be silent. After this time, the partition is also left out
+     * @param wait how long the store may be silent. The partition is also left out if no set has read it within this
+     *     time
      * @throws StoreException if the store cannot be read
      */
     void await(PartitionKey key, Duration wait) {
@@ -190,7 +191,8 @@ final class SetReader {
         try {
             step(idleTimeout);
         } catch (StoreException | CatalogueException e) {
-            // Kafka interrupts the task of a partition whose leader changes. That says nothing about the store.
+            // Kafka interrupts a partition's task when its leader changes, so an interrupt is no sign of a store
+            // failure.
             if (!Thread.currentThread().isInterrupted()) {
                 pause = Deadline.in(PAUSE_AFTER_FAILURE, reads.ticker);
                 own.completeExceptionally(e);
@@ -203,8 +205,8 @@ final class SetReader {
     }
 
     /**
-     * Waits for another thread's step. If the step fails, so does the caller, which saves it a second wait for a silent
-     * store.
+     * Waits for another thread's step. If that step fails, we throw the same exception, so that this caller does not
+     * wait for an unresponsive store a second time.
      */
     private static void waitFor(CompletableFuture<Boolean> step, Deadline deadline) {
         try {
@@ -297,7 +299,7 @@ final class SetReader {
         });
     }
 
-    /** If the partition was queued again in the meantime, it is waiting for the first step, and stays there. */
+    /** Takes a partition off the plan. If {@link #restart} has queued it again in the meantime, it stays queued. */
     private synchronized void onRead(PartitionKey key) {
         planned.remove(key);
     }

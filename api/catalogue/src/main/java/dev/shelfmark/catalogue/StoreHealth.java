@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A caller that needs the store fails at once, except for an occasional try at the interval that its
  *       {@link ReadPolicy} gives.
- *   <li>A caller that can be answered from the cache leaves the store alone for a second after a failure.
+ *   <li>A caller that can be answered from the cache does not try the store for a second after a failure.
  * </ul>
  */
 public final class StoreHealth {
@@ -93,7 +93,7 @@ public final class StoreHealth {
 
     /**
      * Records that no thread was free for a read. If the store has just failed, all threads are probably stuck waiting
-     * for it.
+     * for it, so we use the cache for a while.
      */
     void recordBusy() {
         if (failure != null) {
@@ -156,7 +156,7 @@ public final class StoreHealth {
                 try {
                     read.run();
                 } catch (StoreException | CatalogueException e) {
-                    // The next reader of the partition gets the error.
+                    // Ignore the failure. The next caller that needs this data reads it again, and gets the error then.
                 } finally {
                     running.set(false);
                 }

@@ -28,7 +28,7 @@ public final class StoreTrust {
     }
 
     /**
-     * At first the store is not trusted.
+     * Creates an instance that does not trust the store yet.
      *
      * @param serverChanges see {@link CatalogueStore#serverChanges}
      */

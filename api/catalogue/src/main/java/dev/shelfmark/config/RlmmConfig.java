@@ -63,8 +63,8 @@ public final class RlmmConfig {
     private static final String TOPIC_BASED_PREFIX = "remote.log.metadata.";
 
     /**
-     * The shortest lease of a ready cluster. It outlasts a slow poll followed by a slow heartbeat, which alone should
-     * not pause tiered storage.
+     * The minimum lease of a ready cluster. It is longer than a slow poll followed by a slow heartbeat, so that these
+     * alone do not pause tiered storage.
      */
     private static final Duration MIN_LEASE = Duration.ofSeconds(30);
 
@@ -209,12 +209,18 @@ public final class RlmmConfig {
                         "How long a shutdown waits for writes in progress, in milliseconds.");
     }
 
-    /** Limits a time to values that can be added to and subtracted from the current time in nanoseconds. */
+    /**
+     * Returns the allowed range of a duration. The upper limit prevents overflows when the duration is converted to
+     * nanoseconds.
+     */
     private static ConfigDef.Range atLeastMs(long minMs) {
         return between(minMs, MAX_MS);
     }
 
-    /** Returns the directory that a setting names. If the setting is empty, returns one that does not exist. */
+    /**
+     * Returns the directory that a setting names. If the setting is empty, returns a placeholder path that does not
+     * exist.
+     */
     private static Path directory(String key, String name) {
         try {
             return Path.of(name.isEmpty() ? "no-directory-given" : name);

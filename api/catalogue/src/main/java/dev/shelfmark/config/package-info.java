@@ -1,4 +1,7 @@
-/** The plugin's settings and their rules. The command validates a broker's file with them too. */
+/**
+ * The plugin's settings and their rules. The {@code shelfmark} command also uses them to validate a broker's
+ * configuration file.
+ */
 @NullMarked
 package dev.shelfmark.config;
 

@@ -22,8 +22,8 @@ public final class KafkaExceptions {
     private KafkaExceptions() {}
 
     /**
-     * Returns the exception for a read that cannot be answered now. It has no cause, because brokers log the stack trace
-     * of each failed read, and consumers repeat them at once.
+     * Returns the exception for a read that cannot be answered now. It has no cause, because brokers log the stack
+     * trace of each failed read, and consumers retry at once.
      */
     public static ReplicaNotAvailableException notReady(String reason) {
         return new ReplicaNotAvailableException("The catalogue cannot answer now: " + reason);
@@ -36,7 +36,10 @@ public final class KafkaExceptions {
                 : new IllegalTransitionException(refused.reason());
     }
 
-    /** Whether the rules refused a write, which shows that the store is reachable. */
+    /**
+     * Whether a write failed because the rules refused it. Unlike other failures, a refusal shows that the store is
+     * reachable.
+     */
     public static boolean isRefusal(@Nullable Throwable failure) {
         return failure instanceof IllegalTransitionException
                 || failure instanceof RemoteResourceNotFoundException

@@ -28,7 +28,7 @@ public final class KafkaMapping {
 
     /**
      * Kafka added {@code isTxnIdxEmpty} and a matching constructor in 4.0. The JVM links a method only when it is first
-     * called, so this class still works on older brokers as long as it avoids these two.
+     * called, so this class still works on older brokers as long as it calls neither of them there.
      */
     private static final boolean HAS_TXN_INDEX_FLAG = Stream.of(RemoteLogSegmentMetadata.class.getMethods())
             .anyMatch(method -> method.getName().equals("isTxnIdxEmpty"));

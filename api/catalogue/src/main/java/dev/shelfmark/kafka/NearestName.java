@@ -10,8 +10,8 @@ public final class NearestName {
     private NearestName() {}
 
     /**
-     * Returns the name with the fewest single-character edits, or empty if even that one needs more edits than half of
-     * the longer name's length.
+     * Returns the name that needs the fewest single-character edits. Returns empty if even that name is too different,
+     * meaning that more than half of the longer name would have to change.
      */
     public static Optional<String> of(String written, Collection<String> names) {
         return names.stream()

@@ -160,7 +160,7 @@ public final class CataloguePlugin {
         safeguards.watch(Safeguard.RETENTION, retention::problemNote);
     }
 
-    /** The journal's replay needs the gate, which is built later. That is safe because no replay runs before the first poll. */
+    /** Lets the journal's replay use the gate, which is built later. No replay runs before the first poll. */
     private boolean mayCommit() {
         return gate.mayCommit();
     }
@@ -237,7 +237,7 @@ public final class CataloguePlugin {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
-        // One deadline for the bridge and the queues, because they may have the same writes.
+        // The bridge and the queues share one deadline, because they may be waiting for the same writes.
         Deadline deadline = Deadline.in(config.duration(RlmmConfig.CLOSE_TIMEOUT_MS), environment.ticker());
         close("bridge", () -> bridge.close(deadline));
         clusterGate.close();

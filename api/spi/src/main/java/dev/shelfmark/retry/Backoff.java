@@ -35,7 +35,7 @@ public record Backoff(Duration first, Duration longest) {
         return Duration.ofNanos(jitter.nextLong(limit(attempt).toNanos()) + 1);
     }
 
-    /** Sleeps. Returns false if the thread was interrupted; its interrupt flag is then still set. */
+    /** Sleeps for the given time. Returns false if the thread was interrupted, and leaves its interrupt flag set. */
     public static boolean sleep(Duration pause) {
         try {
             TimeUnit.NANOSECONDS.sleep(pause.toNanos());

@@ -22,8 +22,8 @@ public record Deadline(long atNanos, Ticker ticker) {
     }
 
     /**
-     * Returns the remaining time, at most {@code atMost} and at least one millisecond, the shortest limit that drivers
-     * accept.
+     * Returns the remaining time as a timeout for a driver. The result is capped at {@code atMost}, and is never less
+     * than one millisecond, which is the shortest timeout that drivers accept.
      */
     public Duration left(Duration atMost) {
         long millis = Math.min(nanosLeft() / 1_000_000, atMost.toMillis());

@@ -20,9 +20,9 @@ public final class LogThrottle {
     }
 
     /**
-     * Logs a failure if a message of its kind is due, and otherwise counts it.
+     * Logs a message unless one of the same kind was logged within the interval, in which case it is only counted.
      *
-     * @param message writes the message, given how many of this kind were omitted since the last one
+     * @param message writes the log line, and receives the number of messages of this kind that were suppressed
      */
     public synchronized void log(Object kind, LongConsumer message) {
         Kind last = kinds.get(kind);

@@ -8,7 +8,6 @@ import java.util.random.RandomGenerator;
 @FunctionalInterface
 public interface Ticker {
 
-    /** The clock of the JVM. */
     Ticker SYSTEM = System::nanoTime;
 
     /**
@@ -17,7 +16,7 @@ public interface Ticker {
      */
     long nanoTime();
 
-    /** Sleeps. Returns false if the thread was interrupted; its interrupt flag is then still set. */
+    /** Sleeps for the given time. Returns false if the thread was interrupted, and leaves its interrupt flag set. */
     default boolean sleep(Duration pause) {
         return Backoff.sleep(pause);
     }

@@ -44,7 +44,7 @@ public interface CatalogueStore extends AutoCloseable {
 
     /**
      * Returns the safeguards that are off because of how the server or this login is configured, each with the cause
-     * and what to do about it. A broker asks only once a minute, so this method may make a request.
+     * and what to do about it. A broker calls this method only once a minute, so it may query the database.
      */
     default Map<Safeguard, String> safeguardsOff() {
         return Map.of();
@@ -66,8 +66,8 @@ public interface CatalogueStore extends AutoCloseable {
      * partition that was never written has the summary {@link PartitionSummary#NEW} and no segments.
      *
      * <p>Segments are passed to the consumer as they are read, so that a large partition is not in memory twice. If the
-     * consumer receives a segment more than once, the last record counts, and a DELETE_SEGMENT_FINISHED record
-     * withdraws the earlier ones. If the call throws, the consumer must discard everything that it has received.
+     * consumer receives a segment more than once, the last record wins, and a DELETE_SEGMENT_FINISHED record cancels
+     * the earlier ones. If the call throws, the consumer must discard everything that it has received.
      *
      * @param key the partition
      * @param selection which segments to read
@@ -78,13 +78,13 @@ public interface CatalogueStore extends AutoCloseable {
     PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments);
 
     /**
-     * Reads a set of partitions, each with all guarantees of {@link #read}. Different partitions may be read at different
-     * moments. A broker does this for all its partitions when it starts, so a store should use one request, or parallel
-     * ones. The default reads one partition after the other.
+     * Reads a set of partitions, each with all guarantees of {@link #read}. Different partitions may be read at
+     * different moments. A broker does this for all its partitions when it starts, so a store should use a single
+     * request, or several in parallel. The default reads one partition after the other.
      *
-     * <p>One partition must not keep the others from being read. So a partition for which {@link #read} would throw
-     * {@link StoreException.Corrupt} or {@link StoreException.PartialCommit} is left out of the result, and the segments
-     * that were passed on for it are invalid.
+     * <p>A damaged partition must not keep the others from being read. So a partition for which {@link #read} would
+     * throw {@link StoreException.Corrupt} or {@link StoreException.PartialCommit} is left out of the result, and the
+     * caller must discard any segments that it has received for that partition.
      *
      * @param selections what to read from each partition, for at most {@link #MAX_SET_SIZE} partitions, all of one
      *     cluster. The caller selects few enough segments that a store may hold them in memory
@@ -134,18 +134,19 @@ public interface CatalogueStore extends AutoCloseable {
      *
      * @param clusterId the cluster to purge
      * @param limit the maximum number of records to remove, which bounds the cost of the call
-     * @return how many records were removed; less than {@code limit} if no more are due
+     * @return how many records were removed; less than {@code limit} if no expired records remain
      */
     int purgeDeleted(String clusterId, int limit);
 
     /**
-     * Removes expired entries of the history, of all clusters. Listings no longer return them. How long an entry is
-     * kept was decided when it was written. Brokers may call this at the same time; they share the work. A store whose
+     * Removes the expired history entries of all clusters, which listings already leave out. Each entry's expiry time
+     * is fixed when the entry is written. Brokers may call this at the same time; they share the work. A store whose
      * records expire by themselves returns 0.
      *
      * @param limit the maximum number of entries to remove, which bounds the cost of the call. A store that keeps the
      *     entries of a commit together may count them as one
-     * @return how many entries were removed, counted in the same way; less than {@code limit} if no more are due
+     * @return how many entries were removed, counted in the same way; less than {@code limit} if no expired entries
+     *     remain
      */
     int purgeHistory(int limit);
 
@@ -182,10 +183,10 @@ public interface CatalogueStore extends AutoCloseable {
     void putRegistration(String clusterId, int brokerId, BrokerRegistration registration);
 
     /**
-     * Returns how often this store has found itself connected to a different {@link DatabaseServer}. Makes no request,
-     * and is called for every answer. The number rises before any request runs on the other server, and the request
-     * that detected the change fails with {@link StoreException.Unavailable}. A store that cannot see a failover
-     * returns 0.
+     * Returns how many times this store has found itself connected to a different {@link DatabaseServer}, for example
+     * after a failover. The plugin calls this method for every answer, so it must not query the database. The count
+     * rises before any request runs on the new server, and the request that detected the change fails with
+     * {@link StoreException.Unavailable}. A store that cannot detect failovers returns 0.
      */
     default long serverChanges() {
         return 0;
@@ -193,9 +194,9 @@ public interface CatalogueStore extends AutoCloseable {
 
     /**
      * Returns how far the store's clock was ahead of this machine's when a cluster's record was last read; negative if
-     * it was behind. The times and ages of heartbeats and refusals are based on the store's clock, so that a wrong
-     * clock on a broker does no harm. This method makes no request, and may be off by a few seconds. Zero before the
-     * first read, and for a store without a clock of its own.
+     * it was behind. The times and ages of heartbeats and refusals are based on the store's clock, so that it does not
+     * matter if a broker's clock is wrong. This method does not query the database, and its result may be off by a few
+     * seconds. It returns zero before the first read, and if the store has no clock of its own.
      */
     default Duration clockOffset() {
         return Duration.ZERO;

@@ -6,7 +6,7 @@ import java.util.random.RandomGenerator;
  * Identifies a partition's last commit. The version alone is not enough, because after the database has lost commits,
  * different commits can reach the same version. Each commit therefore also has a random stamp.
  *
- * @param version the version that the commit made; 0 if the partition was never written
+ * @param version the partition's version after the commit; 0 if the partition was never written
  * @param stamp the commit's stamp, or {@link #NO_STAMP}
  */
 public record CommitId(long version, long stamp) {

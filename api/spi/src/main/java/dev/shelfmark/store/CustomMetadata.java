@@ -2,7 +2,7 @@ package dev.shelfmark.store;
 
 import java.util.Arrays;
 
-/** Opaque bytes that a RemoteStorageManager stores with a segment. Equal by content. */
+/** Opaque bytes that a RemoteStorageManager stores with a segment. Two instances are equal if their bytes are. */
 public final class CustomMetadata {
 
     private final byte[] bytes;
@@ -11,7 +11,7 @@ public final class CustomMetadata {
         this.bytes = bytes;
     }
 
-    /** Copies the bytes; there may be none. */
+    /** Creates an instance with a copy of the bytes, which may be empty. */
     public static CustomMetadata of(byte[] bytes) {
         return new CustomMetadata(bytes.clone());
     }
@@ -36,7 +36,7 @@ public final class CustomMetadata {
         return Arrays.hashCode(bytes);
     }
 
-    /** Omits the bytes, which may name objects or contain keys. */
+    /** Omits the bytes, because they may contain object names or encryption keys. */
     @Override
     public String toString() {
         return "CustomMetadata[" + bytes.length + " bytes]";

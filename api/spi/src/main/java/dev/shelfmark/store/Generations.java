@@ -3,7 +3,7 @@ package dev.shelfmark.store;
 import java.time.Instant;
 
 /**
- * The generations of a partition, which are the leading digits of its version.
+ * Computes a partition's <em>generation</em>, which is the leading digits of its version.
  *
  * <p>An ordinary commit raises the version by one for each change. However, a repair begins a new generation, and so
  * does the end of a partition's tiering, either with the deletion mark or with the deletion of the last segment. The
@@ -11,8 +11,8 @@ import java.time.Instant;
  * brokers to discard the offsets that they have seen before. Stores need no special support for this, because commits
  * and caches already compare versions.
  *
- * <p>A generation is numbered by the clock, so that a generation lost in a failover is not reused. In the version
- * 1,798,300,000,000,000,017 the first ten digits are seconds since 1970, and the 17 counts the changes since.
+ * <p>A generation's number is the time at which it began, so that a number lost in a failover is not used again. In the
+ * version 1,798,300,000,000,000,017 the first ten digits are seconds since 1970, and the 17 counts the changes since.
  */
 public final class Generations {
 
@@ -46,7 +46,10 @@ public final class Generations {
         return firstVersion(of(version) + 1);
     }
 
-    /** Returns the version with which a new generation begins now, in a partition that is at this version. */
+    /**
+     * Returns the first version of a generation that begins now. It is always in a later generation than
+     * {@code version}, even if the clock is behind.
+     */
     public static long begin(long version, Instant now) {
         long seconds = Math.max(0, Math.min(now.getEpochSecond(), MAX_SECONDS));
         return Math.max(firstVersionAfter(version), firstVersion(seconds));

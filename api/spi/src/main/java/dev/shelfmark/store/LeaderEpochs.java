@@ -8,8 +8,8 @@ import java.util.TreeMap;
 
 /**
  * The leader epochs of one segment in ascending order, each with its start offset within the segment. Immutable. If two
- * neighbours have the same start offset, the first epoch is empty; Kafka keeps such epochs, and so does this class. The
- * data is kept in two arrays rather than a map, because a broker may hold millions of instances.
+ * consecutive epochs have the same start offset, the first epoch is empty; Kafka keeps such epochs, and so does this
+ * class. The data is kept in two arrays rather than a map, because a broker may hold millions of instances.
  */
 public final class LeaderEpochs {
 
@@ -30,7 +30,7 @@ public final class LeaderEpochs {
         this.startOffsets = startOffsets;
     }
 
-    /** Creates a single epoch. */
+    /** Creates the epochs of a segment that lies entirely within one epoch. */
     public static LeaderEpochs of(int epoch, long startOffset) {
         return new LeaderEpochs(new int[] {epoch}, new long[] {startOffset});
     }
@@ -47,7 +47,7 @@ public final class LeaderEpochs {
         return new LeaderEpochs(epochs, startOffsets);
     }
 
-    /** Copies parallel arrays, which must ascend by epoch. */
+    /** Copies two parallel arrays, which must be sorted by ascending epoch. */
     public static LeaderEpochs of(int[] epochs, long[] startOffsets) {
         // clone() is a call into the JVM until the C2 compiler has optimised it, which slows down large loads.
         return new LeaderEpochs(Arrays.copyOf(epochs, epochs.length), Arrays.copyOf(startOffsets, startOffsets.length));
@@ -82,9 +82,9 @@ public final class LeaderEpochs {
      * Returns the last offset of the epoch at a position: one less than the next epoch's start offset, or the segment's
      * end offset for the last epoch. It is below the epoch's start offset if the epoch is empty.
      *
-     * <p>This is Kafka's rule. The result can be above the segment's end offset if the epochs are inconsistent; highest
-     * offsets then still equal those of Kafka's own cache. Use {@link #heldEndOffset} for offsets that the segment
-     * really holds.
+     * <p>This is Kafka's rule. If the epochs are inconsistent, the result can be above the segment's end offset. We
+     * accept that, so that our highest offsets always equal those of Kafka's own cache. Use {@link #heldEndOffset} for
+     * offsets that the segment really holds.
      */
     public long endOffset(int position, long segmentEndOffset) {
         return position + 1 < epochs.length ? startOffsets[position + 1] - 1 : segmentEndOffset;
@@ -95,7 +95,10 @@ public final class LeaderEpochs {
         return Math.min(segmentEndOffset, endOffset(position, segmentEndOffset));
     }
 
-    /** Whether the epoch at a position holds an offset, by {@link #endOffset}. False for a negative position. */
+    /**
+     * Whether the epoch at a position contains an offset, as defined by {@link #endOffset}. Returns false for a
+     * negative position.
+     */
     public boolean holds(int position, long offset, long segmentEndOffset) {
         return position >= 0 && startOffsets[position] <= offset && offset <= endOffset(position, segmentEndOffset);
     }

@@ -8,9 +8,9 @@ import java.util.function.Supplier;
 
 /**
  * Calls a library that finds some of its parts through the thread's context class loader, as the AWS SDK does. On a
- * broker that loader may be Kafka's, which lacks the library. It may also list the XML parser of another plugin. For
- * the duration of a call, we therefore install a loader that provides the plugin's classes and the JDK's XML parser.
- * Thread-safe.
+ * broker, that loader may be Kafka's, which cannot see the library, and which may offer another plugin's XML parser.
+ * For the duration of a call, we therefore install a loader that provides the plugin's classes and the JDK's XML
+ * parser. Thread-safe.
  */
 public final class LibraryCalls {
 
@@ -33,7 +33,7 @@ public final class LibraryCalls {
         }
     }
 
-    /** The factories of {@code javax.xml} use the JDK's implementation if no service names another. */
+    /** Hides all registered XML parsers, so that the factories in {@code javax.xml} fall back on the JDK's own. */
     private static final class WithoutXmlParsers extends ClassLoader {
 
         WithoutXmlParsers(ClassLoader parent) {

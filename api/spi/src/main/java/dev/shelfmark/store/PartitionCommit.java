@@ -12,11 +12,12 @@ import java.util.random.RandomGenerator;
  *
  * @param expected the commit on which the change is based. The change is applied only if this
  *     {@linkplain CommitId#matches matches} the partition's last commit
- * @param summary the summary after the change, but {@code storedOffsets} has only the epochs that changed. Its version is
- *     above the expected one
- * @param segments the records to write, at most one per segment id. Each replaces the record with the same id.
- *     A repair may replace a deleted record by a live one, which must then not be purged
- * @param changes the changes for the history, ascending by version: at most one for each version that the commit raises
+ * @param summary the summary after the change, but {@code storedOffsets} has only the epochs that changed. Its version
+ *     is above the expected one
+ * @param segments the records to write, at most one per segment id. Each replaces the record with the same id. A repair
+ *     may replace a deleted record by a live one, which must then not be purged
+ * @param changes the entries for the history, in ascending order of version. Each has a different version, above the
+ *     expected one and no higher than the summary's
  */
 public record PartitionCommit(
         CommitId expected, PartitionSummary summary, List<SegmentRecord> segments, List<StateChange> changes) {
@@ -42,7 +43,7 @@ public record PartitionCommit(
         }
     }
 
-    /** Creates a change that expects only a version, and ignores the stamp. */
+    /** Creates a commit that is conditional only on the partition's version, whatever its stamp. */
     public PartitionCommit(
             long expectedVersion, PartitionSummary summary, List<SegmentRecord> segments, List<StateChange> changes) {
         this(new CommitId(expectedVersion, CommitId.NO_STAMP), summary, segments, changes);
@@ -53,7 +54,7 @@ public record PartitionCommit(
         return expected.version();
     }
 
-    /** Returns this change with a new stamp, which it needs before it is sent. */
+    /** Returns a copy with a new random stamp. Call this before sending the commit to a store. */
     public PartitionCommit stamped(RandomGenerator random) {
         return new PartitionCommit(expected, summary.withStamp(CommitId.newStamp(random)), segments, changes);
     }

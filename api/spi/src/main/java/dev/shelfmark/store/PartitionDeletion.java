@@ -8,8 +8,8 @@ public enum PartitionDeletion {
     DELETE_PARTITION_STARTED,
     DELETE_PARTITION_FINISHED,
     /**
-     * The deletion mark: every live segment counts as DELETE_SEGMENT_STARTED, whatever its record says. The partition returns
-     * to {@link #NONE} once every record has that state too.
+     * The deletion mark: every live segment counts as DELETE_SEGMENT_STARTED, whatever its record says. The partition
+     * returns to {@link #NONE} once that state has been written into every record.
      */
     ALL_SEGMENTS_IN_DELETION
 }

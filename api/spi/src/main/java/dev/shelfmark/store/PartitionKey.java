@@ -4,8 +4,8 @@ import java.util.Objects;
 import java.util.UUID;
 
 /**
- * Identifies a partition of a Kafka cluster. It has the topic's id and not its name, because a deleted topic's name can
- * be used again.
+ * Identifies a partition of a Kafka cluster. It uses the topic's id rather than its name, because a deleted topic's
+ * name can be used again.
  *
  * @param clusterId Kafka's cluster id; not empty
  * @param topicId Kafka's topic id

@@ -8,11 +8,11 @@ import java.util.TreeMap;
 /**
  * Everything that a store keeps about a partition, apart from its segments.
  *
- * @param version rises by one with each change, or jumps to begin one of the {@link Generations}; 0 if the partition
- *     was never written
+ * @param version rises by one with each change, or jumps when a new {@linkplain Generations generation} begins; 0 if
+ *     the partition was never written
  * @param topicName the topic's name at the last change; for display only
- * @param liveSegments the number of segments that are not DELETE_SEGMENT_FINISHED. With this count a reader verifies
- *     that a load was complete, and notices that it has missed a deletion whose record was purged
+ * @param liveSegments the number of segments that are not DELETE_SEGMENT_FINISHED. A reader uses this count to verify
+ *     that it has loaded all segments, and to notice a deletion whose record was purged before the reader saw it
  * @param maxOffsetSpan the largest {@code endOffset - startOffset} of any segment that was ever in the partition. A
  *     segment that holds an offset starts at most this far below it, so a lookup reads a short range of an ordered
  *     index
@@ -31,7 +31,7 @@ public record PartitionSummary(
         long stamp) {
 
     /**
-     * Stands for the highest offset of an epoch whose segments were all deleted because their topic was deleted or its
+     * Replaces the highest offset of an epoch whose segments were all deleted because their topic was deleted or its
      * tiering was turned off. We cannot use -1, because that is the highest offset of an empty epoch at the start of a
      * log.
      */
@@ -62,7 +62,7 @@ public record PartitionSummary(
         this(version, topicName, liveSegments, maxOffsetSpan, deletion, storedOffsets, CommitId.NO_STAMP);
     }
 
-    /** Returns the id of the commit that made this summary. */
+    /** Returns the id of the commit that wrote this summary. */
     public CommitId lastCommit() {
         return new CommitId(version, stamp);
     }
@@ -86,7 +86,7 @@ public record PartitionSummary(
         }
     }
 
-    /** Returns this summary with another stamp. */
+    /** Returns this summary with the given stamp. */
     public PartitionSummary withStamp(long newStamp) {
         return new PartitionSummary(version, topicName, liveSegments, maxOffsetSpan, deletion, storedOffsets, newStamp);
     }
@@ -101,7 +101,10 @@ public record PartitionSummary(
         return Collections.unmodifiableNavigableMap(valid);
     }
 
-    /** Returns this summary, completed with the previous highest offsets of the epochs that did not change. */
+    /**
+     * Merges a commit's summary, which has only the highest offsets that changed, with the summary before the commit.
+     * The result has the highest offsets of all epochs.
+     */
     public PartitionSummary after(PartitionSummary before) {
         NavigableMap<Integer, Long> highest = new TreeMap<>(before.storedOffsets);
         highest.putAll(storedOffsets);

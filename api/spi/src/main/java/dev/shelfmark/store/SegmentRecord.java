@@ -60,10 +60,13 @@ public record SegmentRecord(
         return startOffset <= offset && offset <= endOffset;
     }
 
-    /** The offsets that a segment holds of one leader epoch; never empty. The end is inclusive. */
+    /** The offsets of one leader epoch within a segment. The range is never empty, and includes its end. */
     public record EpochRange(int epoch, long start, long end) {}
 
-    /** Returns the ranges by ascending epoch. They lie within the segment's offsets, even if its epochs do not. */
+    /**
+     * Returns the range of each non-empty epoch, in ascending order. The ranges are cut to the segment's own offsets,
+     * even if the epochs extend beyond them.
+     */
     public List<EpochRange> epochRanges() {
         List<EpochRange> ranges = new ArrayList<>();
         for (int i = 0; i < leaderEpochs.size(); i++) {
@@ -77,14 +80,14 @@ public record SegmentRecord(
     }
 
     /**
-     * Starts a record. Fields that are not set describe a copy that has just begun: COPY_SEGMENT_STARTED, no timestamp,
-     * size 0, possibly a transaction index, no custom metadata, broker 0, no versions.
+     * Returns a builder whose defaults describe an upload that has just begun: COPY_SEGMENT_STARTED, no timestamp, size
+     * 0, possibly a transaction index, no custom metadata, broker 0, no versions.
      */
     public static Builder builder(UUID segmentId, long startOffset, long endOffset, LeaderEpochs leaderEpochs) {
         return new Builder(segmentId, startOffset, endOffset, leaderEpochs);
     }
 
-    /** Starts a record with this one's values. */
+    /** Returns a builder that starts with this record's values. */
     public Builder toBuilder() {
         return builder(segmentId, startOffset, endOffset, leaderEpochs)
                 .state(state)
@@ -128,19 +131,19 @@ public record SegmentRecord(
             return this;
         }
 
-        /** Sets the largest timestamp of its records, in milliseconds since the epoch. */
+        /** Sets the largest record timestamp in the segment, in milliseconds since 1970. */
         public Builder maxTimestampMs(long value) {
             maxTimestampMs = value;
             return this;
         }
 
-        /** Sets the size of its log file in bytes. */
+        /** Sets the size of the segment's log file in bytes. */
         public Builder sizeInBytes(int value) {
             sizeInBytes = value;
             return this;
         }
 
-        /** Sets whether it is known to have no transaction index. */
+        /** Sets whether the segment is known to have no aborted transactions. */
         public Builder txnIndexEmpty(boolean value) {
             txnIndexEmpty = value;
             return this;
@@ -152,25 +155,25 @@ public record SegmentRecord(
             return this;
         }
 
-        /** Sets the broker that reported its last change. */
+        /** Sets the broker that reported the last change. */
         public Builder brokerId(int value) {
             brokerId = value;
             return this;
         }
 
-        /** Sets the time of its last change, in milliseconds since the epoch. */
+        /** Sets the time of the last change, in milliseconds since 1970. */
         public Builder eventTimestampMs(long value) {
             eventTimestampMs = value;
             return this;
         }
 
-        /** Sets the partition's version at its last change. */
+        /** Sets the partition's version after the segment's last change. */
         public Builder version(long value) {
             version = value;
             return this;
         }
 
-        /** Sets the partition's version at which its upload finished; 0 if it has not. */
+        /** Sets the partition's version at which the upload finished, or 0 if it has not finished. */
         public Builder finishedVersion(long value) {
             finishedVersion = value;
             return this;

@@ -9,8 +9,8 @@ public enum SegmentState {
     /** The deletion has begun. The segment cannot be read, but is listed so that the deletion can be repeated. */
     DELETE_SEGMENT_STARTED(2),
     /**
-     * The segment is deleted from the remote storage. A store keeps the record for some time, for audits and late
-     * repeats.
+     * The segment is deleted from the remote storage. A store keeps the record for some time, for audits and to
+     * recognise updates that are repeated later.
      */
     DELETE_SEGMENT_FINISHED(3);
 

@@ -11,8 +11,8 @@ public sealed interface Selection {
     sealed interface InSet extends Selection {}
 
     /**
-     * No segments, only the summary. A store may return it while some segments of its last commit cannot be read yet.
-     * To prepare a commit, use {@link ById} instead, with an empty set of ids if necessary.
+     * No segments, only the summary. A store may return the summary before all segments of the last commit have become
+     * readable. To prepare a commit, therefore use {@link ById} instead, with an empty set of ids if necessary.
      */
     record SummaryOnly() implements InSet {}
 
@@ -20,10 +20,10 @@ public sealed interface Selection {
     record All() implements InSet {}
 
     /**
-     * All segments that changed after a version, including deleted ones that are not purged yet. The returned summary may
-     * have only those highest offsets that were raised after that version.
+     * All segments that changed after a version, including deleted ones that are not purged yet. The returned summary
+     * may have only those highest offsets that were raised after that version.
      *
-     * @param version the version that the reader has
+     * @param version the version that the reader already knows
      */
     record ChangedSince(long version) implements Selection {}
 
@@ -44,8 +44,8 @@ public sealed interface Selection {
      *
      * @param offset the offset
      * @param finishedOnly whether to read only those that are COPY_SEGMENT_FINISHED. The cost must then not depend on
-     *     the unfinished segments, because a broker whose upload keeps failing leaves a record of the same offsets
-     *     every 30 seconds
+     *     the unfinished segments, because a broker whose upload keeps failing leaves another record for the same
+     *     offsets every 30 seconds
      */
     record Holding(long offset, boolean finishedOnly) implements Selection {
         /** Selects segments in any live state. */
@@ -55,8 +55,8 @@ public sealed interface Selection {
     }
 
     /**
-     * The COPY_SEGMENT_FINISHED segments that hold any offset of a range, in any order. The cost must depend only on their
-     * number.
+     * The COPY_SEGMENT_FINISHED segments that hold any offset of a range, in any order. The cost must depend only on
+     * how many segments match.
      *
      * @param firstOffset the first offset of the range
      * @param lastOffset its last offset, inclusive; not below {@code firstOffset}

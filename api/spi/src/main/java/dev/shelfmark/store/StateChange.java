@@ -29,8 +29,8 @@ public sealed interface StateChange {
      * @param from the state before, or null if the segment was unknown. Equal to {@code to} if a repeated update
      *     changed something else
      * @param to the state after
-     * @param reason why the segment was deleted, or that the change was replayed; null for an ordinary upload, or if
-     *     the reason is not known
+     * @param reason why the segment was deleted, or {@code WRITTEN_AGAIN} for a replayed change; null for an ordinary
+     *     upload, or if the reason is not known
      */
     record OfSegment(
             long version,
@@ -60,7 +60,7 @@ public sealed interface StateChange {
     }
 
     /**
-     * A change of the partition's deletion.
+     * A step in the deletion of the whole partition.
      *
      * @param from the state before
      * @param to the state after

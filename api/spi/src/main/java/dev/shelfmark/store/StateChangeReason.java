@@ -5,7 +5,10 @@ package dev.shelfmark.store;
  * so they must not change.
  */
 public enum StateChangeReason {
-    /** Kafka's expiration task. It applies retention and {@code delete-records}, and does not say which. */
+    /**
+     * Kafka's expiration task deleted the segment, because of either retention or {@code delete-records}. Kafka does
+     * not tell us which.
+     */
     EXPIRATION,
 
     /** The topic was deleted, or its tiering was turned off with {@code remote.log.delete.on.disable}. */

@@ -19,9 +19,12 @@ public record StoreContext(
     public enum Role {
         /** A broker. Kafka repeats a call that has failed. */
         BROKER,
-        /** The {@code shelfmark} command, or any other client that has only one try. */
+        /** The {@code shelfmark} command, or any other client that does not retry a failed call. */
         COMMAND,
-        /** Like {@link #COMMAND}, for a client that changes neither the store nor the tiered data because of its answers. */
+        /**
+         * Like {@link #COMMAND}, but for a client that only reports what it reads, and changes neither the store nor
+         * the tiered data as a result.
+         */
         READER
     }
 

@@ -3,7 +3,7 @@ package dev.shelfmark.store;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A failure of a store. Messages name the operation, the partition if there is one, and the next step. They never
+ * A failure of a store. Messages name the operation and the partition, if there is one, and say what to do. They never
  * contain secrets.
  */
 public abstract sealed class StoreException extends RuntimeException {
@@ -53,7 +53,7 @@ public abstract sealed class StoreException extends RuntimeException {
         }
     }
 
-    /** The stored data is inconsistent. Nothing is answered from it until an operator has acted. */
+    /** The stored data is inconsistent. Calls that need this data fail until an operator has repaired it. */
     public static final class Corrupt extends StoreException {
         public Corrupt(String message, @Nullable Throwable cause) {
             super(message, cause);

@@ -15,8 +15,8 @@ public interface StoreListener {
     };
 
     /**
-     * A request to the back end ended, for example a statement or an API call. One call of the SPI may need several
-     * requests.
+     * Called when a request to the back end, such as an SQL statement or an API call, has ended. One call of the SPI
+     * may need several requests.
      *
      * @param operation what it was for, from a small fixed set, for example {@code read.changes} or {@code commit}
      * @param rows the number of rows or items read or written
@@ -25,7 +25,7 @@ public interface StoreListener {
     void requested(String operation, long rows, long nanos);
 
     /**
-     * A request failed and will be repeated.
+     * Called when a request has failed and will be retried.
      *
      * @param operation as in {@link #requested}
      * @param reason the back end's error code, for example an SQLSTATE; from a small set, never a message

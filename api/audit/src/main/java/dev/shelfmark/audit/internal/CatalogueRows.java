@@ -35,10 +35,11 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Reads a listing's rows as an audit must see them: with the deletion mark applied, and with every unreadable row reported.
+ * Reads a listing's rows as an audit must see them: with the deletion mark applied, and with every unreadable row
+ * reported.
  *
  * @param beforeEachRequest may show progress, or throw to stop
- * @param unreadable is told of each row that is left out, and may throw to stop
+ * @param unreadable is called for each row that is left out, and may throw to stop
  */
 public record CatalogueRows(CatalogueListing listing, Runnable beforeEachRequest, Consumer<UnreadableRow> unreadable) {
 
@@ -55,7 +56,10 @@ public record CatalogueRows(CatalogueListing listing, Runnable beforeEachRequest
      */
     public record PartitionRows(ListedPartition partition, Stream<SegmentRecord> segments) {}
 
-    /** Returns the selected clusters. It fails if there are none, because "nothing found" would then mislead. */
+    /**
+     * Returns the selected clusters. Throws if there are none, because an empty answer would wrongly suggest that
+     * nothing is tiered.
+     */
     List<ClusterRecord> clusters(Filter filter) {
         List<ClusterRecord> registered = listing.clusters();
         List<ClusterRecord> selected = registered.stream()
@@ -97,8 +101,9 @@ public record CatalogueRows(CatalogueListing listing, Runnable beforeEachRequest
     }
 
     /**
-     * Reads a single partition that is named by its topic's id, so that a loop over {@link Filter#of} does not search the
-     * cluster each time. A partition that is missing or damaged is left to the listing, which knows how to report it.
+     * Reads a partition directly if the filter gives its topic id and number, so that a loop over {@link Filter#of}
+     * does not search the whole cluster each time. Returns empty for any other filter, and if the partition is missing
+     * or damaged. The caller then uses the listing, which knows how to report that.
      */
     private Optional<Iterable<ListedPartition>> readByKey(String clusterId, Conditions conditions) {
         return conditions.onlyKey(clusterId).flatMap(key -> {
@@ -115,8 +120,8 @@ public record CatalogueRows(CatalogueListing listing, Runnable beforeEachRequest
     }
 
     /**
-     * Returns each partition, in the given order, with its live segments and perhaps its deleted ones. The live segments come
-     * first, so that a segment that is deleted meanwhile is not missed.
+     * Returns each partition, in the given order, with its live segments and optionally its deleted ones. The live
+     * segments come first, so that a segment that is deleted meanwhile is not missed.
      */
     public Iterator<PartitionRows> segments(List<ListedPartition> partitions, boolean withDeleted) {
         List<PartitionKey> keys = partitions.stream().map(ListedPartition::key).toList();
@@ -142,7 +147,10 @@ public record CatalogueRows(CatalogueListing listing, Runnable beforeEachRequest
         return partition.deletion() == PartitionDeletion.ALL_SEGMENTS_IN_DELETION;
     }
 
-    /** Lets the store add up live segments. The store does not know the deletion mark, so no partition may have one. */
+    /**
+     * Lets the store add up live segments. The store ignores the deletion mark, so the caller must pass only unmarked
+     * partitions.
+     */
     void addUp(
             List<ListedPartition> unmarked,
             SegmentCriteria criteria,
@@ -158,7 +166,10 @@ public record CatalogueRows(CatalogueListing listing, Runnable beforeEachRequest
         return reporting(listing.history(key), key).beforeEachPage(beforeEachRequest);
     }
 
-    /** Returns the segments that the store still has. If one of them is unreadable, none is returned. */
+    /**
+     * Returns those of the given segments that the store still has. If one of them is unreadable, reports that and
+     * returns an empty map.
+     */
     Map<UUID, SegmentRecord> segmentsById(PartitionKey key, Set<UUID> ids) {
         Map<UUID, SegmentRecord> segments = new HashMap<>();
         try {
@@ -173,7 +184,8 @@ public record CatalogueRows(CatalogueListing listing, Runnable beforeEachRequest
             if (ids.size() < 2) {
                 throw busy;
             }
-            // On DynamoDB, a read succeeds only between two commits, and a shorter read is more likely to fit there.
+            // On DynamoDB, a read fails if a commit overlaps it. Split the read in two, because shorter reads are more
+            // likely to succeed.
             List<UUID> all = List.copyOf(ids);
             Map<UUID, SegmentRecord> both =
                     new HashMap<>(segmentsById(key, Set.copyOf(all.subList(0, all.size() / 2))));

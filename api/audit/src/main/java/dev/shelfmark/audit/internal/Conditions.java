@@ -39,7 +39,9 @@ final class Conditions {
                 filter.fromOffset().orElse(Long.MIN_VALUE));
     }
 
-    /** Accepts {@link Instant#MIN} and {@link Instant#MAX} too, which a {@code long} of milliseconds cannot hold. */
+    /**
+     * Converts a time to milliseconds, clamping values such as {@link Instant#MAX} that do not fit into a {@code long}.
+     */
     static long millis(Instant time) {
         if (time.isAfter(Instant.ofEpochMilli(Long.MAX_VALUE))) {
             return Long.MAX_VALUE;
@@ -71,7 +73,10 @@ final class Conditions {
         return criteria.states().contains(SegmentState.DELETE_SEGMENT_FINISHED);
     }
 
-    /** Whether a store can add up the selected segments, which it does only for live ones and only by the criteria. */
+    /**
+     * Whether the store can add up the selected segments. It can do so only for live segments, and cannot filter by
+     * segment id.
+     */
     boolean fitTotalsOfStore() {
         return !includesDeleted() && segmentId.isEmpty();
     }

@@ -5,7 +5,7 @@ import dev.shelfmark.audit.AuditException.Kind;
 import dev.shelfmark.store.StoreException;
 import java.util.function.Supplier;
 
-/** Turns a store's failures into the API's. The store's exception remains as the cause. */
+/** Translates a store's exception into an {@link AuditException}, with the original as its cause. */
 final class Failures {
 
     private Failures() {}

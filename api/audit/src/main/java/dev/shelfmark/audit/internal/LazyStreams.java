@@ -47,7 +47,10 @@ final class LazyStreams {
             return found;
         }
 
-        /** A failed request may have used up a part, so a consumer that asks again must not get the rest without it. */
+        /**
+         * Once a request has failed, all later calls fail too. Otherwise a consumer that tried again would silently
+         * skip the part that failed.
+         */
         private boolean findNextOrFail() {
             if (failure != null) {
                 throw failure;
@@ -67,7 +70,7 @@ final class LazyStreams {
             return current.hasNext();
         }
 
-        /** A parallel stream would read ever larger batches into memory. */
+        /** Never splits, because a parallel stream would read ever larger batches into memory. */
         @Override
         public @Nullable Spliterator<T> trySplit() {
             return null;

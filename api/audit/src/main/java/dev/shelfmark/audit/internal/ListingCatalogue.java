@@ -39,13 +39,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigException;
 
-/** The API on top of a store's listing. */
+/** Implements the audit API on top of a store's listing. */
 public final class ListingCatalogue implements Catalogue {
 
     private static final Set<SegmentState> LIVE =
             Set.copyOf(EnumSet.complementOf(EnumSet.of(SegmentState.DELETE_SEGMENT_FINISHED)));
 
-    /** The number of changes whose segments are read in one request. */
+    /** How many history entries are processed together, so that one request can read their segments. */
     private static final int CHANGES_OF_BATCH = 500;
 
     private final CatalogueStore store;
@@ -74,7 +74,10 @@ public final class ListingCatalogue implements Catalogue {
         this.rows = new CatalogueRows(rows.listing(), beforeEachRequest, rows.unreadable());
     }
 
-    /** A closed store would report that it is unavailable, which invites a retry. */
+    /**
+     * We check this ourselves, because a closed store would report that it is unavailable, and so invite a pointless
+     * retry.
+     */
     private static void requireOpen(AtomicBoolean closed) {
         if (closed.get()) {
             throw new IllegalStateException("the catalogue is closed; consume its streams before you close it");
@@ -111,7 +114,7 @@ public final class ListingCatalogue implements Catalogue {
         }
     }
 
-    /** Creates a catalogue that fails at an unreadable row. */
+    /** Creates a catalogue that throws when it meets an unreadable row. */
     public static Catalogue of(CatalogueStore store, CatalogueListing listing, Clock clock) {
         return new ListingCatalogue(store, new CatalogueRows(listing, () -> {}, ListingCatalogue::fail), clock);
     }

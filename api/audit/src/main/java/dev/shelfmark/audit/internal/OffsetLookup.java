@@ -23,7 +23,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Explains a lookup. The brokers' index decides which segments answer; this class says why others do not. */
+/**
+ * Looks up an offset or a time, and explains the result. The same index that brokers use selects the answer, and this
+ * class adds why the other segments do not qualify.
+ */
 record OffsetLookup(CatalogueListing listing, Partition partition) {
 
     private static final Lookup NOTHING = new Lookup(List.of());
@@ -53,7 +56,7 @@ record OffsetLookup(CatalogueListing listing, Partition partition) {
                 .toList());
     }
 
-    /** A deleted partition has no answer, just as in a broker. */
+    /** As in a broker, a lookup finds no segment in a deleted partition. */
     private static boolean isDeleted(PartitionSummary summary) {
         return summary.deletion() == PartitionDeletion.DELETE_PARTITION_FINISHED;
     }

@@ -57,18 +57,21 @@ public final class SettingsFile {
         } catch (NoSuchFileException e) {
             throw wrong("there is no file " + path, e);
         } catch (IOException | IllegalArgumentException e) {
-            // The message for a malformed escape quotes nothing from the file.
+            // It is safe to show this message, because even for a malformed escape it quotes no secrets from the file.
             throw wrong("the file " + path + " cannot be read as properties: " + e, e);
         }
         return new SettingsFile(path.toString(), Utils.propsToStringMap(properties));
     }
 
-    /** Returns the plugin's settings, with their placeholders. If any key has the plugin's prefix, the others are ignored. */
+    /**
+     * Returns the plugin's settings, without their prefix and with their placeholders unresolved. If any key has the
+     * plugin's prefix, keys without it are ignored.
+     */
     public Map<String, String> pluginSettings() {
         return Utils.entriesWithPrefix(settings, pluginPrefix());
     }
 
-    /** Returns the prefix that the plugin's settings have in this file; empty if no key has the one that brokers use. */
+    /** Returns the prefix of the plugin's settings in this file, or an empty string if the file uses no prefix. */
     public String pluginPrefix() {
         String prefix = resolve(PREFIX_KEY, settings.getOrDefault(PREFIX_KEY, DEFAULT_PREFIX));
         return Utils.entriesWithPrefix(settings, prefix).isEmpty() ? "" : prefix;
@@ -170,7 +173,7 @@ public final class SettingsFile {
     private void requireClass(String provider, Map<String, String> wanted) {
         String className = settings.get(PROVIDERS + "." + provider + ".class");
         if (className == null) {
-            // Kafka then leaves the placeholders, which the caller refuses.
+            // Kafka leaves the placeholders of such a provider unresolved, and the caller then rejects them.
             return;
         }
         try {
@@ -189,7 +192,7 @@ public final class SettingsFile {
         return new AuditException(AuditException.Kind.SETTINGS, message, cause);
     }
 
-    /** Returns the file's name, because its content has secrets. */
+    /** Returns only the file's name, because the settings may contain secrets. */
     @Override
     public String toString() {
         return name;

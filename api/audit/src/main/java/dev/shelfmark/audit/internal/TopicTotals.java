@@ -37,7 +37,7 @@ final class TopicTotals {
         this.partitions = rows.partitions(filter);
     }
 
-    /** Lets the store add up what it can, and reads the rows of the rest. */
+    /** Lets the store compute the totals where it can, and reads the rows of the remaining partitions. */
     List<Topic> fromStore() {
         Map<Boolean, List<ListedPartition>> byStore = partitions.stream()
                 .collect(Collectors.partitioningBy(

@@ -32,7 +32,6 @@ public final class Values {
 
     private Values() {}
 
-    /** Returns the store's key of a partition. */
     public static PartitionKey key(Partition partition) {
         return new PartitionKey(partition.cluster(), TextualId.parse(partition.topicId()), partition.number());
     }
@@ -45,7 +44,6 @@ public final class Values {
                 record.state().sourceOfTruth() == ClusterState.SourceOfTruth.CATALOGUE);
     }
 
-    /** Returns a partition as the API identifies it. */
     public static Partition partition(ListedPartition listed) {
         PartitionKey key = listed.key();
         return new Partition(key.clusterId(), listed.topicName(), TextualId.of(key.topicId()), key.partition());

@@ -52,7 +52,10 @@ record Warnings(CatalogueStore store, ClusterRecord cluster, Filter filter, Inst
                 + ". Run 'shelfmark check'.";
     }
 
-    /** A refusal of an earlier catalogue id no longer counts, because a recovery has replaced that id. */
+    /**
+     * Returns the brokers' current refusals. A refusal of an earlier catalogue id is ignored, because a recovery has
+     * replaced that id.
+     */
     private Stream<String> refusals(CoordinationState state) {
         Instant storeTime = now.plus(store.clockOffset());
         Stream<Refusal> pauses = state.statuses().values().stream().flatMap(status -> status.pausedBecause().stream());
@@ -74,7 +77,9 @@ record Warnings(CatalogueStore store, ClusterRecord cluster, Filter filter, Inst
                         + partition.quarantine().describe() + ")");
     }
 
-    /** A notice without a name may be about any topic. */
+    /**
+     * Whether the filter may select a quarantined partition. If the topic's name is unknown, we assume that it matches.
+     */
     private static boolean mayBeSelected(QuarantinedPartition partition, Conditions conditions) {
         String name = partition.topicName();
         return conditions.selectsNumber(partition.key())
@@ -89,7 +94,7 @@ record Warnings(CatalogueStore store, ClusterRecord cluster, Filter filter, Inst
         try {
             return store.listing().summary(key).version();
         } catch (StoreException.Corrupt | StoreException.PartialCommit unreadable) {
-            // No quarantine ends at this version, so the partition is reported.
+            // No quarantine ends at version 0, so the partition is reported as quarantined.
             return 0;
         }
     }

@@ -40,7 +40,7 @@ public final class IndexEditor {
     /** Adds a segment or replaces the one with its id. A deleted segment is removed. */
     public void put(SegmentRecord segment) {
         pending.put(segment.segmentId(), segment);
-        // A merge visits every segment, so the batches grow with the partition to keep a load linear.
+        // A merge visits every segment. We let the batches grow with the partition, so that a load takes linear time.
         if (pending.size() >= Math.max(MIN_BATCH, size / 4)) {
             merge();
         }
@@ -74,7 +74,10 @@ public final class IndexEditor {
         return scannedChunks;
     }
 
-    /** Returns the position of the first chunk with a segment that starts at or after the offset, else of the last. */
+    /**
+     * Returns the position of the first chunk with a segment that starts at or after the offset, or of the last chunk
+     * if there is no such segment.
+     */
     private int firstChunkReaching(long startOffset) {
         int low = 0;
         int high = chunks.size() - 1;
@@ -89,7 +92,7 @@ public final class IndexEditor {
         return low;
     }
 
-    /** Returns the positions of the chunks that have an earlier record of a pending segment. */
+    /** Returns the positions of the chunks that hold an outdated record of a pending segment. */
     private BitSet chunksWithPendingSegments() {
         long[] lowerHalves = new long[pending.size()];
         long lowestOffset = Long.MAX_VALUE;
@@ -146,7 +149,7 @@ public final class IndexEditor {
         pending = new LinkedHashMap<>();
     }
 
-    /** Whether the first of the added segments comes before the chunk that follows this one. */
+    /** Whether the next added segment belongs in this chunk, because it sorts before the following chunk. */
     private boolean nextBelongsTo(int chunk, Deque<SegmentRecord> added) {
         if (added.isEmpty()) {
             return false;

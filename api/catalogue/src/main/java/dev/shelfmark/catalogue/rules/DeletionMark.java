@@ -17,11 +17,12 @@ import java.util.function.Function;
  * DELETE_SEGMENT_STARTED. With it, a single commit can begin the deletion of a partition of any size.
  *
  * <ul>
- *   <li>The mark is set only if Kafka has reported every live segment as DELETE_SEGMENT_STARTED. The same commit withdraws
- *       the highest offsets and begins a {@linkplain Generations generation}.
+ *   <li>The mark is set only if Kafka has reported every live segment as DELETE_SEGMENT_STARTED. The same commit
+ *       withdraws the highest offsets and begins a {@linkplain Generations generation}.
  *   <li>A marked partition accepts no uploads, so the mark never covers a newer segment.
  *   <li>Brokers refuse to answer for a marked partition. Other readers pass each record through {@link #applyTo}.
- *   <li>Anyone may {@link #lift} the mark, because that only writes into the rows what the mark already says.
+ *   <li>Any process may {@link #lift} the mark, because that only writes the state into the rows that the mark already
+ *       gives them.
  * </ul>
  */
 public final class DeletionMark {
@@ -31,7 +32,10 @@ public final class DeletionMark {
         return summary.deletion() == PartitionDeletion.ALL_SEGMENTS_IN_DELETION;
     }
 
-    /** Returns a segment's effective record, which is in deletion if the partition is marked. */
+    /**
+     * Returns a segment's effective record. If the partition is marked, that record is in DELETE_SEGMENT_STARTED or
+     * later.
+     */
     public static SegmentRecord applyTo(SegmentRecord segment, PartitionSummary summary) {
         return isOn(summary) ? covered(segment, summary.version()) : segment;
     }
@@ -55,8 +59,8 @@ public final class DeletionMark {
     }
 
     /**
-     * Writes DELETE_SEGMENT_STARTED into the records that the mark covers, and removes the mark with the last of them. It can
-     * be interrupted and repeated at any point.
+     * Writes DELETE_SEGMENT_STARTED into the records that the mark covers, and removes the mark in the last of these
+     * commits. It can be interrupted and repeated at any point.
      *
      * @param segments all live segments of the partition, as of the marked summary
      * @param brokerId the broker to name in the records and the history

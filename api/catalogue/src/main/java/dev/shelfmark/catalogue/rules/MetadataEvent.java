@@ -28,8 +28,9 @@ public sealed interface MetadataEvent {
     }
 
     /**
-     * A segment changes its state. All four values replace those of the segment, as in Kafka's
-     * {@code createWithUpdates}. For example, an update without custom metadata clears the segment's custom metadata.
+     * A segment changes its state. The state, custom metadata, broker id and timestamp all replace those of the
+     * segment, as in Kafka's {@code createWithUpdates}. For example, an update without custom metadata clears the
+     * segment's custom metadata.
      *
      * @param segmentId the segment
      * @param state the target state, any but COPY_SEGMENT_STARTED
@@ -56,7 +57,7 @@ public sealed interface MetadataEvent {
             this(segmentId, state, customMetadata, brokerId, eventTimestampMs, null);
         }
 
-        /** Returns this update with another reason. */
+        /** Returns this update with the given reason. */
         public UpdateSegment because(@Nullable StateChangeReason why) {
             return new UpdateSegment(segmentId, state, customMetadata, brokerId, eventTimestampMs, why);
         }

@@ -110,7 +110,7 @@ public final class PartitionUpdate {
         return new WriteOutcome.Done(true);
     }
 
-    /** Only for {@link DeletionMark#lift}, which knows when all records have been rewritten. */
+    /** Removes the mark. Only {@link DeletionMark#lift} calls this, once it has rewritten all records. */
     void removeDeletionMark() {
         deletion = PartitionDeletion.NONE;
         version++;
@@ -119,7 +119,8 @@ public final class PartitionUpdate {
     private WriteOutcome update(UpdateSegment event) {
         if (deletion == PartitionDeletion.ALL_SEGMENTS_IN_DELETION
                 && event.state() == SegmentState.DELETE_SEGMENT_FINISHED) {
-            // The record may not be DELETE_SEGMENT_STARTED yet, because the mark has replaced that update.
+            // The mark was written instead of this segment's DELETE_SEGMENT_STARTED update, so the record may still
+            // lack that state.
             SegmentRecord segment = current(event.segmentId());
             if (segment != null && !segment.state().inDeletion()) {
                 put(
@@ -225,7 +226,10 @@ public final class PartitionUpdate {
         version = firstVersion;
     }
 
-    /** Raises highest offsets that no segment of this update accounts for. Offsets that are already higher stay. */
+    /**
+     * Raises the highest offsets directly, without a segment, for example during a replay. Offsets that are already
+     * higher are left alone.
+     */
     public void raiseHighestOffsets(String topic, Map<Integer, Long> offsetsByEpoch) {
         offsetsByEpoch.forEach((epoch, offset) -> {
             if (raised.raise(epoch, offset)) {
@@ -236,9 +240,9 @@ public final class PartitionUpdate {
     }
 
     /**
-     * Drops the record that the events have made for a segment, so that later events start from the stored records again.
-     * The summary keeps its version, count and highest offsets. This is for a bulk load, which keeps no deleted segments and
-     * writes {@link #summary} and {@link #segments}. Do not {@link #commit} afterwards.
+     * Drops the record that the events have produced for a segment, so that later events start from the stored records
+     * again. The summary keeps its version, count and highest offsets. This is for a bulk load, which keeps no deleted
+     * segments and writes {@link #summary} and {@link #segments}. Do not {@link #commit} afterwards.
      *
      * @return the record; null if no event has changed the segment
      */
@@ -286,10 +290,10 @@ public final class PartitionUpdate {
     }
 
     /**
-     * Whether {@code later}, which started from a newer read, shows that this update was applied. A commit is atomic,
-     * so one record that is exactly as this update would write it proves the whole update. An update without segments
-     * can only have moved the partition's deletion; it counts as applied if the deletion has reached the same state,
-     * whichever broker moved it.
+     * Whether this update was applied, judging by {@code later}, an update that started from a newer read. A commit is
+     * atomic, so it is enough to find one record exactly as this update would have written it. An update without
+     * segments can only have advanced the partition's deletion. It counts as applied if the deletion has reached the
+     * same state, whichever broker brought it there.
      */
     public boolean isFoundBy(PartitionUpdate later) {
         if (later.base.version() < version) {

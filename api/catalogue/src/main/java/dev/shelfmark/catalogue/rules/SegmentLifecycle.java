@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Decides which changes of a segment are legal, and computes the resulting record. All methods are pure functions.
  *
  * <p>The transitions are those of Kafka's {@code RemoteLogSegmentState.isValidTransition}. Kafka's own manager drops an
- * illegal change and reports success. We choose the outcome by what RemoteLogManager would do after a success:
+ * illegal change and reports success. We report success only if what RemoteLogManager does next is harmless:
  * <table>
  * <caption>Illegal updates</caption>
  * <tr><th>update</th><th>state of the segment</th><th>outcome</th><th>reason</th></tr>
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>DELETE_*</td><td>unknown or deleted</td><td>ignored</td><td>a segment with several epochs is deleted once per
  *     epoch, and a failure would end the partition's retention cycle</td></tr>
  * <tr><td>DELETE_SEGMENT_FINISHED</td><td>not in deletion</td><td>refused</td><td>the segment must stay listed until
- *     its deletion is repeated in order</td></tr>
+ *     Kafka deletes it again, starting with DELETE_SEGMENT_STARTED</td></tr>
  * </table>
  */
 public final class SegmentLifecycle {
@@ -91,7 +91,7 @@ public final class SegmentLifecycle {
      * Applies the start of an upload. If it is repeated before the upload has finished, it replaces every field.
      *
      * @param current the segment's record, or null if it is unknown
-     * @param version the version that a change gets
+     * @param version the version to give the record if it changes
      */
     public static Decision decide(@Nullable SegmentRecord current, AddSegment event, long version) {
         SegmentRecord added = event.segment();
@@ -106,7 +106,7 @@ public final class SegmentLifecycle {
      * Applies an update. A repeated COPY_SEGMENT_FINISHED keeps the {@code finishedVersion}.
      *
      * @param current the segment's record, or null if it is unknown
-     * @param version the version that a change gets
+     * @param version the version to give the record if it changes
      */
     public static Decision decide(@Nullable SegmentRecord current, UpdateSegment event, long version) {
         SegmentState target = event.state();
@@ -118,7 +118,7 @@ public final class SegmentLifecycle {
                     : Decision.refused(event.segmentId(), from, target);
         }
         if (current.state() == DELETE_SEGMENT_FINISHED) {
-            // A late repeat must not change a record that may be about to be purged.
+            // The update is a repeat. Leave the record unchanged, because it may be about to be purged.
             return Decision.unchanged();
         }
         boolean finishedNow = target == COPY_SEGMENT_FINISHED && current.finishedVersion() == 0;

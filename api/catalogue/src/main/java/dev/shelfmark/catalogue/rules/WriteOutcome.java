@@ -22,7 +22,7 @@ public sealed interface WriteOutcome {
      * Nothing changed, and the broker must not continue as if it had.
      *
      * @param missing true if the segment is unknown, false if its state forbids the change
-     * @param reason names both states, for the log and the exception
+     * @param reason says why, for the log and the exception
      */
     record Refused(boolean missing, String reason) implements WriteOutcome {}
 }

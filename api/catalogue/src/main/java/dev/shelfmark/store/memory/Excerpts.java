@@ -9,7 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Cuts an {@link Excerpt} out of all segments of a partition. */
+/** Selects the segments of an {@link Excerpt} from all segments of a partition. */
 final class Excerpts {
 
     private Excerpts() {}

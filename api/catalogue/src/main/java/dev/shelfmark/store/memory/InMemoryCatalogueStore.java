@@ -107,7 +107,7 @@ public final class InMemoryCatalogueStore implements CatalogueStore, CatalogueLi
         }
     }
 
-    /** Returns the database for a request, and notifies the listener. */
+    /** Simulates a request: fails if the store is closed, notifies the listener, and returns the database. */
     private Database request(String operation, long rows) {
         if (closed) {
             throw new StoreException.Unavailable("the store is closed", null);

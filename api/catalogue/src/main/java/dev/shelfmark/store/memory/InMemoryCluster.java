@@ -43,7 +43,7 @@ final class InMemoryCluster {
     final Map<Integer, BrokerRecord> brokers = new ConcurrentSkipListMap<>();
     final Map<Integer, Checkpoint> checkpoints = new ConcurrentHashMap<>();
 
-    /** By source, how far each partition is loaded beyond the checkpoint. */
+    /** For each source, how far its partitions have been loaded beyond its checkpoint. */
     final Map<Integer, Map<PartitionKey, Long>> loaded = new HashMap<>();
 
     Optional<InMemoryBulkLoader> claim = Optional.empty();

@@ -65,9 +65,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
     /** The last poll that a read has timed out waiting for. */
     private volatile @Nullable CompletableFuture<ClusterSnapshot> overduePoll;
 
-    /**
-     * The last poll that named the topic as the source of truth. Only the polling thread uses this field and the next.
-     */
+    /** The last poll that named the topic as the source of truth. Only the polling thread uses this field. */
     private ClusterSnapshot lastOnTopic = ClusterSnapshot.beforeFirstPoll(0);
 
     private boolean hasGauges;
@@ -166,14 +164,14 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
     @Override
     public Acknowledgement acknowledgement() {
         ClusterSnapshot snapshot = permits.snapshot();
-        // A broker whose tiered storage is paused must not look like one that works.
+        // Acknowledge nothing while tiered storage is paused, so that this broker does not appear to be working.
         Acknowledgement acknowledged = snapshot.state() == null
                 ? Acknowledgement.NOTHING.withWaitingFor("tiered storage to resume: " + snapshot.reason())
                 : permits.acknowledgement(obstacle(snapshot).orElse(""));
         return snapshot.migrating() ? acknowledged.withTopicManager(topicManagerStatus(snapshot)) : acknowledged;
     }
 
-    /** Returns what keeps this broker from acknowledging a state, apart from writes. */
+    /** Returns what keeps this broker from acknowledging a state, other than unfinished writes. */
     private Optional<String> obstacle(ClusterSnapshot snapshot) {
         if (snapshot.state() == ClusterState.DRAINING_TO_BRIDGED) {
             return catalogue.failover().obstacleToRollback();
@@ -191,7 +189,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
         };
     }
 
-    /** Writes an update to the source of truth. Throws nothing; the future completes by a deadline. */
+    /** Writes an update to the source of truth. Never throws, and the future always completes by a deadline. */
     public CompletableFuture<Void> write(WriteRequest update) {
         if (isPaused(permits.snapshot())) {
             return catalogue.writes().reject(update);
@@ -201,7 +199,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
                 .orElseGet(() -> writeAndConfirm(update));
     }
 
-    /** Whether calls fail at once. During a migration they wait for a poll instead. */
+    /** Whether writes fail at once. During a migration they wait for a successful poll instead. */
     private static boolean isPaused(ClusterSnapshot snapshot) {
         return !snapshot.settled() && !snapshot.migrating();
     }
@@ -221,10 +219,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
         }
     }
 
-    /**
-     * A last line of defence, in case this broker was frozen and an operator has wrongly declared it absent from a
-     * rollback.
-     */
+    /** Repeats a write on the topic if a rollback went ahead without this broker, for example while it was frozen. */
     private CompletableFuture<Void> repeatIfRolledBack(WriteRequest update) {
         return permits.snapshot().source() == SourceOfTruth.TOPIC
                 ? confirmedWrites.submit(update, confirmedWriteTimeout)
@@ -238,7 +233,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
     }
 
     /**
-     * Asks Kafka's own manager.
+     * Reads from Kafka's own manager.
      *
      * @throws ReplicaNotAvailableException if it is not running
      */
@@ -247,7 +242,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
     }
 
     /**
-     * Returns the side to read from, which was the source of truth at some moment during this call.
+     * Returns where to read from. The result was the source of truth at some moment during this call.
      *
      * @throws ReplicaNotAvailableException if a migrating cluster's state cannot be read in time
      */
@@ -260,7 +255,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
         return (mayBeOutdated ? awaitPoll() : snapshot).source();
     }
 
-    /** Returns the result of a poll that begins after this call. Waits only briefly, and only once for a silent store. */
+    /** Briefly waits for a poll that begins after this call. Fails at once if the store is known to be silent. */
     private ClusterSnapshot awaitPoll() {
         Optional<String> known = catalogue.watch().failing();
         if (known.isPresent()) {

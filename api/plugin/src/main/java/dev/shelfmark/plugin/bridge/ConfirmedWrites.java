@@ -33,15 +33,15 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes updates during a migration, when the source of truth can change at any moment. An update is acknowledged only
  * after a poll of the cluster's record that began after the write and still names the same source of truth. If the
- * source of truth has changed, the update is also written to the new one and confirmed in the same way. So it does not
- * matter how long a thread was paused between its permit and its write.
+ * source of truth has changed, the update is also written to the new one and confirmed in the same way. This stays
+ * correct however long a thread pauses before it writes.
  *
- * <p>For example, a broker writes the end of an upload to Kafka's topic, and the cutover finishes just then. The next poll names
- * the catalogue, which may have been imported without that upload. So the broker writes the upload to the catalogue as well, and
- * only then acknowledges it to Kafka.
+ * <p>For example, a broker writes the end of an upload to Kafka's topic, and the cutover finishes just then. The next
+ * poll names the catalogue, which may have been imported without that upload. So the broker writes the upload to the
+ * catalogue as well, and only then acknowledges it to Kafka.
  *
- * <p>One thread sends the updates, in the order of the calls, and handles the answers. Updates that cannot be sent yet
- * wait until their deadline.
+ * <p>One thread sends the updates in order, and handles the results. Updates that cannot be sent yet wait until their
+ * deadline.
  */
 final class ConfirmedWrites {
 
@@ -112,14 +112,13 @@ final class ConfirmedWrites {
     /** Handles a poll: confirms updates and sends those that were waiting. */
     void onPoll(ClusterSnapshot snapshot) {
         if (pendingWrites.size() == 0) {
-            // A broker whose cluster never migrates does not even start the thread.
+            // Return early, so that the thread is never started in a cluster that does not migrate.
             return;
         }
         thread.execute(() -> {
             List<Written> again = List.copyOf(unconfirmed);
             unconfirmed.clear();
-            // This poll can confirm them, because it began after an earlier poll that had itself begun after their
-            // writes.
+            // These writes have already waited for one poll, so this poll certainly began after them.
             again.forEach(written -> confirmOrRepeat(written, snapshot));
             send();
         });
@@ -218,8 +217,8 @@ final class ConfirmedWrites {
     }
 
     /**
-     * Handles a written update, given a poll that began after the write. The update is acknowledged if the source of
-     * truth is unchanged, written again if it has changed, and kept for a later poll if the cluster is draining.
+     * Handles a written update, given a poll that began after the write. We acknowledge the update if the source of
+     * truth is the same, and write it again if not. If the cluster is draining or its state is unknown, we wait.
      */
     private void confirmOrRepeat(Written written, ClusterSnapshot snapshot) {
         Write pending = written.write();

@@ -22,7 +22,7 @@ final class HeapEstimate {
     /** The size measured in docs/design/performance.md, plus an allowance for custom metadata. */
     static final long BYTES_PER_SEGMENT = 700;
 
-    /** The rest of the free heap is left to the broker and its garbage collector. */
+    /** How much of the free heap the manager may use. The rest is left to the broker and its garbage collector. */
     private static final double USABLE_SHARE = 0.75;
 
     private static final Logger LOG = LoggerFactory.getLogger(HeapEstimate.class);

@@ -27,10 +27,7 @@ final class InFlightWrites {
     /** The last poll that has read the cluster's record. */
     private ClusterSnapshot lastRead = snapshot;
 
-    /**
-     * Counts the changes of that record. We cannot use its revision for this, because a failover can set the revision
-     * back.
-     */
+    /** How often the cluster's record has changed. Its revision is no substitute, because a failover can lower it. */
     private long changes;
 
     InFlightWrites(Ticker ticker) {
@@ -64,10 +61,7 @@ final class InFlightWrites {
         return snapshot;
     }
 
-    /**
-     * Returns a permit if the last poll allows writes and is within the lease. The caller must return it with
-     * {@link #end}.
-     */
+    /** Returns a permit if the last poll allows writes and its lease is valid. Release it with {@link #end}. */
     synchronized Optional<Permit> begin() {
         boolean allowed = snapshot.writable() != SourceOfTruth.NOWHERE && !snapshot.expired(ticker.nanoTime());
         return allowed ? Optional.of(count()) : Optional.empty();
@@ -75,7 +69,7 @@ final class InFlightWrites {
 
     /**
      * Returns a permit for a write to the catalogue that needs no confirmation, if the cluster is settled. The
-     * catalogue's gate checks the long lease. The caller must return the permit with {@link #end}.
+     * catalogue's gate checks the long lease. The caller must release the permit with {@link #end}.
      */
     synchronized Optional<Permit> beginIfSettled() {
         return snapshot.settled() ? Optional.of(count()) : Optional.empty();
@@ -86,7 +80,7 @@ final class InFlightWrites {
         return new Permit(snapshot.writable(), changes);
     }
 
-    /** Returns the permit of a write that has ended, successfully or not. */
+    /** Releases the permit of a write that has ended, successfully or not. */
     synchronized void end(Permit permit) {
         underWay.computeIfPresent(permit.changes(), (unused, count) -> count == 1 ? null : count - 1);
     }

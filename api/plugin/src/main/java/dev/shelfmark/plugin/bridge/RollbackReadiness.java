@@ -11,15 +11,12 @@ import java.util.concurrent.ScheduledExecutorService;
 
 /**
  * Checks during a rollback whether Kafka's own manager could start on this broker. {@code shelfmark rollback} reads the
- * result from the heartbeat. We probe again for each revision of the cluster's record, so the result that accompanies
- * an acknowledgement is never older than the acknowledged state.
+ * result from the heartbeat. We probe again for each revision of the cluster's record, so a heartbeat never reports a
+ * result from before the revision that it acknowledges.
  */
 final class RollbackReadiness {
 
-    /**
-     * How long a successful result is kept. Each probe creates a client, which writes all its settings to the broker's
-     * log.
-     */
+    /** How long we reuse a successful result. Each probe creates a client, which logs all its settings. */
     private static final Duration AFTER_SUCCESS = Duration.ofMinutes(1);
 
     private final TopicManager topic;
@@ -47,8 +44,8 @@ final class RollbackReadiness {
         long polled = snapshot.revision();
         if (polled != revision) {
             if (snapshot.state() == ClusterState.READY) {
-                // Recount only while the cluster is ready. Counting needs a read for each replica, and would prolong
-                // the pause of a drain.
+                // Recount only while the cluster is ready. Counting takes a read per replica, and writes wait during a
+                // drain.
                 thread.execute(heap::forgetCounts);
             }
             revision = polled;

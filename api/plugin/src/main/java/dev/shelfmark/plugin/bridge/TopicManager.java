@@ -38,8 +38,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Kafka's class exists only on the broker's class path, so we load it by name. The manager shuts the whole broker
  * down if it cannot reach a broker in time, or if the topic has an unexpected number of partitions. We therefore create
- * it only after a {@link TopicProbe} has succeeded. The probe also waits for the broker's listener, which matters
- * because brokers from 4.2 on tell Kafka's manager when they are ready, but not this plugin.
+ * it only after a {@link TopicProbe} has succeeded. Before the probe, we wait for the broker's listener, because
+ * brokers from 4.2 on report that they are ready only to Kafka's manager, and not to this plugin.
  */
 final class TopicManager {
 
@@ -72,10 +72,10 @@ final class TopicManager {
     private boolean closed;
     private volatile @Nullable RemoteLogMetadataManager current;
 
-    /** Whether the current manager has once been ready for all partitions. */
+    /** Whether the current manager has been ready for all partitions at least once. */
     private boolean loaded;
 
-    /** Why the wanted manager has not started yet. */
+    /** Why the requested manager has not started yet. */
     private TopicManagerStatus notStarted = TopicManagerStatus.CHECKING;
 
     /** The result of the last probe, so that only changes are logged. */
@@ -127,7 +127,7 @@ final class TopicManager {
         return Optional.ofNullable(current);
     }
 
-    /** Asks Kafka's manager. While it starts or closes, throws an exception that Kafka retries. */
+    /** Reads from Kafka's manager. If it is starting or closing, throws an exception that Kafka retries. */
     <T> T read(TopicCall<T> question) throws RemoteStorageException {
         RemoteLogMetadataManager manager = current()
                 .orElseThrow(
@@ -186,7 +186,7 @@ final class TopicManager {
             }
             assigned = Set.copyOf(partitions);
         }
-        // Outside the lock, which the broker's metadata thread needs.
+        // Ask outside the lock, so that we do not block the broker's metadata thread.
         boolean ready = assigned.stream().allMatch(this::isReady);
         synchronized (this) {
             loaded = ready && current == manager;
@@ -281,10 +281,7 @@ final class TopicManager {
         }
     }
 
-    /**
-     * Whether a broker listens at one of the addresses. True if an address cannot be parsed, so that Kafka reports the
-     * error.
-     */
+    /** Whether a broker listens at one of the addresses. Also true for a malformed one, so that Kafka reports it. */
     private boolean isBrokerReachable() {
         for (String listed : settings.getOrDefault(BOOTSTRAP, "").toString().split(",", -1)) {
             String address = listed.strip();
@@ -345,7 +342,7 @@ final class TopicManager {
         }
     }
 
-    /** Kafka's manager treats leaders and followers alike, and has a partition until it is stopped. */
+    /** Kafka's manager treats leaders and followers alike, and keeps a partition until Kafka stops it. */
     synchronized void onLeadershipChanges(Set<TopicIdPartition> leaders, Set<TopicIdPartition> followers) {
         partitions.addAll(leaders);
         partitions.addAll(followers);

@@ -7,19 +7,15 @@ import java.time.Duration;
 /**
  * The kind of broker thread that calls the plugin. Kafka's interface does not tell us why a method is called, and
  * different tasks call the same method. For example, a lookup can come from remote-log-reader threads, which may wait,
- * and from replica fetchers, which must not. Only the thread's name tells them apart. A thread with an unknown name
- * gets the most careful treatment. It must not wait long, and we assume that it may be copying and deleting a
- * partition. Only the protection of retention needs a known name.
+ * and from replica fetchers, which must not. Only the thread's name tells them apart. A thread with an unknown name is
+ * treated with the most caution: it never waits long, and we assume that it may be the copy task or be deleting a
+ * partition. Only {@link RetentionCycles} needs a known name.
  *
- * <p>Other packages do not look at the kind, but ask about its consequences, for example with
- * {@link #mayStartAReplica}.
+ * <p>Other packages do not check the kind directly, but use methods such as {@link #mayStartAReplica}.
  */
 public enum BrokerThread {
 
-    /**
-     * {@code remote-log-reader-N}: reads remote segments for consumers, which wait, and which retry at once after an
-     * error.
-     */
+    /** {@code remote-log-reader-N}: reads remote segments for waiting consumers, which retry errors at once. */
     REMOTE_READER,
 
     /** {@code kafka-rlm-copy-…}: uploads segments in the background. Nobody waits for it. */
@@ -27,8 +23,8 @@ public enum BrokerThread {
     /** {@code kafka-rlm-follower-…}: polls how far the leader has copied. Nobody waits for it. */
     FOLLOWER,
     /**
-     * {@code kafka-rlm-expiration-…}: deletes what retention does not keep. It gets no answers from the cache during an
-     * outage, because Kafka would move the log start offset without being able to delete. See {@link RetentionCycles}.
+     * {@code kafka-rlm-expiration-…}: deletes expired segments. It gets no answers from the cache during an outage,
+     * because Kafka would move the log start offset without being able to delete. See {@link RetentionCycles}.
      */
     RETENTION,
 
@@ -40,7 +36,7 @@ public enum BrokerThread {
 
     /** {@code shelfmark-…}: the plugin's own background work. */
     PLUGIN,
-    /** A replica fetcher, which also replicates other partitions, or any of the threads above under a new name. */
+    /** A replica fetcher, which must not be held up, or one of the threads above if Kafka has renamed it. */
     OTHER;
 
     private static final Duration SHORT = Duration.ofMillis(500);

@@ -1,8 +1,8 @@
 package dev.shelfmark.plugin.broker;
 
 /**
- * An offset with its leader epoch. Such pairs are ordered by epoch first, so offset 80 of epoch 5 is above offset 100 of
- * epoch 4, which an unclean election has cut off.
+ * An offset with its leader epoch. Such pairs are ordered by epoch first, so offset 80 of epoch 5 is above offset 100
+ * of epoch 4, as can happen after an unclean election.
  */
 public record EpochOffset(int epoch, long offset) {
 

@@ -24,9 +24,9 @@ public interface LocalLogs {
     /**
      * A log start offset.
      *
-     * @param isExact false if the offset comes from the file of leader epochs. Such an offset is too high if a kill has
-     *     set the log start offset back, and too low in a replica that was built from the remote tier. Either error lasts
-     *     until the log start offset moves again
+     * @param isExact false if the offset comes from the file of leader epochs. Such an offset is too high if the broker
+     *     was killed and restarted with an older log start offset, and too low in a replica that was built from the
+     *     remote tier. Either error lasts until the log start offset moves again
      */
     record LogStart(long offset, boolean isExact) {}
 }

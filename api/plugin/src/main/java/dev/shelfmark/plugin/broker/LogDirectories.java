@@ -19,8 +19,8 @@ import javax.management.MalformedObjectNameException;
 import javax.management.ObjectName;
 
 /**
- * Reads Kafka's own files in a broker's log directories. Kafka tells a plugin only the first of {@code log.dirs}, so the
- * others are taken from the names of its MBeans. Thread-safe.
+ * Reads Kafka's own files in a broker's log directories. Kafka tells a plugin only the first of {@code log.dirs}, so we
+ * find the others in the names of Kafka's MBeans. Thread-safe.
  */
 public final class LogDirectories implements LocalLogs {
 
@@ -44,12 +44,12 @@ public final class LogDirectories implements LocalLogs {
 
     /**
      * Returns the log directory that contains a path, if there is one. The path need not exist. This matters because
-     * Kafka treats every folder in a log directory as a partition, and refuses to start if a folder's name does not
-     * fit.
+     * Kafka treats every folder in a log directory as a partition, and refuses to start if a folder is not named like
+     * one.
      */
     public Optional<Path> containing(Path path) {
         if (path.equals(first)) {
-            // The default is always allowed, even below a former log directory whose files were left behind.
+            // The default state directory is always allowed, even if it lies inside a former log directory.
             return Optional.empty();
         }
         Path absolute = path.toAbsolutePath();
@@ -101,7 +101,7 @@ public final class LogDirectories implements LocalLogs {
     /**
      * {@inheritDoc}
      *
-     * <p>Kafka's metric has the exact offset. If a JMX filter hides the metric, the start of the first leader epoch stands in.
+     * <p>Kafka's metric has the exact offset. If a JMX filter hides it, we use the start of the first leader epoch.
      */
     @Override
     public LogStart logStart(String topic, PartitionKey key) throws IOException {
@@ -134,7 +134,7 @@ public final class LogDirectories implements LocalLogs {
 
     /** Returns a partition's folder, or empty if the plugin runs outside a broker and so has no logs at all. */
     private Optional<Path> find(String topic, PartitionKey key) throws IOException {
-        // The exact name leaves out the folders that end in -delete, -future or -stray.
+        // Matching the exact name excludes the folders that end in -delete, -future or -stray.
         String folder = topic + "-" + key.partition();
         if (isLogOf(key, first.resolve(folder))) {
             return Optional.of(first.resolve(folder));
@@ -202,8 +202,8 @@ public final class LogDirectories implements LocalLogs {
     }
 
     /**
-     * Returns how many logs started before their first local segment when Kafka last saved their start offsets. Unlike
-     * {@link #lastRemoteOffset}, this needs no list of the tiered partitions.
+     * Counts the logs that have tiered data, because their saved start offset is below their first local segment.
+     * Unlike {@link #lastRemoteOffset}, this needs no list of the tiered partitions.
      *
      * @throws IOException if one of Kafka's files cannot be read
      */

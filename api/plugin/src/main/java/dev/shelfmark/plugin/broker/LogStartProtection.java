@@ -29,7 +29,7 @@ public final class LogStartProtection {
 
     private LogStartProtection() {}
 
-    /** Orders a partition's segments for a thread that may be about to delete them all. Kafka reports them in this order. */
+    /** Sorts the list by descending offset if the caller may delete the partition, so the lowest segment goes last. */
     public static Iterator<RemoteLogSegmentMetadata> highestFirst(Iterator<RemoteLogSegmentMetadata> segments) {
         if (!BrokerThread.METADATA.mayBeCalling()) {
             return segments;
@@ -40,14 +40,14 @@ public final class LogStartProtection {
         return Collections.unmodifiableList(all).iterator();
     }
 
-    /** Whether the caller may be the copy task. Retention must see every segment instead, because it finishes deletions. */
+    /** Whether the caller may be the copy task. Retention must see all segments, so that it can finish deletions. */
     public static boolean appliesToCaller() {
         return BrokerThread.COPY.mayBeCalling();
     }
 
     /**
-     * Whether the copy task must find none of a partition's segments. Hiding only some would be dangerous, because Kafka would
-     * then treat a later segment as the start of the log.
+     * Whether to hide all of a partition's segments from the copy task. Hiding only some would be dangerous, because
+     * Kafka would then treat a later segment as the start of the log.
      */
     public static boolean mustHide(Iterator<RemoteLogSegmentMetadata> ofPartition) {
         while (ofPartition.hasNext()) {

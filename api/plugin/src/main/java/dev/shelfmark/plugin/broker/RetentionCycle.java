@@ -14,23 +14,24 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
 /**
- * Decides which segments one run of Kafka's retention task may see, so that it deletes no more than {@code retention.bytes}
- * requires. Segments are only ever left out of the epochs' lists, and never changed.
+ * Decides which segments one run of Kafka's retention task may see, so that it deletes no more than
+ * {@code retention.bytes} requires. Segments are only ever left out of the epochs' lists, and never changed.
  *
- * <p>Kafka lists the partition, adds up the sizes, walks the lists of the epochs up to the first segment to keep, moves the log
- * start offset, and then deletes one segment after the other. Its sum is too high in two situations:
+ * <p>Kafka lists the partition, adds up the sizes, goes through each epoch's list until it finds a segment to keep,
+ * moves the log start offset, and then deletes one segment after the other. Its sum is too high in two situations:
  *
  * <ul>
- *   <li><b>Segments lie below the log start offset</b>, for example because their deletion has failed. They count towards the
- *       size, but Kafka does not subtract them when it selects them. With 20 segments and a limit of 16, a cycle gives up 4, and
- *       if their deletion fails, the next cycle gives up 4 more.
+ *   <li><b>Segments lie below the log start offset</b>, for example because their deletion has failed. They count
+ *       towards the size, but Kafka does not subtract them when it selects them for deletion. With 20 segments and a
+ *       limit of 16, a cycle expires 4, and if their deletion fails, the next cycle expires 4 more.
  *   <li><b>The broker does not know the highest tiered offset</b>, so segments that are both local and tiered count
  *       twice. Before Kafka 4.4 (KAFKA-20732), a restarted leader learns that offset only from its copy task. On every
  *       version, a former follower relies on its last poll until then.
  * </ul>
  *
- * <p>In both situations the cycle sees only the <i>leftovers</i>: the segments that Kafka deletes without moving the log start
- * offset. A shortened list must hold nothing else, because Kafka would move that offset past the hidden segments too.
+ * <p>In both situations the cycle sees only the <i>leftovers</i>: the segments that Kafka deletes without moving the
+ * log start offset. A shortened list must hold nothing else, because Kafka would move that offset past the hidden
+ * segments too.
  *
  * <p>Not thread-safe. Kafka runs the cycles of a partition one after the other.
  */
@@ -39,22 +40,22 @@ final class RetentionCycle {
     private final boolean expiresSegmentsInDeletion;
     private final long logStartOffset;
 
-    /** The highest tiered offset that the broker had been told when this cycle began. */
+    /** The highest tiered offset that the plugin had given to Kafka when this cycle began. */
     private final long toldOffset;
 
     /**
-     * The {@link #toldOffset} of the previous cycle. A newer answer may not have reached the log yet when Kafka measures the
-     * local segments, because the answer goes to another thread.
+     * The {@link #toldOffset} of the previous cycle. A newer answer goes to another thread, so Kafka may not have
+     * applied it yet when this cycle measures the local segments.
      */
     private final long knownOffset;
 
     /**
-     * The leftovers that the previous cycle did not try to delete. They must not stop retention for good. For example, Kafka
-     * keeps a segment of a lost lineage as long as its leader epoch is above the log's first.
+     * The leftovers that the previous cycle did not try to delete. We ignore them, or they would block retention
+     * forever. For example, Kafka keeps a segment from a diverged log while its epoch is above the log's first epoch.
      */
     private final Set<RemoteLogSegmentId> ignored;
 
-    /** Whether an earlier cycle has added up sizes. Newer versions show that only once in a leadership. */
+    /** Whether an earlier cycle has added up sizes. Newer Kafka versions reveal that only once per leadership. */
     private final boolean hasAddedUpSizesBefore;
 
     private final int earlierWaits;
@@ -84,9 +85,10 @@ final class RetentionCycle {
     }
 
     /**
-     * Begins the cycle after another one.
+     * Creates the cycle that follows {@code previous}.
      *
-     * @param logStartOffset if this is too low, fewer segments count as leftovers, and Kafka behaves as with its own manager
+     * @param logStartOffset if this is too low, fewer segments count as leftovers, and Kafka behaves as with its own
+     *     manager
      */
     RetentionCycle(RetentionCycle previous, long logStartOffset, long toldOffset) {
         this.expiresSegmentsInDeletion = previous.expiresSegmentsInDeletion;
@@ -119,7 +121,7 @@ final class RetentionCycle {
         return earlierWaits;
     }
 
-    /** Returns the list of the whole partition unchanged. Kafka takes its metrics from this list, and deletes nothing from it. */
+    /** Returns the partition's list unchanged, and notes its leftovers. Kafka uses this list only for metrics. */
     Iterator<RemoteLogSegmentMetadata> ofPartition(Iterator<RemoteLogSegmentMetadata> segments) {
         return stream(segments)
                 .peek(segment -> {
@@ -133,8 +135,8 @@ final class RetentionCycle {
 
     /** Records that Kafka asks for the list of an epoch, whether or not that list can be read. */
     void onListing(int epoch) {
-        // Kafka lists every epoch to add up sizes, and then again to select. A repetition after a deletion
-        // means nothing, because Kafka then lists the epochs that the log start offset has passed.
+        // With retention by size, Kafka lists each epoch twice: to add up the sizes, and to select segments. A repeat
+        // after a deletion does not count, because Kafka then lists the epochs below the new log start offset.
         boolean isRepeated = !listedEpochs.add(epoch);
         if (isRepeated && !hasTriedToDelete) {
             addsUpSizes = true;
@@ -142,8 +144,8 @@ final class RetentionCycle {
     }
 
     /**
-     * Returns what this cycle may see of an epoch. Rows can come back at any moment, after a failover or a repair, so every list
-     * is examined. Whatever Kafka has counted has passed here before Kafka selects the first segment.
+     * Returns the segments of an epoch that this cycle may see. We examine every list, because a failover or a repair
+     * can bring rows back at any moment. So we have seen every segment that Kafka counts before it selects any.
      */
     Iterator<RemoteLogSegmentMetadata> ofEpoch(Iterator<RemoteLogSegmentMetadata> segments) {
         return stream(segments).peek(this::examine).filter(this::maySee).iterator();
@@ -164,8 +166,8 @@ final class RetentionCycle {
             return false;
         }
         if (expiresSegmentsInDeletion && addsUpSizes) {
-            // Kafka 3.9 would count a segment in deletion beside the copy that has replaced it. Such segments can be
-            // hidden only once we know that Kafka adds up sizes, so the first sum may include them.
+            // Kafka 3.9 would count both a segment that is being deleted and the copy that has replaced it. We can hide
+            // such segments only once we know that Kafka adds up sizes, so its first sum may include them.
             return hasAddedUpSizesBefore && segment.state() != DELETE_SEGMENT_STARTED;
         }
         return true;

@@ -32,12 +32,10 @@ public final class RetentionCycles {
 
     private static final Logger LOG = LoggerFactory.getLogger(RetentionCycles.class);
 
-    /** After this many cycles without the highest tiered offset, the copy task is probably not just late. */
+    /** After this many cycles without the highest tiered offset we warn, because the copy task seems not to run. */
     private static final int WAITS_UNTIL_WARNING = 10;
 
-    /**
-     * A leader that has asked once always knows the highest tiered offset, because it makes all later uploads itself.
-     */
+    /** The {@code toldOffset} of a leader that has asked once, and is up to date because it makes all later uploads. */
     private static final long EVERY_OFFSET = Long.MAX_VALUE;
 
     private final String clusterId;
@@ -72,7 +70,7 @@ public final class RetentionCycles {
     }
 
     public RetentionCycles(String clusterId, LocalLogs logs) {
-        // Kafka 4.0 added this method. It identifies 3.9 also under a vendor's own version number.
+        // Kafka 4.0 added isReady, so its absence identifies 3.9 even under a vendor's own version number.
         this(
                 clusterId,
                 logs,
@@ -86,7 +84,7 @@ public final class RetentionCycles {
         this.expiresSegmentsInDeletion = expiresSegmentsInDeletion;
     }
 
-    /** Begins a leadership for those partitions that this broker did not lead already. */
+    /** Starts a new leadership for each partition that this broker was not already leading. */
     public void onBecomeLeader(Collection<TopicIdPartition> partitions) {
         partitions.forEach(partition -> led.computeIfAbsent(partition, unused -> new Leadership()));
     }
@@ -103,13 +101,13 @@ public final class RetentionCycles {
     /** Records that the calling thread was told a partition's highest tiered offset. */
     public void onHighestOffsetAnswered(TopicIdPartition partition, long offset) {
         lastAnswers.put(partition, offset);
-        // A follower's poll may have begun before the election.
+        // Ignore the follower task, because its poll may have begun before this broker was elected.
         if (BrokerThread.current() != BrokerThread.FOLLOWER) {
             onLeaderAsked(partition);
         }
     }
 
-    /** Records that the leader has asked for the highest tiered offset. An upload proves that, even if there was no such offset. */
+    /** Records that the leader has asked for the highest tiered offset, as it always does before its first upload. */
     public void onLeaderAsked(TopicIdPartition partition) {
         Leadership leadership = led.get(partition);
         if (leadership != null) {
@@ -134,7 +132,7 @@ public final class RetentionCycles {
     }
 
     private RetentionCycle nextCycle(TopicIdPartition partition) {
-        // Kafka cancels the task only after it has announced the end of a leadership.
+        // The leadership may have just ended, because Kafka announces that before it cancels the task.
         Leadership leadership = Objects.requireNonNullElseGet(led.get(partition), Leadership::new);
         String problem = null;
         long logStartOffset = leadership.lastCycle.logStartOffset();
@@ -175,7 +173,7 @@ public final class RetentionCycles {
         return warning;
     }
 
-    /** Whether the calling thread has listed this whole partition. It is then not the copy task, whatever its name. */
+    /** Whether the calling thread has listed this whole partition, which the copy task never does. */
     public boolean isRunningOn(TopicIdPartition partition) {
         return taskOver(partition).isPresent();
     }
@@ -211,14 +209,14 @@ public final class RetentionCycles {
         return taskOver(partition).map(Task::cycle);
     }
 
-    /** Tells operators of a partition whose retention is unprotected or has stopped. */
+    /** Returns a warning for operators if a partition's retention has stopped, or may delete too much. */
     public Optional<String> problemNote() {
         return led.values().stream()
                 .flatMap(leadership -> Stream.ofNullable(leadership.problem))
                 .min(Comparator.naturalOrder());
     }
 
-    /** Tells operators if Kafka has listed a partition on a thread whose name the plugin does not know. */
+    /** Returns a warning for operators if Kafka has listed a partition on a thread with an unknown name. */
     public Optional<String> unknownThreadNote() {
         return Optional.ofNullable(firstUnknownThread.get())
                 .map(name -> "Kafka runs retention or deletes topics on the thread '" + name

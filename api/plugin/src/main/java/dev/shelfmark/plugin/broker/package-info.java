@@ -3,9 +3,9 @@
  * compare its {@code RemoteLogManager} with this package, and add the version to {@code KafkaVersionsBrokerTest} and to
  * {@code KafkaVersion}. The tests below run on real brokers.
  *
- * <p>Only this package looks at the names of threads, and outside this package and the bridge the plugin uses only classes that
- * Kafka marks as public. {@code ArchitectureTest} checks both. A thread with a new name is no worse off than with Kafka's own manager, as
- * {@code RenamedThreadsBrokerTest} shows for each kind of thread.
+ * <p>Only this package looks at the names of threads, and outside this package and the bridge the plugin uses only
+ * classes that Kafka marks as public. {@code ArchitectureTest} checks both. If Kafka renames a thread, the plugin is
+ * still as safe as Kafka's own manager, as {@code RenamedThreadsBrokerTest} shows for each kind of thread.
  *
  * <table>
  *   <caption>Assumptions and their tests</caption>
@@ -25,8 +25,8 @@
  *       <td>{@code RetentionCycle}<td>{@code KafkaVersionsBrokerTest}
  *   <tr><td>counts local and tiered segments twice until a new leader knows the highest tiered offset
  *       <td>{@code RetentionCycle}<td>{@code KafkaVersionsBrokerTest}
- *   <tr><td>runs retention by listing a partition and then its epochs on one thread, and does not move the log start offset
- *       for a segment below that offset, nor since 4.0 for a segment that is being deleted
+ *   <tr><td>runs retention by listing a partition and then its epochs on one thread, and does not move the log start
+ *       offset for a segment below that offset, nor since 4.0 for a segment that is being deleted
  *       <td>{@code RetentionCycles}, {@code RetentionCycle}<td>{@code RetentionBySizeBrokerTest}
  *   <tr><td>treats the first listed segment as the start of the log when it begins to copy, and reports a partition's
  *       deletion in the order of its list

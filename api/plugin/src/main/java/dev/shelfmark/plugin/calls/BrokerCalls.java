@@ -24,8 +24,8 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 
 /**
  * The entry point for all of Kafka's calls. Each method implements one call for both sources of truth, and the
- * {@link Bridge} chooses between them. On their way, the calls pass the workarounds for Kafka's own arithmetic,
- * {@link RetentionCycles} and {@link LogStartProtection}. Thread-safe.
+ * {@link Bridge} chooses between them. Lists also pass through {@link RetentionCycles} and {@link LogStartProtection},
+ * which keep Kafka from deleting too much. Thread-safe.
  */
 public final class BrokerCalls {
 
@@ -176,7 +176,7 @@ public final class BrokerCalls {
 
     /** Returns whether the source of truth can answer for a partition. Never blocks or throws. */
     public boolean isReady(TopicIdPartition partition) {
-        // Each of Kafka's tasks begins with this call.
+        // Each of Kafka's tasks begins with this call, so the thread's previous retention cycle is over.
         retention.end();
         return bridge.isReady(partition);
     }

@@ -113,7 +113,7 @@ public final class CatalogueReads {
         });
     }
 
-    /** Lists a whole partition for {@link LogStartProtection#mustHide}. It counts neither as retention nor as a deletion. */
+    /** Lists a partition for {@link LogStartProtection#mustHide}, without tracking its size or starting a deletion. */
     Iterator<RemoteLogSegmentMetadata> peek(TopicIdPartition partition) throws RemoteStorageException {
         return answer(Read.LIST_EPOCH, partition, key -> catalogue.list(key, toKafka(partition)));
     }
@@ -137,7 +137,7 @@ public final class CatalogueReads {
             }
             return query.apply(gate.keyAfterLocalLogCheck(partition));
         } catch (CatalogueException.PartitionDeleted e) {
-            // As in Kafka's own manager.
+            // Kafka's own manager throws the same exception for a deleted partition.
             throw new RemoteResourceNotFoundException(recordFailure(read, e));
         } catch (StoreException | CatalogueException e) {
             throw KafkaExceptions.notReady(recordFailure(read, e));
@@ -164,7 +164,7 @@ public final class CatalogueReads {
         return reason;
     }
 
-    /** Returns the failure of a read that came while the cluster had no source of truth. */
+    /** Returns the exception for a read that arrived while the cluster had no source of truth. */
     ReplicaNotAvailableException reject(Read read) {
         metrics.recordRejection(read.label);
         return KafkaExceptions.notReady(gate.whyThereIsNoSource(ticker.nanoTime()));

@@ -17,7 +17,6 @@ public record Acknowledgement(
 
     public static final Acknowledgement NOTHING = new Acknowledgement(null, 0, "");
 
-    /** Creates an acknowledgement that says nothing about Kafka's own metadata manager. */
     public Acknowledgement(@Nullable ClusterState state, long revision, String waitingFor) {
         this(state, revision, waitingFor, TopicManagerStatus.NOT_REPORTED);
     }

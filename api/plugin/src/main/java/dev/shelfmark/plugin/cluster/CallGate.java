@@ -21,8 +21,8 @@ import org.apache.kafka.common.TopicIdPartition;
  *   <tr><td>no other process can be working as this broker<td>{@link CatalogueGuard}<td>go ahead<td>wait
  * </table>
  *
- * <p>One more question can be answered only once a partition has been read: whether it has everything that this broker relies
- * on, and is not being repaired. The catalogue puts that question to {@link Failover#guard} for every answer. Thread-safe.
+ * <p>Whether a partition has lost commits or is being repaired can be decided only after it has been read, so the
+ * catalogue checks that with {@link Failover#guard} before every answer. Thread-safe.
  */
 public final class CallGate {
 

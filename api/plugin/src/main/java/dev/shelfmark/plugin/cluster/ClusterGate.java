@@ -10,9 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether the catalogue may answer for this broker's cluster. It may only if the last poll named the catalogue
- * as the source of truth, and that poll's lease has not expired. In particular, a cluster without a record is refused,
- * rather than treated as empty.
+ * Decides whether the catalogue may answer for this broker's cluster. That is allowed only if the last poll named the
+ * catalogue as the source of truth, and that poll's lease has not expired. In particular, a cluster without a record is
+ * refused, rather than treated as empty.
  */
 public final class ClusterGate {
 

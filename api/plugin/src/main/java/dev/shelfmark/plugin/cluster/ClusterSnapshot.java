@@ -28,12 +28,12 @@ public record ClusterSnapshot(
         return new ClusterSnapshot(null, "the database has not been reached yet", 0, false, Duration.ZERO, nowNanos);
     }
 
-    /** Returns this snapshot with an unknown state, after a poll that has not found a usable record. */
+    /** Returns a copy whose state is unknown, for a poll that has not found a usable record. */
     ClusterSnapshot unknown(String why, long polledAtNanos) {
         return new ClusterSnapshot(null, why, revision, migrating, lease, polledAtNanos);
     }
 
-    /** Whether both polls have found the same record. After a failover, a revision may be used again. */
+    /** Whether both polls found the same record. A failover can reuse a revision, so we also compare the state. */
     public boolean hasSameRecordAs(ClusterSnapshot other) {
         return state == other.state && revision == other.revision && migrating == other.migrating;
     }

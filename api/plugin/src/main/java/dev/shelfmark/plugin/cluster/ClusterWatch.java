@@ -35,7 +35,7 @@ public final class ClusterWatch implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterWatch.class);
 
-    /** The longest interval between polls while tiered storage is paused, or while a command may be waiting for it. */
+    /** The longest interval between polls during an outage, a pause or a migration. */
     private static final Duration FAST_POLL = Duration.ofSeconds(1);
 
     private static final Duration LEAVING = Duration.ofSeconds(1);
@@ -217,7 +217,7 @@ public final class ClusterWatch implements AutoCloseable {
             unknown(observer, String.valueOf(e.getMessage()), began);
             throw e;
         } catch (RuntimeException | Error e) {
-            // The watch must continue, and whoever waits for this poll must get an answer.
+            // Catch everything, so that polling continues and any thread that waits for this poll gets an answer.
             if (!failureLogged) {
                 failureLogged = true;
                 LOG.error(
@@ -252,7 +252,7 @@ public final class ClusterWatch implements AutoCloseable {
         try {
             guard.publishRecord(admitted);
         } catch (StoreException e) {
-            // The next poll tries again. Callers that wait for this one already have a result.
+            // The next poll tries again. This poll has still succeeded, so its callers must not get an error.
             LOG.debug("Cluster {}: this broker's progress cannot be recorded yet", clusterId, e);
         }
     }

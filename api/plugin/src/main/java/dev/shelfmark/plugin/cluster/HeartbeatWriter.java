@@ -49,7 +49,7 @@ final class HeartbeatWriter {
         this.incarnation = incarnation;
         this.safeguards = safeguards;
         this.environment = environment;
-        // Polls are jittered. With half an interval, a poll that comes early still sends its heartbeat.
+        // Use half of the poll interval, so that a poll that comes early because of jitter still sends a heartbeat.
         this.migrationInterval = fastPoll.dividedBy(2);
         this.nextBeat = Deadline.in(Duration.ZERO, environment.ticker());
         this.nextLookAtStore = nextBeat;
@@ -100,8 +100,8 @@ final class HeartbeatWriter {
 
     /**
      * Whether a heartbeat may be written outside a migration. A refused process writes none, because it may be a copy
-     * of the broker. The state {@code restoring} is reported only at the second poll that sees it, which gives a
-     * running replay of the journal time to end. The state {@code ready} is reported at once, so that the broker does
+     * of the broker. The state {@code restoring} is reported only at the second poll that sees it, so that a running
+     * replay of the journal has time to finish. The state {@code ready} is reported at once, so that the broker does
      * not look silent.
      */
     private static boolean isReportable(Acknowledgement acknowledgement, long previousRevision) {

@@ -18,9 +18,9 @@ public final class Safeguards {
     /**
      * Registers the part of the plugin that knows whether a safeguard works.
      *
-     * @param whyOff returns the cause and the cure while the safeguard is off, without a full stop, for example "the journal
-     *     /data/j cannot be written: No space left on device. Free or replace the disk". It runs on the polling thread, so
-     *     it must not block. Operators read the text, and each change of the text costs a heartbeat
+     * @param whyOff returns the cause and what to do while the safeguard is off, without a full stop, for example "the
+     *     journal /data/j cannot be written: No space left on device. Free or replace the disk". It runs on the polling
+     *     thread, so it must not block. Operators read the text, and each change of the text costs a heartbeat
      */
     public void watch(Safeguard safeguard, Supplier<Optional<String>> whyOff) {
         watched.put(safeguard, whyOff);

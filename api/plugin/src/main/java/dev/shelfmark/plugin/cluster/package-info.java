@@ -1,7 +1,4 @@
-/**
- * Follows the cluster's record with a background poll, and provides the gate that refuses calls until the cluster is
- * ready.
- */
+/** Polls the cluster's record in the background, and provides the gate that admits calls to the catalogue. */
 @NullMarked
 package dev.shelfmark.plugin.cluster;
 

@@ -51,7 +51,7 @@ final class DiskStateDirectory implements StateDirectory {
             }
             return Optional.empty();
         }
-        // Unlike Files.readAllLines, this tolerates the bytes that a torn write leaves.
+        // Unlike Files.readAllLines, this tolerates the invalid UTF-8 that a torn write can leave.
         return Optional.of(new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
                 .lines()
                 .toList());
@@ -59,7 +59,7 @@ final class DiskStateDirectory implements StateDirectory {
 
     @Override
     public void write(String name, List<String> lines) throws IOException {
-        // Kafka creates its log directories itself, so one that is missing is on a failed disk.
+        // Kafka creates its log directories itself. If one is missing, its disk has failed, so we do not create it.
         if (!isLogDirectory) {
             create(path.toAbsolutePath());
         }
@@ -73,7 +73,7 @@ final class DiskStateDirectory implements StateDirectory {
                     StandardOpenOption.TRUNCATE_EXISTING,
                     StandardOpenOption.WRITE);
         } catch (IOException e) {
-            // On a full disk, the part that was written would take the last space from Kafka.
+            // Remove the partial file, because on a full disk it would use up space that Kafka needs.
             Files.deleteIfExists(next);
             throw e;
         }
@@ -110,7 +110,7 @@ final class DiskStateDirectory implements StateDirectory {
         }
     }
 
-    /** Without this, a power failure could undo a move or a creation. Windows cannot open a directory. */
+    /** Makes a move or a creation survive a power failure. Skipped on Windows, which cannot open a directory. */
     private static void syncDirectory(Path directory) throws IOException {
         if (File.separatorChar == '/') {
             try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {

@@ -21,7 +21,6 @@ public interface PluginEnvironment {
 
     PluginEnvironment SYSTEM = new PluginEnvironment() {};
 
-    /** Returns the clock that measures durations. */
     default Ticker ticker() {
         return Ticker.SYSTEM;
     }

@@ -10,12 +10,12 @@ public interface StateDirectory {
 
     Path path();
 
-    /** Returns the lines of a file, or empty if there is none or if the directory cannot be entered. */
+    /** Returns the lines of a file, or empty if the file is missing or the directory cannot be entered. */
     Optional<List<String>> read(String name) throws IOException;
 
     /** Replaces a file atomically and durably, so a crash leaves the old or the new one. */
     void write(String name, List<String> lines) throws IOException;
 
-    /** Appends lines to a file that exists, and syncs it. A crash may leave any part of them. */
+    /** Appends lines to an existing file, and syncs it. After a crash, the lines may be only partly written. */
     void append(String name, List<String> lines) throws IOException;
 }

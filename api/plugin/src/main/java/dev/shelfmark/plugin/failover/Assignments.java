@@ -12,10 +12,10 @@ final class Assignments {
     private final Set<PartitionKey> led = ConcurrentHashMap.newKeySet();
     private volatile boolean hasBegun;
 
-    /** The partitions whose segments Kafka's metadata thread is deleting right now. It stops them afterwards. */
+    /** The partitions whose segments Kafka's metadata thread is deleting. Kafka stops these partitions afterwards. */
     private final Set<PartitionKey> beingDeleted = ConcurrentHashMap.newKeySet();
 
-    /** Records one of Kafka's announcements. Both maps have the topic's name for each partition. */
+    /** Records a leadership change. Both maps give the topic's name for each partition. */
     void onLeadershipChanges(Map<PartitionKey, String> leaders, Map<PartitionKey, String> followers) {
         topicNames.putAll(leaders);
         topicNames.putAll(followers);

@@ -32,12 +32,12 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry point to this package, which connects a broker's journal, the guard that detects lost commits, and their
- * replay. Thread-safe, except where a method says otherwise.
+ * The entry point to this package. It connects a broker's journal, the guard that detects lost commits, and the replay
+ * that restores them. Thread-safe, except where a method says otherwise.
  */
 public final class Failover {
 
-    /** Stands for the catalogue's id while Kafka's metadata topic is the source of truth. */
+    /** Used instead of the catalogue's id while Kafka's metadata topic is the source of truth. */
     public static final String NO_CATALOGUE = "";
 
     static final Comparator<PartitionKey> KEY_ORDER =
@@ -64,7 +64,7 @@ public final class Failover {
     private Deadline nextUpkeep;
 
     /**
-     * No file is read yet. The caller must {@link #attach} the catalogue before the first poll.
+     * Reads no files. The caller must {@link #attach} the catalogue before the first poll.
      *
      * @param mayWrite whether the database is trusted, and no other process can be working as this broker
      */
@@ -106,7 +106,7 @@ public final class Failover {
         this.nextUpkeep = Deadline.in(Duration.ZERO, ticker);
     }
 
-    /** Returns the guard to which the catalogue must show every state of a partition before it uses that state. */
+    /** Returns the guard that must check every state of a partition before the catalogue uses it. */
     public PartitionGuard guard() {
         return guard;
     }
@@ -212,7 +212,9 @@ public final class Failover {
         scheduler.onPoll();
     }
 
-    /** Empties the cache, because the database may have failed over. Only the polling thread calls this. */
+    /**
+     * Empties the cache and rechecks the journal's deletions after a possible failover. For the polling thread only.
+     */
     public void onServerChanged() {
         catalogue().invalidateCache();
         scheduler.examineSoon(journal.partitionsWith(Kind.DELETIONS));
@@ -229,7 +231,7 @@ public final class Failover {
     }
 
     /**
-     * Does the same for the segment after which a follower starts its log. A leader's log never starts in that way.
+     * Does the same for a segment that a follower has looked up in order to start its local log after it.
      *
      * @throws StoreException if the rows cannot be read, in which case Kafka must not be told about the segment
      */
@@ -239,12 +241,12 @@ public final class Failover {
         }
     }
 
-    /** Records that Kafka begins to delete all segments of a partition. That lasts until it stops the partition. */
+    /** Records that Kafka has begun to delete a partition's segments. The deletion ends when Kafka stops it. */
     public void onDeletionBegun(PartitionKey key) {
         assignments.onDeletionBegun(key);
     }
 
-    /** Records one of Kafka's announcements. Both maps have the topic's name for each partition. Never blocks. */
+    /** Records a leadership change. Both maps give the topic's name for each partition. Never blocks. */
     public void onLeadershipChanges(Map<PartitionKey, String> leaders, Map<PartitionKey, String> followers) {
         followers.keySet().stream().filter(assignments::isLed).forEach(scheduler::onRoleChanged);
         assignments.onLeadershipChanges(leaders, followers);
@@ -264,7 +266,7 @@ public final class Failover {
         return assignments.hasBegun();
     }
 
-    /** Whether Kafka's tasks must leave a partition alone. A follower's polls go on even if the database has lost commits. */
+    /** Whether Kafka's tasks must skip a partition. Lost commits stop only the leader's tasks, not a follower's. */
     public boolean isQuarantined(PartitionKey key) {
         return (assignments.isLed(key) && scheduler.quarantines().containsKey(key)) || locks.isLocked(key);
     }

@@ -44,7 +44,7 @@ final class Journal {
      */
     private static final Duration UNASSIGNED_RETENTION = Duration.ofDays(30);
 
-    /** How long the file may keep expired entries, which a restart would bring back. */
+    /** How long expired entries may stay in the file. Until it is rewritten, a restart would bring them back. */
     private static final Duration EXPIRED_IN_FILE = Duration.ofHours(1);
 
     private final String clusterId;
@@ -74,9 +74,8 @@ final class Journal {
         private EpochOffset highestRecorded = EpochOffset.NONE;
 
         /**
-         * False if the file did not contain {@link #highestRecorded}. The watermark is no substitute, because a new
-         * generation may have erased its offsets. Release 0.4.0 can leave such partitions behind, because it keeps
-         * older entries as they are until it first examines the partition.
+         * False if the file did not contain {@link #highestRecorded}, which can happen in a file left by release 0.4.0.
+         * We cannot use the watermark instead, because a new generation may have erased its offsets.
          */
         private boolean knowsHighestRecorded;
 
@@ -122,7 +121,8 @@ final class Journal {
     private void restore(JournalFile.Content saved) {
         saved.lines().forEach(line -> apply(line.key(clusterId), line));
         for (Partition partition : partitions.values()) {
-            // In a damaged file, the line with the offset may be the one that is lost.
+            // If the file is damaged, the offset may have been on a lost line, so treat the offset that we have as
+            // known.
             partition.knowsHighestRecorded |= partition.watermark.generation() == 0 || saved.isDamaged();
         }
         catalogueId = saved.catalogueId();
@@ -149,10 +149,10 @@ final class Journal {
     synchronized void raiseToLocalLog(PartitionKey key, EpochOffset lastRemote) {
         Partition partition = partitions.get(key);
         if (partition != null && partition.isStopped && lastRemote.equals(EpochOffset.NONE)) {
-            // A new replica, or one that has caught up with the end of its tiering, starts afresh.
+            // The whole log is local, in a new replica or after tiering has ended, so forget the old offset.
             append(key, new JournalEntry.Position(Watermark.NONE, Optional.of(EpochOffset.NONE)));
         } else if (partition != null && !partition.knowsHighestRecorded) {
-            // We cannot tell whether a repair has accepted a loss, so trust the journal this once.
+            // We cannot tell whether a repair has accepted a loss, so record the offset without raising the watermark.
             append(
                     key,
                     new JournalEntry.Position(Watermark.NONE, Optional.of(lastRemote.max(partition.highestRecorded))));
@@ -182,9 +182,9 @@ final class Journal {
     }
 
     /**
-     * Explains why a summary has not reached the watermark. We blame the database only if this broker has seen the
-     * missing commit. Otherwise the watermark may have come from Kafka's files, which do not show whether the deleted
-     * records were ever uploaded.
+     * Explains why a summary is behind the watermark. We blame the database only if this broker has seen the missing
+     * commit. Otherwise the watermark may have come from Kafka's files, which do not show whether the deleted records
+     * were ever uploaded.
      */
     String causeOfShortfall(PartitionKey key, PartitionSummary summary) {
         List<JournalLine> uploads = lines(key, Kind.UPLOADS);
@@ -204,7 +204,7 @@ final class Journal {
     /** Adds an entry. This never blocks, so call {@link #awaitSync} to be sure that the entry is on disk. */
     synchronized void append(PartitionKey key, JournalEntry entry) {
         if (!partitions.containsKey(key)) {
-            // Without this line, the next start would treat the highest recorded offset as unknown.
+            // Without this entry, the next start would treat the highest recorded offset as unknown.
             JournalEntry first = new JournalEntry.Position(Watermark.NONE, Optional.of(EpochOffset.NONE));
             write(key, first);
         }
@@ -232,7 +232,7 @@ final class Journal {
         return partition == null ? null : partition.lastWrite;
     }
 
-    /** Drops what this broker knows of a partition's uploads. Never blocks. */
+    /** Forgets a partition's uploads, because Kafka has stopped the partition. Never blocks. */
     synchronized void onStopped(PartitionKey key) {
         if (partitions.containsKey(key)) {
             append(key, new JournalEntry.Stopped());

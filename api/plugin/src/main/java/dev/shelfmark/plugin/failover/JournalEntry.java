@@ -11,7 +11,7 @@ import java.util.UUID;
 /** One record of a broker's {@link Journal}, about one partition. */
 sealed interface JournalEntry {
 
-    /** Returns the partition's minimum watermark from this entry on. */
+    /** Returns the watermark that the partition has at least reached once this entry is written. */
     Watermark watermark();
 
     /**
@@ -26,10 +26,10 @@ sealed interface JournalEntry {
             implements JournalEntry {}
 
     /**
-     * One commit of a whole partition's deletion: its topic was deleted, or its tiering was turned off.
+     * One commit in the deletion of a whole partition, after its topic was deleted or its tiering was turned off.
      *
-     * @param watermark the generation that the deletion mark, or the deletion of the last segment, has begun, or
-     *     {@link Watermark#NONE} for any other commit
+     * @param watermark the start of the new generation if this commit has set the deletion mark or deleted the last
+     *     segment; otherwise {@link Watermark#NONE}
      * @param generation the generation in which the segments were deleted
      * @param firstOffset the lowest start offset of these segments
      * @param states the state that each segment has reached, by its id
@@ -37,7 +37,7 @@ sealed interface JournalEntry {
     record Deletions(Watermark watermark, long generation, long firstOffset, Map<UUID, SegmentState> states)
             implements JournalEntry {
 
-        /** Whether this commit has withdrawn the highest offsets. Every segment was then deleted, or being deleted. */
+        /** Whether this commit withdrew the highest offsets, because all segments were deleted or being deleted. */
         boolean endsTiering() {
             return !watermark.equals(Watermark.NONE);
         }

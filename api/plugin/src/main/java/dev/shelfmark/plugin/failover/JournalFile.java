@@ -64,7 +64,7 @@ final class JournalFile {
     private int unfinishedBatches;
     private long bytesUntilRewrite;
 
-    /** False from a failed write until the next attempt, which rewrites the whole file from memory. */
+    /** False between a failed write and the next attempt, which rewrites the whole file from memory. */
     private boolean takesLines = true;
 
     private boolean isClosed;
@@ -146,7 +146,7 @@ final class JournalFile {
         return Optional.of(new Content(texts.get(first - 1).substring(CATALOGUE.length()), lines, isDamaged));
     }
 
-    /** Queues a line that is already in memory. Never blocks. The result is for {@link #await}. */
+    /** Queues a line that the journal already has in memory. Never blocks. Pass the result to {@link #await}. */
     synchronized Future<?> append(JournalLine line) {
         bytesUntilRewrite -= line.size();
         Batch batch = next == null ? new Batch() : next;
@@ -238,10 +238,7 @@ final class JournalFile {
         }
     }
 
-    /**
-     * Reports a slow sync, unless the last batch has just finished. Only a finishing batch clears the failure, so it
-     * would otherwise stay reported.
-     */
+    /** Reports a slow sync, unless it has just finished, in which case no later batch might clear the report. */
     private synchronized void onSlowSync() {
         if (unfinishedBatches > 0) {
             report("a sync has taken more than " + SYNC_LIMIT.toSeconds() + " s");

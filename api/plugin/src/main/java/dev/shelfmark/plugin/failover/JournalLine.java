@@ -44,7 +44,7 @@ record JournalLine(Kind kind, long timeMs, String text) {
 
     private static final int CHECKSUM_LENGTH = 8;
 
-    /** How many words every kind of line begins with. */
+    /** The number of words at the start of a line that all kinds have in common. */
     private static final int COMMON_WORDS = 8;
 
     private static final String ABSENT = "-";

@@ -116,8 +116,8 @@ final class JournalReplay {
     private record Batch(List<SegmentRecord> segments, Map<Integer, Long> highestOffsets) {}
 
     /**
-     * Selects the rows for the next commit. We use an entry only if the catalogue has reached its start, so that we
-     * never cover up a gap. We skip rows that the catalogue has already passed, so that we never bring back a segment
+     * Selects the rows for the next commit. We use an entry only if the catalogue has all offsets before it, so that we
+     * never cover up a gap. We skip rows below the catalogue's highest offsets, so that we never bring back a segment
      * that was deleted since.
      */
     private Batch nextBatch(List<JournalEntry.Uploads> entries, PartitionSummary summary) {
@@ -165,15 +165,14 @@ final class JournalReplay {
                         new MetadataEvent.AddSegment(
                                 segment.toBuilder().state(COPY_SEGMENT_STARTED).build()));
             }
-            // This is refused for a segment that retention has deleted meanwhile. We still raise the highest offsets
-            // below.
+            // If retention has deleted the segment since, this is refused, but the highest offsets are still raised.
             update.apply(topic, event(segment, COPY_SEGMENT_FINISHED, segment.eventTimestampMs()));
         }
         update.raiseHighestOffsets(topic, batch.highestOffsets());
         return update;
     }
 
-    /** Writes a deletion mark into some more of its rows, and removes it with the last of them. */
+    /** Writes the deletion mark's state into the next few batches of rows, and removes the mark after the last. */
     void liftMark(PartitionKey key, PartitionSummary marked) {
         DeletionMark.lift(
                 marked,
@@ -196,7 +195,7 @@ final class JournalReplay {
             // There is nothing to delete, and the summary of a deleted topic must not come back after its removal.
             return start;
         }
-        // A later generation has made earlier deletions void.
+        // Skip deletions from earlier generations, because a repair or a completed deletion has superseded them.
         List<JournalEntry.Deletions> entries = journal.deletions(key).stream()
                 .filter(entry -> entry.generation() >= Generations.of(start.version()))
                 .toList();
@@ -218,7 +217,7 @@ final class JournalReplay {
         return summary;
     }
 
-    /** Returns where the segments began when the tiering ended. Retention had deleted all segments before that offset. */
+    /** Returns the partition's first offset when its tiering ended. Retention had already deleted all below it. */
     private static long firstOffset(List<JournalEntry.Deletions> entries, JournalEntry.Deletions end) {
         return entries.stream()
                 .filter(entry -> entry.equals(end) || entry.states().containsValue(DELETE_SEGMENT_STARTED))
@@ -255,14 +254,14 @@ final class JournalReplay {
         return summary;
     }
 
-    /** Returns, for each row whose deletion is lost, the events that repeat it. */
+    /** Returns the events that delete a row again, for each row whose deletion was lost. */
     private List<List<MetadataEvent>> lostDeletions(
             List<JournalEntry.Deletions> entries, long firstOffset, Collection<SegmentRecord> rows) {
         Map<UUID, SegmentState> states = new HashMap<>();
         entries.forEach(entry -> states.putAll(entry.states()));
         long now = environment.clock().millis();
         List<List<MetadataEvent>> lost = new ArrayList<>();
-        // Highest first, so that an interrupted replay leaves the row that shows Kafka where the log starts.
+        // Delete the highest first, so that an interrupted replay keeps the row that tells Kafka where the log starts.
         for (SegmentRecord row : rows.stream()
                 .sorted(Comparator.comparingLong(SegmentRecord::startOffset).reversed())
                 .toList()) {
@@ -293,7 +292,7 @@ final class JournalReplay {
         return assignments.isAssigned(key) ? assignments.topicNameOf(key) : summary.topicName();
     }
 
-    /** Commits what the catalogue has lost. Returns the summary after the commit. */
+    /** Commits replayed changes and counts them for the metrics. Returns the summary after the commit. */
     private PartitionSummary commitAgain(PartitionKey key, PartitionUpdate update) {
         PartitionSummary summary = commit(key, update);
         update.commit()

@@ -25,8 +25,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Write-ahead logging for the plugin's answers. Each method returns once the journal has the answer's rows on disk. If a method
- * throws a {@link StoreException}, the answer must not be given. Thread-safe.
+ * A write-ahead log: before Kafka learns that offsets are tiered, this class syncs their rows to the journal. If a
+ * method throws a {@link StoreException}, Kafka must not be given the answer. Thread-safe.
  */
 final class JournalWriter {
 
@@ -153,7 +153,7 @@ final class JournalWriter {
         return longestRow < offset / ROWS_AT_FIRST_SIGHT ? offset - ROWS_AT_FIRST_SIGHT * (longestRow + 1) : -1;
     }
 
-    /** Returns the rows in memory, unless they were read before the offset was tiered, or in an earlier generation. */
+    /** Returns the cached rows, unless they were read before the offset was tiered or in an earlier generation. */
     private Optional<KnownSegments> knownUpTo(PartitionKey key, int epoch, long offset) {
         long minVersion = journal.watermark(key).minVersion();
         return inMemory.apply(key)
@@ -202,7 +202,7 @@ final class JournalWriter {
                         .toList());
     }
 
-    /** Returns an offset for each epoch in which a row holds it. There are several only after an unclean election. */
+    /** Maps each epoch in which a row holds the offset to that offset. Only an unclean election leaves several. */
     private static Map<Integer, Long> epochsAt(long offset, List<SegmentRecord> rows) {
         Map<Integer, Long> offsets = new TreeMap<>();
         rows.stream()

@@ -34,10 +34,9 @@ final class LogComparison {
     private final Set<PartitionKey> tried = ConcurrentHashMap.newKeySet();
 
     /**
-     * The partitions that Kafka has stopped and started again, as when tiering is turned off and on. Kafka then still
-     * counts the deleted offsets as tiered, and may drop them before they are uploaded again. After a restart, that
-     * would look like uploads that the journal has missed, so their comparison is repeated while the journal is known
-     * to be current.
+     * The partitions that Kafka has stopped and started again, as when tiering is turned off and on. Kafka still counts
+     * the deleted offsets as tiered, and may drop their local copies before they are uploaded again. After a restart,
+     * that would look like lost uploads, so we keep reading these folders and record what Kafka drops.
      */
     private final Set<PartitionKey> returned = ConcurrentHashMap.newKeySet();
 
@@ -80,7 +79,9 @@ final class LogComparison {
         }
     }
 
-    /** The file of leader epochs may still cover an offset before the log start, as after the oldest files were removed by hand. */
+    /**
+     * Whether an offset is below the log start. Epochs may still cover it, for example if files were removed by hand.
+     */
     private boolean hasExpired(EpochOffset lastRemote, PartitionKey key, String topic) throws IOException {
         return !lastRemote.equals(EpochOffset.NONE)
                 && lastRemote.offset() < logs.logStart(topic, key).offset();

@@ -13,7 +13,7 @@ final class RepairLocks {
 
     private volatile Map<PartitionKey, Quarantine> locks = Map.of();
 
-    /** Locks that a killed repair has left behind although it had finished their partitions. */
+    /** Locks that no longer apply, because a repair finished their partitions but was killed before unlocking them. */
     private final Map<PartitionKey, Quarantine> ended = new ConcurrentHashMap<>();
 
     /** Replaces the locks with those that a poll has read. */

@@ -28,22 +28,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides which partitions {@link JournalReplay} replays, runs it on one thread, and quarantines a partition
- * whose lost commits cannot be replayed.
+ * Decides which partitions {@link JournalReplay} replays, runs it on one thread, and quarantines a partition whose lost
+ * commits cannot be replayed.
  *
  * <ul>
  *   <li>Only the leader replays uploads. A follower would race with a leader that uploads the same offsets again, and
  *       retention would count both copies.
  *   <li>The broker that deleted a whole partition replays the deletion, because no other journal has it.
- *   <li>If Kafka's deletion was interrupted, its deletion mark is lifted by the broker that set it, and by a leader that
+ *   <li>If Kafka's deletion was interrupted, its deletion mark is lifted by the broker that set it, or by a leader that
  *       needs the partition again.
- *   <li>A leader whose replay does not reach the watermark quarantines the partition, until a repair or a leader change. So does a
- *       follower if the catalogue has gone back to an earlier generation, because new uploads cannot restore a generation.
+ *   <li>A leader whose replay does not reach the watermark quarantines the partition, until a repair or a leader
+ *       change. So does a follower if the catalogue has gone back to an earlier generation, because new uploads cannot
+ *       restore a generation.
  * </ul>
  *
- * <p>For example, broker 1 has uploaded offsets 100 to 199, and a failover loses that commit. If broker 1 still leads the
- * partition, it replays the upload. If broker 2 has taken over and has never learned of the upload, broker 2 uploads these offsets
- * again from its own disk, while broker 1 waits as a follower.
+ * <p>For example, broker 1 has uploaded offsets 100 to 199, and a failover loses that commit. If broker 1 still leads
+ * the partition, it replays the upload. If broker 2 has taken over and has never learned of the upload, broker 2
+ * uploads these offsets again from its own disk, while broker 1 waits as a follower.
  *
  * <p>Thread-safe.
  */
@@ -83,7 +84,7 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
      */
     private final Deque<PartitionKey> unreviewed = new ArrayDeque<>();
 
-    /** What the polls allow. */
+    /** What a replay may do, according to the last poll. */
     enum Permission {
         /** The database is not trusted, or another process may be working as this broker. */
         NONE,
@@ -170,7 +171,7 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
         return due.isEmpty() && !isExamining && due.isEmpty();
     }
 
-    /** Repeats what has failed, and looks for repairs that have ended a quarantine or a lock. */
+    /** Retries failed examinations, and checks whether a repair has ended a quarantine or a lock. */
     void onPoll() {
         isReviewDue.set(true);
         schedule();
@@ -259,7 +260,7 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
     }
 
     /**
-     * Writes the deletion mark into the next few batches of rows. Lifting the whole mark may take hours, so the other
+     * Lifts the deletion mark from the next few batches of rows. Doing so for all rows may take hours, so the other
      * partitions that are due get a turn before we continue.
      */
     private void liftMark(PartitionKey key, PartitionSummary marked) {
@@ -289,7 +290,7 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
                     key);
         }
         // The summary of a deleted topic may have been removed, which is not a loss. isUnassigned misses this case on a
-        // broker without tiered partitions, because such a broker gets no announcement.
+        // broker without tiered partitions, because Kafka never reports any assignments to such a broker.
         boolean isRemoved = summary.version() == 0 && watermark.offsets().isEmpty() && !assignments.isAssigned(key);
         if (watermark.isReachedBy(summary) || assignments.isUnassigned(key) || isRemoved) {
             journal.onReached(key);

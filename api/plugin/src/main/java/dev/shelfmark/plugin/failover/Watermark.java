@@ -10,17 +10,17 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The highest tiered offset of a partition that the plugin has acknowledged to this broker. The broker may have dropped its local
- * copy of all records up to there, so the catalogue must cover them.
+ * The highest tiered offset of a partition that the plugin has acknowledged to this broker. The broker may have dropped
+ * its local copy of all records up to there, so the catalogue must cover them.
  *
- * <p>For example, a leader has uploaded offsets up to 199 in epoch 4, so its watermark is {@code {4=199}}. After a failover the
- * catalogue ends at offset 99 of that epoch. It has not reached the watermark, so lookups fail until the broker has replayed
- * the lost upload from its journal.
+ * <p>For example, a leader has uploaded offsets up to 199 in epoch 4, so its watermark is {@code {4=199}}. After a
+ * failover the catalogue ends at offset 99 of that epoch. It has not reached the watermark, so lookups fail until the
+ * broker has replayed the lost upload from its journal.
  *
  * @param minVersion the first version of the {@linkplain Generations generation} in which the offset was acknowledged
- * @param offsets the highest acknowledged offset of the latest leader epoch; empty for none. If an unclean election has brought
- *     an earlier epoch back since, its offset is here too. Unmodifiable
- * @param raisedAtSeconds when an offset was last acknowledged, in seconds since 1970, as generations are numbered
+ * @param offsets the highest acknowledged offset of the latest leader epoch; empty for none. If an unclean election has
+ *     brought an earlier epoch back since, its offset is here too. Unmodifiable
+ * @param raisedAtSeconds when an offset was last acknowledged, in seconds since 1970 like a generation's number
  */
 record Watermark(long minVersion, NavigableMap<Integer, Long> offsets, long raisedAtSeconds) {
 
@@ -88,9 +88,9 @@ record Watermark(long minVersion, NavigableMap<Integer, Long> offsets, long rais
     }
 
     /**
-     * Whether a repair, or the end of the topic's tiering, has begun a generation since the watermark was raised. Both
-     * may lower offsets on purpose. A generation that began earlier does not count, because this broker may have kept
-     * uploading to a second primary that never saw it.
+     * Whether the watermark no longer applies, because a repair or the end of tiering has since begun a generation, and
+     * may have lowered offsets on purpose. A generation that began before the watermark was raised does not count,
+     * because this broker may have kept uploading to a second primary database that never saw it.
      */
     boolean isVoidAt(long version) {
         return version >= voidingVersion();
@@ -110,7 +110,7 @@ record Watermark(long minVersion, NavigableMap<Integer, Long> offsets, long rais
                 || (summary.version() >= minVersion && reach(summary.storedOffsets(), offsets));
     }
 
-    /** Says what a partition lacks to reach this watermark, as a sentence without a full stop. */
+    /** Describes how a partition falls short of this watermark, as a sentence without a full stop. */
     String describeLoss(PartitionSummary summary) {
         if (summary.version() < minVersion) {
             return "the partition is at version " + summary.version() + ", but this broker has seen version "

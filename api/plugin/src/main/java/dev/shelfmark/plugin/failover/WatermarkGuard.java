@@ -27,7 +27,7 @@ final class WatermarkGuard implements PartitionGuard {
 
     /** Receives the partitions that the guard refuses. */
     interface Listener {
-        /** Returns whether a replay follows, so that waiting helps. Never blocks. */
+        /** Returns whether this broker will replay the commits, so that a retry can succeed. Never blocks. */
         boolean onLostCommits(PartitionKey key, Watermark watermark, PartitionSummary summary);
 
         /** Called for a partition that has the deletion mark. Never blocks. */
@@ -62,7 +62,7 @@ final class WatermarkGuard implements PartitionGuard {
         };
     }
 
-    /** Returns whether a summary has reached a watermark. */
+    /** Returns whether a summary has reached a watermark. Throws if the partition is locked for a repair. */
     private boolean compare(PartitionKey key, Watermark watermark, PartitionSummary summary) {
         if (locks.isLockedAt(key, summary)) {
             throw new StoreException.Corrupt(
@@ -72,7 +72,7 @@ final class WatermarkGuard implements PartitionGuard {
         }
 
         if (Generations.of(summary.version()) > watermark.generation()) {
-            // From now on, this broker notices if the database loses this generation.
+            // Record the new generation, so that this broker will notice if the database loses it.
             journal.append(
                     key, new JournalEntry.Position(Watermark.atVersion(Generations.firstVersionOf(summary.version()))));
         }

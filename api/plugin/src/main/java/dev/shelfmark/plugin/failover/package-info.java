@@ -12,7 +12,8 @@
  *   <li>{@code WatermarkGuard}: refuses a partition whose commits the database has lost.
  *   <li>{@code ReplayScheduler}: decides who replays and when, and quarantines a partition that cannot be replayed.
  *   <li>{@code JournalReplay}: makes the commits of a replay.
- *   <li>{@code Journal}: the entries and their bounds. {@code JournalFile} and {@code JournalLine} keep them on disk.
+ *   <li>{@code Journal}: holds the entries, and limits their age and size. {@code JournalFile} and {@code JournalLine}
+ *       keep them on disk.
  * </ul>
  *
  * <p>The plugin uses them through {@code Failover}. docs/design/failovers.md explains why this is safe.

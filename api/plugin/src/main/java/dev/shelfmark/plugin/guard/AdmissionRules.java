@@ -29,7 +29,9 @@ final class AdmissionRules {
 
     sealed interface Admission {
 
-        /** The database holds the catalogue that the broker knows. It may still have lost commits of single partitions. */
+        /**
+         * The database holds the catalogue that the broker knows. Individual partitions may still have lost commits.
+         */
         record Admit() implements Admission {}
 
         /**
@@ -99,9 +101,9 @@ final class AdmissionRules {
      * Decides whether a newcomer that is already working must give way to objections. Returns the objectors that it
      * must follow, or an empty list if it may carry on.
      *
-     * <p>The newcomer may simply have been the first to reach a wrong database, but the objectors may also be the ones
-     * that are wrong. So we hold a vote between the <em>members</em>, which have registered in this catalogue, and the
-     * <em>outsiders</em>, which refuse it and have never registered in it. The outsiders win a tie.
+     * <p>The newcomer may simply have been the first to reach the wrong database, but the objectors may also be the
+     * misconfigured ones. So we hold a vote between the <em>members</em>, which have registered in this catalogue, and
+     * the <em>outsiders</em>, which refuse it and have never registered in it. The outsiders win a tie.
      *
      * <p>For example, all three brokers of a cluster are given the URL of an empty database. Broker 1 has new disks, so
      * it is admitted. When broker 2 objects, the vote is one to one, and broker 1 pauses. By contrast, if three brokers
@@ -153,8 +155,8 @@ final class AdmissionRules {
         }
         // Revisions start over in a catalogue that replaces ours, and in one that is being imported again.
         boolean beginsAgain = !isSame && (isAccepted || now.cluster().state() == ClusterState.IMPORTING);
-        // An older revision is harmless while both name the topic. If the database has lost a cutover that this broker
-        // never saw, the topic has the cutover marker, at which Kafka's manager stops.
+        // An older revision is harmless if both revisions name the topic as the source of truth. Even if the database
+        // has lost a cutover that this broker never saw, Kafka's manager stops at the cutover marker in the topic.
         boolean staysOnTopic = isSame
                 && seen.source() == SourceOfTruth.TOPIC
                 && now.cluster().state().sourceOfTruth() == SourceOfTruth.TOPIC;
@@ -180,10 +182,7 @@ final class AdmissionRules {
         return !seen.address().equals(now.address());
     }
 
-    /**
-     * Returns the source of truth for the checkpoint. The state {@code restoring} has none, but if the catalogue was
-     * the source of truth before, we keep remembering that.
-     */
+    /** Returns the source of truth to save in the checkpoint. If it was the catalogue, it stays so during a restore. */
     static SourceOfTruth sourceOfTruth(@Nullable CatalogueCheckpoint seen, Observation now) {
         SourceOfTruth source = now.cluster().state().sourceOfTruth();
         boolean wasCatalogue = seen != null && seen.authoritative();
@@ -208,7 +207,9 @@ final class AdmissionRules {
         return seen.isAbout(coordination) && stored.counter() > seen.counter() && !ranFromOtherDirectory;
     }
 
-    /** Returns why a broker that knows a catalogue refuses a database that does not know its cluster. */
+    /**
+     * Returns the message for a database that has no record of the cluster, although the broker has used a catalogue.
+     */
     static String unknownCluster(String clusterId, CatalogueCheckpoint seen) {
         return "cluster " + clusterId + " is unknown to the database, but this broker has worked with the catalogue "
                 + seen.catalogueId() + NEXT_STEP;

@@ -36,7 +36,7 @@ final class BrokerRecordWriter {
         this.nextBeat = Deadline.in(Duration.ZERO, ticker);
     }
 
-    /** Records that this broker has committed something that its counter does not show yet. Thread-safe. */
+    /** Records a commit, so that the next {@link #writeRecord} raises the counter. Thread-safe. */
     void onCommit() {
         hasUncountedCommits.set(true);
     }
@@ -50,7 +50,7 @@ final class BrokerRecordWriter {
                 coordination.statusOf(id).withPause(refusal));
     }
 
-    /** Writes the status of a working broker, and raises its counter after commits. */
+    /** Writes the status of an admitted broker, and raises its counter if it has committed since the last call. */
     void writeRecord(CoordinationState coordination, QuarantineNotice notice) {
         if (hasUncountedCommits.getAndSet(false)) {
             checkpoints.raiseCounter();

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What a broker remembers about its cluster's catalogue, so that it can recognise a wrong or outdated database. It is
- * saved across restarts in a {@link CheckpointFile}:
+ * What a broker remembers about its cluster's catalogue, so that it can recognise a different or outdated database. It
+ * is saved across restarts in a {@link CheckpointFile}:
  *
  * <pre>
  * catalogue xtzWWN4bTjitpL3kfd9s5g
@@ -27,10 +27,10 @@ import java.util.TreeSet;
  *
  * @param catalogueId the catalogue's id
  * @param replaced the ids of the catalogues that it replaced
- * @param source the source of truth; the file says {@code yes} for the catalogue, {@code no} for Kafka's metadata topic,
- *     and {@code unknown} for neither
+ * @param source the source of truth; the file says {@code yes} for the catalogue, {@code no} for Kafka's metadata
+ *     topic, and {@code unknown} for neither
  * @param revision the revision of the cluster's record
- * @param address where the catalogue was, as {@link dev.shelfmark.store.CatalogueStore#address} says
+ * @param address where the catalogue was, from {@link dev.shelfmark.store.CatalogueStore#address}
  * @param counter this broker's counter
  * @param directoryId a random id of the directory that holds the file; empty if the file does not say
  * @param serverId the id of the server that had the catalogue; empty if it is not known
@@ -134,12 +134,12 @@ record CatalogueCheckpoint(
         return source == SourceOfTruth.CATALOGUE;
     }
 
-    /** Whether this catalogue was the source of truth, and is the one that the store has. */
+    /** Whether this checkpoint's catalogue was the source of truth, and is the one that the database now holds. */
     boolean isAbout(CoordinationState coordination) {
         return authoritative() && catalogueId.equals(coordination.catalogueId());
     }
 
-    /** Returns the ids of all catalogues that were seen. */
+    /** Returns the ids of this catalogue and of all catalogues that it has replaced. */
     Set<String> ids() {
         Set<String> ids = new TreeSet<>(replaced);
         ids.add(catalogueId);

@@ -241,10 +241,7 @@ public final class CatalogueGuard {
         journalledCatalogue = catalogueId;
     }
 
-    /**
-     * Updates the checkpoint, the repair locks and the cache, and only then grants the trust that lets calls use the
-     * database.
-     */
+    /** Updates the checkpoint, the repair locks and the cache, and only then lets calls use the database. */
     private Verdict admit(Observation now) {
         checkpoints.saveTrusted(now);
         failover.onPoll(now.cluster().state(), now.coordination().repairLock());
@@ -252,7 +249,7 @@ public final class CatalogueGuard {
             failover.onServerChanged();
             trust.grant(now.serverChanges());
         }
-        // This comes last, because the background work needs the trust.
+        // This comes last, because the background work can run only once the database is trusted.
         failover.afterPoll();
         if (duplicates.isRegistered()) {
             tryToPublish(notices::onAdmitted);
@@ -298,7 +295,7 @@ public final class CatalogueGuard {
         silentBrokers.reset();
     }
 
-    /** Ends this broker's registration, so that its next process may write at once. */
+    /** Ends this process's registration, so that the broker may write at once after a restart. */
     public void leave() {
         if (mayWrite()) {
             duplicates.leave();
@@ -328,7 +325,7 @@ public final class CatalogueGuard {
         return verdict instanceof Verdict.Admitted && !trust.isGranted();
     }
 
-    /** Returns why this broker's checkpoint cannot be written, if so. Only for the polling thread. */
+    /** Returns why the checkpoint cannot be written, or empty if it can. Only for the polling thread. */
     public Optional<String> checkpointFailure() {
         return checkpoints.writeFailure();
     }

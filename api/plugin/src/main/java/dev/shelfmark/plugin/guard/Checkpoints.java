@@ -88,7 +88,7 @@ final class Checkpoints {
             try {
                 Optional<List<String>> lines = file.read();
                 seen = lines.isPresent() ? CatalogueCheckpoint.parse(lines.get(), brokerId) : null;
-                // A file with obsolete lines is replaced at the next poll.
+                // If the file has obsolete lines, treat it as not written, so that the next poll replaces it.
                 written = seen != null && lines.equals(Optional.of(seen.lines(brokerId))) ? seen : null;
             } catch (IOException | RuntimeException e) {
                 throw new UnusableFileException(file.path(), e);
@@ -148,7 +148,7 @@ final class Checkpoints {
         write(seen);
     }
 
-    /** Returns this broker's counter, after {@link #saveTrusted}. */
+    /** Returns this broker's counter. Call {@link #saveTrusted} first. */
     long counter() {
         return Objects.requireNonNull(seen).counter();
     }

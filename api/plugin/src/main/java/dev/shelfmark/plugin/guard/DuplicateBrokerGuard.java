@@ -6,15 +6,16 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Ensures that only one process writes as this broker. A process that finds the broker registered to another process asks
- * whether that one is still running ({@link LivenessProbe}), and may only read meanwhile. With a poll every 5 s:
+ * Ensures that only one process writes as this broker. A process that finds the broker registered to another process
+ * asks whether that process is still running ({@link LivenessProbe}), and may only read meanwhile. Kafka has
+ * <em>accepted</em> a process once it has assigned partitions to it. With a poll every 5 s:
  *
  * <table>
  *   <caption>What a starting process finds</caption>
  *   <tr><th>the last process<th>this process
  *   <tr><td>has shut down cleanly<td>registers at its first poll
  *   <tr><td>was killed, and so leaves a question unanswered<td>registers after 10 s
- *   <tr><td>answers twice, before Kafka has accepted this process<td>is refused, and asks again once Kafka has accepted it
+ *   <tr><td>answers twice, before Kafka has accepted this process<td>is refused, and asks again once accepted
  *   <tr><td>answers twice, although Kafka has accepted this process<td>is refused until it restarts
  * </table>
  *
@@ -38,8 +39,8 @@ final class DuplicateBrokerGuard {
         NONE,
 
         /**
-         * A rival answered before Kafka had accepted this process, which may be its replacement. Kafka accepts a replacement
-         * only after the old process has stopped, so this process asks again then.
+         * A rival answered before Kafka had accepted this process, which may be replacing the rival. Kafka accepts a
+         * replacement only after the old process has stopped, so we ask again once that has happened.
          */
         UNTIL_ACCEPTED,
 
@@ -123,7 +124,7 @@ final class DuplicateBrokerGuard {
         isRegistered = true;
     }
 
-    /** Counts the answer to the last question, if there was one. Then asks again, unless the answers prove a rival. */
+    /** Counts the answer to the last question, if any, and asks again unless the rival is proved to be running. */
     private void askRival(BrokerRegistration found) {
         isRegistered = false;
         rival = found.process();

@@ -46,9 +46,7 @@ final class IdentityCheck {
         return olderDisks(seen, now).or(() -> duplicateBroker(now)).or(() -> aloneAtNewAddress(seen, now));
     }
 
-    /**
-     * This check is needed only until it has passed once, because from then on this process raises the counter itself.
-     */
+    /** Checks whether the disks are an older copy. One pass is enough, because this process then owns the counter. */
     private Optional<Refusal> olderDisks(@Nullable CatalogueCheckpoint seen, Observation now) {
         if (hasCheckedDisks) {
             return Optional.empty();

@@ -21,7 +21,7 @@ final class LivenessProbe {
     private Deadline answerDeadline;
     private int answers;
 
-    /** The server that got the last question. On any other server, a missing question may have been lost instead of answered. */
+    /** The server on which we last asked. On another server, a missing question may have been lost, not answered. */
     private String askedServerId = "";
 
     /** @param patience how long a question must stay unanswered before the other process counts as dead */
@@ -53,7 +53,7 @@ final class LivenessProbe {
         restartWait();
     }
 
-    /** Records that a poll has found no question, which is an answer if one was asked on this server. */
+    /** Records that a poll has found no question. That counts as an answer if we had asked on the same server. */
     void onNoQuestion(String serverId) {
         if (isWaiting && serverId.equals(askedServerId)) {
             answers++;

@@ -31,7 +31,7 @@ final class OwnRegistration {
         return current;
     }
 
-    /** Returns the id of the database server from which it was read. */
+    /** Returns the id of the database server from which the registration was read. */
     String serverId() {
         return serverId;
     }

@@ -34,7 +34,7 @@ final class RefusalNotices {
         if (last != null
                 && last.process().equals(broker.process())
                 && last.refusal().kind() == Refusal.Kind.STRANGER) {
-            // The registered process has found that this one is not the broker, and a renewal must not undo that.
+            // The real broker has marked this notice as a stranger's, and renewing it must not undo that.
             notice = notice.asOfUnregisteredProcess();
         }
         if (last == null || isDue(last, notice, now.at())) {

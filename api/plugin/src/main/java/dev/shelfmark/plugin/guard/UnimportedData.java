@@ -52,7 +52,7 @@ final class UnimportedData {
             int tiered = logDirectories.countTieredLogs();
             return tiered == 0 ? Optional.empty() : Optional.of(tiered + " logs of this broker have tiered data");
         } catch (IOException | RuntimeException e) {
-            // Kafka may be deleting a log. The next poll looks again.
+            // Kafka may just be deleting a log, so stay paused and let the next poll look again.
             return Optional.of("the logs of this broker cannot be read (" + e + ")");
         }
     }

@@ -64,7 +64,7 @@ public final class LatencyHistogram {
     private void rotate(long now) {
         long start = windowStartNanos.get();
         if (now - start >= WINDOW_NANOS && windowStartNanos.compareAndSet(start, now)) {
-            // After a long silence, the previous window is too old to count.
+            // If nothing was recorded for a while, the last window is too old to count.
             previous = now - start < 2 * WINDOW_NANOS ? current : new AtomicLongArray(BUCKETS);
             current = new AtomicLongArray(BUCKETS);
         }

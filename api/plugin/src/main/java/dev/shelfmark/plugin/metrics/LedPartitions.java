@@ -65,8 +65,8 @@ public final class LedPartitions implements LedPartitionsMXBean {
     }
 
     /**
-     * Returns the same segments, and notes their size once the caller has read them all. Kafka's retention does so
-     * when the broker becomes leader, and every 30 seconds from then on.
+     * Returns the same segments, and notes their size once the caller has read them all. Kafka's retention reads the
+     * whole list when the broker becomes leader, and every 30 seconds from then on.
      */
     public Iterator<RemoteLogSegmentMetadata> trackSize(
             TopicIdPartition partition, Iterator<RemoteLogSegmentMetadata> segments) {

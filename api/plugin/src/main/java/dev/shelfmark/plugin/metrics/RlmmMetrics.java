@@ -94,7 +94,7 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
      */
     private void register(BiConsumer<Metric, Gauge<?>> publisher, Published each) {
         if (closed) {
-            // The metric would never be unregistered.
+            // Skip it, because a metric that is registered now would never be unregistered.
             return;
         }
         try {

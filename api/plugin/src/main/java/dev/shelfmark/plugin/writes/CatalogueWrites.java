@@ -41,7 +41,7 @@ public final class CatalogueWrites {
         this.ticker = ticker;
     }
 
-    /** Writes an update to the catalogue. Throws nothing; the future completes by a deadline. */
+    /** Writes an update to the catalogue. Never throws, and the future always completes by a deadline. */
     public CompletableFuture<Void> write(WriteRequest request) {
         long began = ticker.nanoTime();
         if (request.event() instanceof MetadataEvent.AddSegment) {
@@ -81,13 +81,13 @@ public final class CatalogueWrites {
         }
     }
 
-    /** Fails a write that came while the cluster had no source of truth. */
+    /** Fails a write that arrived while the cluster had no source of truth. */
     public CompletableFuture<Void> reject(WriteRequest request) {
         metrics.recordRejection(request.call());
         return fail(request, gate.whyThereIsNoSource(ticker.nanoTime()));
     }
 
-    /** If the update is part of a deletion, this also tells the operator that Kafka has given that deletion up. */
+    /** Fails a write. If it is part of a deletion, also warns the operator that Kafka will not retry. */
     private CompletableFuture<Void> fail(WriteRequest request, String reason) {
         return deletions.reject(request, "the catalogue is not accepting writes: " + reason);
     }

@@ -74,7 +74,7 @@ public final class DeletionWrites {
     }
 
     /**
-     * Submits an update of the metadata thread, with a shorter timeout than usual.
+     * Submits an update from the metadata thread, with a shorter timeout than usual.
      *
      * @param submit starts a write, given how long it may take
      */
@@ -95,7 +95,7 @@ public final class DeletionWrites {
                     silentAtNanos = ticker.nanoTime();
                     silent = true;
                 }
-                // After a refused mark the deletion goes on, update by update.
+                // If only the deletion mark was refused, the deletion continues with individual updates.
                 if (!(KafkaExceptions.isRefusal(failure) && request.event() instanceof MetadataEvent.MarkSegments)) {
                     logAbandoned(request.partition(), failure);
                 }

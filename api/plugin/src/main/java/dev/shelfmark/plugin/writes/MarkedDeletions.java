@@ -38,7 +38,7 @@ final class MarkedDeletions {
 
     private boolean isClosed;
 
-    /** An update that waits for the others of its round. */
+    /** An update that is held back until all updates of its partition have arrived. */
     private record Held(
             WriteRequest request,
             Function<WriteRequest, CompletableFuture<Void>> write,
@@ -66,12 +66,12 @@ final class MarkedDeletions {
         this.timer = timer;
     }
 
-    /** Expects the updates of the segments that the metadata thread has just listed. */
+    /** Starts to collect the updates for the segments that the metadata thread has just listed. */
     void onListed(TopicIdPartition partition, List<UUID> segmentIds) {
         begin(new Round(partition, segmentIds));
     }
 
-    /** Expects no more updates, and writes those that still wait. */
+    /** Stops collecting updates for this partition, and writes any that are still held back. */
     void onDeletionEnded() {
         begin(null);
     }
@@ -88,7 +88,7 @@ final class MarkedDeletions {
     }
 
     /**
-     * Returns the outcome of an update of the metadata thread.
+     * Writes an update from the metadata thread, or holds it back for the deletion mark. Returns its outcome.
      *
      * @param write writes this update by itself, or the mark in its place. The future completes by a deadline
      */
@@ -161,7 +161,7 @@ final class MarkedDeletions {
         try {
             return write.get();
         } catch (RuntimeException | Error e) {
-            // For example an OutOfMemoryError. Kafka would wait for the outcome forever.
+            // Even an OutOfMemoryError must fail the future, or Kafka would wait for it forever.
             return CompletableFuture.failedFuture(e);
         }
     }

@@ -79,7 +79,7 @@ public final class PendingWrites {
             Future<?> unused = write.whenComplete((done, failure) -> timer.cancel(false));
             queue.accept(write);
         } catch (RuntimeException | Error e) {
-            // For example an OutOfMemoryError. If it reached Kafka's task, the task would never run again.
+            // Catch even an OutOfMemoryError, because if it reached Kafka's task, that task would never run again.
             write.fail("the write has failed, or its outcome is unknown: " + e, e);
         }
         return result;

@@ -49,7 +49,7 @@ public final class WriteQueues {
     private final ScheduledExecutorService deadlines;
 
     /**
-     * The threads start on demand.
+     * Creates the queues, whose threads start on demand.
      *
      * @param mayWrite whether events may be written now. While it is false, they stay queued
      */
@@ -65,7 +65,7 @@ public final class WriteQueues {
         this.commits = commits;
         this.maxBatch = maxBatch;
         this.writers = environment.pool(config.brokerId(), "writer", config.writeThreads(), Integer.MAX_VALUE);
-        // There is nothing to write after close(), which fails the remaining writes.
+        // Discard tasks after close(), which has already failed the remaining writes.
         this.writers.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         this.deadlines = environment.scheduler(config.brokerId(), "deadlines");
         this.pendingWrites = new PendingWrites(deadlines, () -> LIMIT, environment.ticker());
@@ -131,7 +131,7 @@ public final class WriteQueues {
         queues.computeIfPresent(key, (partition, queue) -> {
             while (batch.size() < maxBatch && !queue.isEmpty()) {
                 Write next = queue.poll();
-                // This write has already failed for its caller, so skip it.
+                // Skip a write that has already failed, for example because its deadline has passed.
                 if (!next.isDone()) {
                     batch.add(next);
                 }

@@ -17,7 +17,7 @@ public final class WriteWindow {
 
     private final int size;
 
-    /** This and the following fields are guarded by this object's lock. */
+    /** The writes that have not started yet. This and the following fields are guarded by this object's lock. */
     private final Deque<Waiting> waiting = new ArrayDeque<>();
 
     private int inFlight;
@@ -74,7 +74,7 @@ public final class WriteWindow {
         try {
             CompletableFuture<Void> unused = next.write().get().whenComplete((done, failure) -> end(next, failure));
         } catch (RuntimeException | Error e) {
-            // For example an OutOfMemoryError. Kafka would wait for the outcome forever.
+            // Even an OutOfMemoryError must fail the future, or Kafka would wait for it forever.
             end(next, e);
         }
     }

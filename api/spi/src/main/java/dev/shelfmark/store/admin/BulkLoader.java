@@ -6,26 +6,29 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Loads the metadata of one cluster in bulk from numbered sources, for example the partitions of the metadata topic.
- * {@link StoreAdministration#claimLoad} hands out one loader at a time. Like {@link CatalogueStore}, a loader
- * implements none of Kafka's rules. Not thread-safe.
+ * Loads the metadata of one cluster in bulk from numbered sources, for example the partitions of the metadata topic. A
+ * loader holds the cluster's <em>claim</em>, an expiring lock that {@link StoreAdministration#claimLoad} grants to one
+ * loader at a time. Like {@link CatalogueStore}, a loader implements none of Kafka's rules. Not thread-safe.
  *
- * <p>Every change is applied only while this loader holds the claim and the cluster is in the state that the claim is
- * for. The same atomic write checks both, so a loader that was paused, or that continues after the cluster was declared
- * ready, changes nothing. Each change renews the claim.
+ * <p>Every change is applied only while this loader holds the claim and the cluster is in the state that was given to
+ * {@code claimLoad}. The same atomic write checks both, so a loader that was paused, or that continues after the
+ * cluster was declared ready, changes nothing. Each change renews the claim.
  *
  * <p>Methods fail like those of {@link CatalogueStore}, including with an unknown outcome. After a failure, read
  * {@link #checkpoints} and {@link #progress} again.
  */
 public interface BulkLoader extends AutoCloseable {
 
-    /** Whether the cluster's catalogue is empty, in that no partition has ever been written. */
+    /** Whether the cluster's catalogue is empty, which means that no partition has ever been written. */
     boolean empty();
 
     /** Returns the checkpoint of each source. Sources without one are left out. */
     Map<Integer, Checkpoint> checkpoints();
 
-    /** Returns the last {@link PartitionLoad#nextOffset} of each partition that is beyond the source's checkpoint. */
+    /**
+     * Returns the partitions that have been loaded beyond the source's checkpoint, each with its last
+     * {@link PartitionLoad#nextOffset}.
+     */
     Map<PartitionKey, Long> progress(int source);
 
     /**
@@ -34,12 +37,12 @@ public interface BulkLoader extends AutoCloseable {
      */
     int maxSegmentsPerLoad();
 
-    /** The size that each leader epoch of a segment counts towards {@link #maxBytesPerLoad}, in bytes. */
+    /** How many bytes each leader epoch of a segment counts for in {@link #maxBytesPerLoad}. */
     int EPOCH_BYTES = 32;
 
     /**
-     * Returns how many bytes of custom metadata and leader epochs one {@link PartitionLoad} of several segments should
-     * have at most. {@link #maxSegmentsPerLoad} covers the other fields.
+     * Returns the maximum size in bytes of the custom metadata and leader epochs in a {@link PartitionLoad} with
+     * several segments. The other fields have a fixed size, so {@link #maxSegmentsPerLoad} is enough to limit them.
      */
     default long maxBytesPerLoad() {
         return Long.MAX_VALUE;
@@ -52,7 +55,9 @@ public interface BulkLoader extends AutoCloseable {
      */
     LoadResult load(List<PartitionLoad> loads);
 
-    /** Sets a source's checkpoint and removes the {@link #progress} that it covers, in one atomic change. */
+    /**
+     * Sets a source's checkpoint, and atomically removes the {@link #progress} entries that the checkpoint has reached.
+     */
     LoadResult checkpoint(int source, Checkpoint checkpoint);
 
     /**
@@ -77,16 +82,16 @@ public interface BulkLoader extends AutoCloseable {
         LOADED,
         /** Nothing was changed: this loader no longer holds the claim. */
         CLAIM_LOST,
-        /** Nothing was changed: the cluster is not in the state that the claim is for. */
+        /** Nothing was changed: the cluster is not in the state for which the claim was taken. */
         NOT_IMPORTING,
         /** Nothing was changed: someone else has written the partition, so it is not at the expected version. */
         VERSION_CONFLICT
     }
 
     /**
-     * How far a source was loaded.
+     * How far a source has been loaded.
      *
-     * @param sourceId identifies the source, in the reader's own format. Offsets are not valid for another source
+     * @param sourceId identifies the source, in the reader's own format. The offset is meaningless in any other source
      * @param nextOffset the offset to continue from
      */
     record Checkpoint(String sourceId, long nextOffset) {}

@@ -44,16 +44,16 @@ public interface CatalogueListing extends AutoCloseable {
     void verify();
 
     /**
-     * Returns how many rows per second a {@link PacedListing} reads at most, unless its caller chooses a rate. The default
-     * is infinite, which suits a store whose answers slow down as it gets busy. A store that answers at full speed until
-     * it throttles all of its clients needs a limit.
+     * Returns how many rows per second a {@link PacedListing} reads at most, unless its caller chooses a rate. The
+     * default is infinite, which suits a store that slows down gradually as it gets busy. A store needs a limit if it
+     * answers at full speed and then suddenly throttles all of its clients, as DynamoDB does.
      */
     default double rowsPerSecond() {
         return Double.POSITIVE_INFINITY;
     }
 
     /**
-     * Returns the records of all clusters, by cluster id.
+     * Returns the records of all clusters, ordered by cluster id.
      *
      * @throws StoreException.Corrupt if a record cannot be understood
      */
@@ -99,7 +99,7 @@ public interface CatalogueListing extends AutoCloseable {
      * Lists the segments of a partition. Live segments are ordered by start offset, then by id as an unsigned number.
      * Deleted segments are in the store's own order.
      *
-     * <p>No broker makes a deleted segment live. So a caller that lists the live segments first and the deleted
+     * <p>Brokers never bring a deleted segment back, so a caller that lists the live segments first and the deleted
      * ones after them misses no segment that existed at the start. A segment that is deleted in between may be in both
      * lists.
      *
@@ -116,8 +116,8 @@ public interface CatalogueListing extends AutoCloseable {
     }
 
     /**
-     * Prefetches as many of the partitions as the store can read together with a bounded number of rows, starting with
-     * the first. Use {@link PartitionScan} to go through a whole list.
+     * Reads the rows of the first few partitions in a list. The store decides how many partitions to read together, so
+     * that the number of rows stays bounded. Use {@link PartitionScan} to go through a whole list.
      *
      * @param keys from 1 to {@link #MAX_PAGE} partitions of one cluster
      * @return at least one result, in the order of the keys
@@ -127,8 +127,9 @@ public interface CatalogueListing extends AutoCloseable {
     }
 
     /**
-     * Reads the {@linkplain Excerpt excerpts} of as many leading partitions of a list as the store can read together, with
-     * a bounded number of rows. The cost must not depend on the segments that an excerpt omits.
+     * Reads the {@linkplain Excerpt excerpts} of the first few partitions in a list. The store decides how many
+     * partitions to read together, so that the number of rows stays bounded. The cost must not depend on the segments
+     * that an excerpt omits.
      *
      * <p>A store may decline any partition, and the caller then lists that partition in full. It must decline if the
      * excerpt would have an unreadable row, or more than {@link #MAX_PAGE} segments. By default, all are declined.
@@ -141,12 +142,12 @@ public interface CatalogueListing extends AutoCloseable {
     }
 
     /**
-     * Adds up the live segments of as many leading partitions of a list as the store can handle in a bounded time. The
-     * records count as they are stored, without regard to a deletion mark. The default reads every segment, so a store
-     * whose server can add should override it. {@link PartitionScan#addUp} goes through a whole list.
+     * Adds up the live segments of the first few partitions in a list, as many as the store can handle in a bounded
+     * time. Records are counted in their stored state, ignoring any deletion mark. The default reads every segment, so
+     * a store should override it if its server can compute sums. {@link PartitionScan#addUp} goes through a whole list.
      *
-     * @param partitions from 1 to {@link #MAX_PAGE} partitions of one cluster. Their numbers of live segments help a store
-     *     to divide the work, and need not be current
+     * @param partitions from 1 to {@link #MAX_PAGE} partitions of one cluster. Their numbers of live segments help a
+     *     store to divide the work, and need not be current
      * @param criteria which live segments to count
      * @param newSinceMs the time from which an upload counts towards {@link SegmentSum#newBytes}
      * @param after null, or {@link Subtotal#next} of the first partition to continue with that partition alone
@@ -183,8 +184,8 @@ public interface CatalogueListing extends AutoCloseable {
     }
 
     /**
-     * Returns a value for {@code after} with which a {@linkplain #history history} skips the changes up to a version of the
-     * partition, and no later ones. The default is null, which skips nothing.
+     * Returns the value of {@code after} that makes {@link #history} skip the changes up to the given version. It must
+     * never skip a later change. The default is null, which skips nothing.
      */
     default @Nullable String historyPosition(long version) {
         return null;
@@ -194,8 +195,8 @@ public interface CatalogueListing extends AutoCloseable {
     PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments);
 
     /**
-     * Reads a partition's whole summary, with the highest offsets. A listing that begins afterwards sees all segments
-     * of that version.
+     * Reads a partition's whole summary, including the highest offsets. A listing that begins afterwards sees every
+     * change up to the summary's version.
      */
     default PartitionSummary summary(PartitionKey key) {
         return read(key, new Selection.ById(Set.of()), segment -> {});

@@ -31,16 +31,17 @@ import java.util.List;
  */
 public record Excerpt(PartitionSummary summary, List<SegmentRecord> segments, long omittedAfter, long omittedBefore) {
 
-    /** How many finished segments an excerpt adds to each end that the caller has asked for. */
+    /** How many extra finished segments an excerpt includes at each end, beyond those that the caller has asked for. */
     public static final int MARGIN = 4;
 
     /**
      * The ends of a partition that a caller needs.
      *
      * @param key the partition
-     * @param upTo the segments that start up to this offset are needed, such as the log start offset; -1 for none
-     * @param from the segments that start from this offset are needed, such as the first offset on the leader's disk;
-     *     {@link Long#MAX_VALUE} for none
+     * @param upTo include the segments that start at or before this offset, for example the log start offset; -1 for
+     *     none
+     * @param from include the segments that start at or after this offset, for example the first offset on the leader's
+     *     disk; {@link Long#MAX_VALUE} for none
      */
     public record Request(PartitionKey key, long upTo, long from) {}
 

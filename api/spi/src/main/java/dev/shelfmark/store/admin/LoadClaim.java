@@ -15,7 +15,7 @@ public sealed interface LoadClaim {
     record Granted(BulkLoader loader) implements LoadClaim {}
 
     /**
-     * Another holder has the claim.
+     * Another loader holds the claim.
      *
      * @param holder the name that the holder gave
      * @param until when the claim ends unless it is renewed, by the store's clock

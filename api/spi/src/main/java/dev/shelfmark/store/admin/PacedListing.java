@@ -19,13 +19,13 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A listing that leaves the store's capacity to the brokers. After each request it lets the store rest for as long as that
+ * Throttles a listing, so that it does not slow down the brokers. After each request it pauses for as long as that
  * request took, so it keeps one connection busy for at most half of the time. It therefore reads quickly from an idle
- * store, and slows down by itself when the store does. The caller's own work between two requests counts as rest. The first
- * three seconds of work need no rest, because so little cannot starve the brokers, and a short question then never waits.
+ * store, and backs off when the store is busy. The time that the caller spends between two requests counts towards the
+ * pause. There are no such pauses during the first three seconds of requests, so that short queries are not delayed.
  *
- * <p>The rows per second can be limited as well. Each request then counts as at least {@link #ROWS_OF_A_REQUEST} rows, which
- * is about its fixed cost. Both limits apply to all threads together.
+ * <p>The rows per second can be limited as well. Each request then counts as at least {@link #ROWS_OF_A_REQUEST} rows,
+ * which is about its fixed cost. Both limits apply to all threads together.
  */
 public final class PacedListing implements CatalogueListing {
 
@@ -65,7 +65,7 @@ public final class PacedListing implements CatalogueListing {
     }
 
     /**
-     * Wraps a listing, with another limit than the store's own. Closing the result closes the listing too.
+     * Wraps a listing, with the given limit instead of the store's own. Closing the result closes the listing too.
      *
      * @param rowsPerSecond above 0; may be infinite
      */
@@ -147,7 +147,7 @@ public final class PacedListing implements CatalogueListing {
         return paced(about, request, page -> page.items().size());
     }
 
-    /** Makes a request when it is due, and works out from its cost when the next one is. */
+    /** Waits for the previous request's pause to end, makes a request, and computes the next pause from its cost. */
     private <T> T paced(String about, Supplier<T> request, ToIntFunction<T> rows) {
         awaitTurn(about);
         long began = nanoTime.getAsLong();
@@ -168,7 +168,10 @@ public final class PacedListing implements CatalogueListing {
         }
     }
 
-    /** Unused time is not saved up, so there is no burst after a pause. Requests that overlap add up. */
+    /**
+     * Postpones the next request. Idle time is not saved up for a later burst, and the costs of concurrent requests add
+     * up.
+     */
     private synchronized void charge(long began, long nanos) {
         nextAt = (nextAt - began > 0 ? nextAt : began) + nanos;
     }

@@ -11,8 +11,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of all pages of a {@link CatalogueListing}. A page is read when the iteration reaches it, so one page is in
- * memory at a time, and a loop that ends early reads no further. Each iteration starts at the first page.
+ * Iterates over the rows of a {@link CatalogueListing}, across all its pages. A page is read when the iteration reaches
+ * it, so one page is in memory at a time, and a loop that ends early reads no further. Each iteration starts at the
+ * first page.
  *
  * <p>The iterator throws what the listing throws. An unreadable row ends it with {@link StoreException.Corrupt}, unless
  * {@link #onUnreadable} says what to do with such rows.
@@ -27,7 +28,10 @@ public final class Pages<T> implements Iterable<T> {
         this.unreadable = unreadable;
     }
 
-    /** Returns the rows of the pages that a function reads. It gets {@link Page#next}, or null for the first page. */
+    /**
+     * Creates an iterable from a function that reads one page. The function receives {@link Page#next} of the previous
+     * page, or null for the first page.
+     */
     public static <T> Pages<T> of(Function<@Nullable String, Page<T>> read) {
         return new Pages<>(read, row -> {
             throw new StoreException.Corrupt("cannot read the row of " + row.id() + ": " + row.reason(), null);

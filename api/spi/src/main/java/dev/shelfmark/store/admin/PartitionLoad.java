@@ -18,7 +18,8 @@ import java.util.stream.Stream;
  * @param summary the summary after the change, except that {@code storedOffsets} has only the epochs that changed
  * @param added records of segments that the partition does not have yet
  * @param replaced new records of segments that the partition has
- * @param removed segments whose records are removed, without keeping them as deleted
+ * @param removed segments whose records are removed entirely, instead of being kept in the state
+ *     DELETE_SEGMENT_FINISHED
  * @param source where the events came from, such as the number of a partition of the metadata topic
  * @param nextOffset how far the source has been loaded. After this change, the catalogue has all of the partition's
  *     events below this offset of the source

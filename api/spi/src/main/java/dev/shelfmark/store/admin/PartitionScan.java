@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Reads many partitions in sets, so that the number of requests depends on the number of rows rather than the number of
- * partitions. One set is in memory at a time. Methods fail like those of the listing.
+ * Reads many partitions in batches, called <em>sets</em>, so that the number of requests depends on the number of rows
+ * rather than the number of partitions. One set is in memory at a time. Methods fail like those of the listing.
  */
 public final class PartitionScan {
 
@@ -109,7 +109,10 @@ public final class PartitionScan {
         }
     }
 
-    /** Returns up to a page of partitions that belong to one cluster. */
+    /**
+     * Returns the partitions for one request: at most a page of them, from position {@code first}, all in the same
+     * cluster.
+     */
     private static <T> List<T> ofOneRequest(List<T> partitions, int first, Function<T, String> clusterOf) {
         String clusterId = clusterOf.apply(partitions.get(first));
         return partitions.subList(first, partitions.size()).stream()

@@ -19,7 +19,7 @@ public record Prefetched(
         @Nullable Page<SegmentRecord> deleted,
         @Nullable PartitionSummary summary) {
 
-    /** Leaves all reads to the caller. */
+    /** No prefetched rows, so the caller reads everything on demand. */
     public static final Prefetched NOTHING = new Prefetched(null, null, null);
 
     /** The parts that a caller will ask for. A store may read more. */

@@ -11,8 +11,9 @@ import java.util.Set;
  * @param states the states to include
  * @param minEventTimestampMs the earliest time of the last change
  * @param maxEventTimestampMs the latest time of the last change
- * @param maxTimestampMs the latest timestamp that a record of the segment may have
- * @param minEndOffset the lowest end offset. The log start offset, for example, leaves out what no consumer can read
+ * @param maxTimestampMs the upper limit for the timestamp of the segment's newest record
+ * @param minEndOffset the lowest end offset. For example, pass the log start offset to leave out the segments that no
+ *     consumer can read
  */
 public record SegmentCriteria(
         Set<SegmentState> states,
@@ -21,7 +22,6 @@ public record SegmentCriteria(
         long maxTimestampMs,
         long minEndOffset) {
 
-    /** Copies the states. */
     public SegmentCriteria {
         states = Set.copyOf(states);
     }

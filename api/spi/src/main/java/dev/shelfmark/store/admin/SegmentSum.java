@@ -37,7 +37,7 @@ public record SegmentSum(
                 isNew ? segment.sizeInBytes() : 0);
     }
 
-    /** Returns the sum of this sum's segments and the other's. */
+    /** Returns the combined totals of this sum and the other. */
     public SegmentSum plus(SegmentSum other) {
         return new SegmentSum(
                 segments + other.segments,

@@ -24,8 +24,8 @@ import java.util.function.UnaryOperator;
 public interface StoreAdministration extends AutoCloseable {
 
     /**
-     * Creates the schema, or upgrades it to this build's version. Does nothing if it is up to date. A later run
-     * completes one that was interrupted. Of two runs at the same time, one waits for the other.
+     * Creates the schema, or upgrades it to this build's version. Does nothing if it is up to date. If a run is
+     * interrupted, the next run completes the work. If two runs overlap, one waits for the other.
      *
      * @return what was done, one line per step, for display
      * @throws StoreException.SchemaMismatch if the schema is newer than this build, or too old for it to upgrade
@@ -48,9 +48,10 @@ public interface StoreAdministration extends AutoCloseable {
     }
 
     /**
-     * Returns the least privileges that brokers, auditors and the owner need on what {@link #migrate} created, one per
-     * line. The operator grants them outside the store, for example as IAM policies. Empty if {@link #migrate} has granted
-     * them itself. If it could not, because brokers have no login of their own, the lines say so.
+     * Returns the minimum privileges that brokers, auditors and the owner need for the objects that {@link #migrate}
+     * has created, one per line. The operator grants them outside the store, for example as IAM policies. The list is
+     * empty if {@link #migrate} has granted them itself. If it could not do so because brokers have no login of their
+     * own, the lines say so.
      */
     List<String> privileges();
 
@@ -102,8 +103,9 @@ public interface StoreAdministration extends AutoCloseable {
     }
 
     /**
-     * Returns why the rows of deleted segments and the history are never purged, as a clause for the operator. Empty if
-     * the back end is set up to purge them, or if the brokers do that. Needs an auditor's privileges.
+     * Checks that the rows of deleted segments and the history will be purged, either by the back end or by the
+     * brokers. Returns empty if so, and otherwise the reason, worded as part of a sentence for the operator. Needs an
+     * auditor's privileges.
      *
      * @throws StoreException.AccessDenied if this login may not read the back end's settings
      */
@@ -111,34 +113,35 @@ public interface StoreAdministration extends AutoCloseable {
         return Optional.empty();
     }
 
-    /** Returns the records of all clusters, by cluster id. */
+    /** Returns the records of all clusters, ordered by cluster id. */
     List<ClusterRecord> clusters();
 
     /** Returns a cluster's record, like {@link CatalogueStore#cluster}. */
     Optional<ClusterRecord> cluster(String clusterId);
 
     /**
-     * Writes a cluster's record if the current one has the preceding revision, {@code next.revision() - 1}. Revision 0
-     * stands for no record.
+     * Writes a cluster's record if the current one has the preceding revision, {@code next.revision() - 1}. A missing
+     * record counts as revision 0.
      *
      * @return false, without changing anything, if the current revision is different
      */
     boolean putCluster(ClusterRecord next);
 
     /**
-     * Returns the last heartbeat of each broker that is not forgotten, by broker id. Sees every heartbeat that was
-     * acknowledged before the call.
+     * Returns the last heartbeat of each broker, ordered by broker id, except those that {@link #forgetBroker} has
+     * removed. Sees every heartbeat that was acknowledged before the call.
      */
     List<BrokerHeartbeat> heartbeats(String clusterId);
 
     /**
-     * Removes a broker's heartbeat and clears its registration. Its counter stays: other brokers have seen it, and would take its absence as a sign that the database has lost commits. Idempotent.
+     * Removes a broker's heartbeat and clears its registration. The broker's counter stays, so that an old copy of its
+     * disks can still be recognised. Idempotent.
      */
     void forgetBroker(String clusterId, int brokerId);
 
     /**
      * Removes all of a cluster's data, and finally its record. This is not atomic, so the caller must first pause
-     * tiered storage. A later call completes one that was interrupted.
+     * tiered storage. If a call is interrupted, the next call completes the work.
      *
      * @param deleted periodically receives the number of partitions that this call has removed
      */
@@ -146,9 +149,9 @@ public interface StoreAdministration extends AutoCloseable {
 
     /**
      * Removes the summary, the highest offsets and the history of a partition that has no record of a segment, live or
-     * deleted. The partition is then no longer listed, and reads as one that was never written. A broker would take
-     * that for a loss, so the caller must know that the topic is deleted. A concurrent listing must not see the
-     * half-removed partition as damaged.
+     * deleted. The partition is then no longer listed, and looks as if it had never been written. A broker that still
+     * has the partition would conclude that commits were lost, so the caller must be sure that the topic is deleted. A
+     * concurrent listing must not see the half-removed partition as damaged.
      *
      * @param version the version that the partition must have
      * @return false, without changing anything, if the partition has a different version, has a segment, or does not
@@ -193,8 +196,8 @@ public interface StoreAdministration extends AutoCloseable {
     boolean replaceCatalogueId(String clusterId, Optional<String> current, String next, Set<String> replaces);
 
     /**
-     * Replaces a catalogue's repair lock if the current lock has the preceding revision. The lock is released, and
-     * keeps its revision, when the catalogue gets another id.
+     * Replaces a catalogue's repair lock if the current lock has the preceding revision. When the catalogue gets a new
+     * id, the lock is released, but keeps its revision.
      *
      * @return false, without changing anything, if the current revision is different or the catalogue has no id
      */
@@ -210,7 +213,10 @@ public interface StoreAdministration extends AutoCloseable {
      */
     LoadClaim claimLoad(String clusterId, ClusterState during, String holder, Duration term);
 
-    /** Returns the checkpoint of each source. Needs no claim, so an import may be changing them. */
+    /**
+     * Returns the checkpoint of each source. This method needs no claim, so a running import may advance the
+     * checkpoints at any moment.
+     */
     Map<Integer, BulkLoader.Checkpoint> checkpoints(String clusterId);
 
     @Override

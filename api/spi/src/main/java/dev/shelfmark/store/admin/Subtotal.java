@@ -24,7 +24,6 @@ public record Subtotal(
         List<Unreadable<SegmentRecord>> unreadable,
         @Nullable String next) {
 
-    /** Copies the rows. */
     public Subtotal {
         unreadable = List.copyOf(unreadable);
     }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Selects topics by name, or by id in Kafka's textual form. In a name, {@code *} stands for any characters and
- * {@code ?} for one. A text of 22 characters can be either, so it is tried as both.
+ * {@code ?} for one. A pattern of 22 characters could be a name or an id, so it is matched against both.
  */
 public final class TopicPattern {
 
@@ -27,7 +27,8 @@ public final class TopicPattern {
     private static @Nullable UUID asId(String text) {
         try {
             UUID parsed = TextualId.parse(text);
-            // Base64 ignores the last four bits, so 16 texts are parsed as each id.
+            // Base64 ignores the last four bits, so 16 different strings decode to the same id. Only one of them is the
+            // id.
             return TextualId.of(parsed).equals(text) ? parsed : null;
         } catch (IllegalArgumentException onlyAName) {
             return null;

@@ -7,7 +7,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A broker's status, as the broker itself describes it. Each broker has one such record per cluster, and only that broker writes it.
+ * A broker's status, as the broker itself describes it. Each broker has one such record per cluster, and only that
+ * broker writes it.
  *
  * @param clusterId Kafka's cluster id
  * @param brokerId Kafka's broker id
@@ -15,16 +16,17 @@ import org.jspecify.annotations.Nullable;
  *     told apart
  * @param beats the number of heartbeats since the process started. If it has grown between two reads, the broker is
  *     alive; no clock is needed
- * @param mode which of the two leases the broker holds
+ * @param mode whether the broker holds the long lease of a ready cluster, or the short lease of a migration
  * @param version the plugin's version
- * @param acknowledged the cluster's state that the broker follows, with no write of an earlier revision under way;
- *     null before the first acknowledgement
+ * @param acknowledged the cluster state that the broker is following, having finished all writes that it began under
+ *     earlier revisions; null before the first acknowledgement
  * @param acknowledgedRevision the revision of the cluster's record that belongs to {@code acknowledged}, or 0
  * @param lease how long the broker may rely on the cluster's record after it last read it
  * @param at when the heartbeat was written, by the store's clock
  * @param waitingFor what keeps the broker from acknowledging a later revision, for display; may be empty
  * @param topicManager whether Kafka's own metadata manager runs on the broker, or could start
- * @param safeguardsOff the safeguards that are off on the broker, each with a single line that gives the cause and the cure
+ * @param safeguardsOff the safeguards that are off on the broker, each with a single line that gives the cause and what
+ *     to do about it
  */
 public record BrokerHeartbeat(
         String clusterId,
@@ -52,7 +54,7 @@ public record BrokerHeartbeat(
         }
     }
 
-    /** Creates a heartbeat that says nothing about Kafka's own metadata manager, and has all safeguards on. */
+    /** Creates a heartbeat with no status for Kafka's own metadata manager, and with all safeguards on. */
     public BrokerHeartbeat(
             String clusterId,
             int brokerId,
@@ -81,11 +83,14 @@ public record BrokerHeartbeat(
                 Map.of());
     }
 
-    /** Which lease a broker holds. It follows {@link ClusterRecord#migrating}. */
+    /**
+     * Which lease a broker holds, as determined by {@link ClusterRecord#migrating}. A lease is the time for which the
+     * broker may rely on the cluster's state after reading it.
+     */
     public enum Mode {
         /** The long lease. The broker answers from the catalogue only. */
         CATALOGUE,
-        /** The short lease. The broker confirms each write with a poll, so the source of truth may change. */
+        /** The short lease, used while the source of truth may change. The broker confirms each write with a poll. */
         BRIDGE
     }
 }

@@ -19,12 +19,12 @@ public record BrokerRecord(int brokerId, long counter, BrokerStatus status, Brok
         }
     }
 
-    /** Creates the record of a broker whose registration does not matter. */
+    /** Creates a record without a registration. */
     public BrokerRecord(int brokerId, long counter, BrokerStatus status) {
         this(brokerId, counter, status, BrokerRegistration.NONE);
     }
 
-    /** Returns this record with another registration. */
+    /** Returns this record with the given registration. */
     public BrokerRecord withRegistration(BrokerRegistration next) {
         return new BrokerRecord(brokerId, counter, status, next);
     }

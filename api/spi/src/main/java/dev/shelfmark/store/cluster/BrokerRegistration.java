@@ -66,7 +66,7 @@ public record BrokerRegistration(
         return new BrokerRegistration(state, process, directoryId, asker, refusal);
     }
 
-    /** Returns this registration with another refusal, or with none. */
+    /** Returns this registration with the given refusal, or with none if it is null. */
     public BrokerRegistration withRefusal(@Nullable ProcessRefusal next) {
         return new BrokerRegistration(state, process, directoryId, askedBy, next);
     }

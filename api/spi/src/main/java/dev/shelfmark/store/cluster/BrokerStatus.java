@@ -33,7 +33,7 @@ public record BrokerStatus(
         return Optional.ofNullable(pause);
     }
 
-    /** Returns this status with the next beat. */
+    /** Returns this status with its beat raised by one. */
     public BrokerStatus withNextBeat() {
         return new BrokerStatus(catalogueId, beat + 1, pause, quarantine);
     }
@@ -43,7 +43,7 @@ public record BrokerStatus(
         return new BrokerStatus(catalogueId, beat, next, quarantine);
     }
 
-    /** Returns this status with other quarantined partitions. */
+    /** Returns this status with the given list of quarantined partitions. */
     public BrokerStatus withQuarantine(QuarantineNotice next) {
         return new BrokerStatus(catalogueId, beat, pause, next);
     }

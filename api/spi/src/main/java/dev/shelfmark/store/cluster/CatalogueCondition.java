@@ -14,7 +14,7 @@ public enum CatalogueCondition {
      */
     REGISTERED_AS_NEW,
 
-    /** A repair is under way, or has stopped half way. Only a finished repair ends this. */
+    /** A repair is under way, or has stopped half way. The condition lasts until a repair finishes. */
     REPAIR_UNFINISHED,
 
     /** A repair has reconciled the catalogue with the remote storage, and its record has not changed since. */
@@ -26,7 +26,10 @@ public enum CatalogueCondition {
     /** The cluster was lost, and another cluster has taken over the segments. */
     REPLACED,
 
-    /** The cluster is ready, and {@code shelfmark rollback} needs the brokers on the short lease. Any other change ends this. */
+    /**
+     * The cluster is ready, but {@code shelfmark rollback} is waiting for the brokers to switch to the short lease. Any
+     * further change of the record ends this condition.
+     */
     PREPARING_ROLLBACK;
 
     /**
@@ -54,7 +57,10 @@ public enum CatalogueCondition {
         return state == ClusterState.RESTORING && revision == 1 ? RESTORE_UNFINISHED : ORDINARY;
     }
 
-    /** Returns the condition after a change of the record that neither repairs nor restores anything. */
+    /**
+     * Returns the condition that follows this one when the record is changed by something other than a repair or a
+     * restore.
+     */
     public CatalogueCondition afterOtherChange() {
         return this == REPAIR_UNFINISHED ? this : ORDINARY;
     }

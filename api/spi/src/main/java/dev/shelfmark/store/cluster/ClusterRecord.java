@@ -54,8 +54,8 @@ public record ClusterRecord(
     }
 
     /**
-     * Whether Kafka's metadata topic is the source of truth, or a rollback is making it so. Brokers then hold the short
-     * lease, because the source of truth may change.
+     * Whether Kafka's metadata topic is the source of truth, or a rollback to that topic has begun. Brokers then hold
+     * the short lease, because the source of truth may change.
      */
     public boolean migrating() {
         return state.sourceOfTruth() == ClusterState.SourceOfTruth.TOPIC || state.draining() || preparingRollback();

@@ -26,7 +26,7 @@ public enum ClusterState {
     DRAINING_TO_BRIDGED(SourceOfTruth.CATALOGUE),
     /** The topic is the source of truth again. The catalogue stays as it was at the rollback. */
     BRIDGED(SourceOfTruth.TOPIC),
-    /** Tiered storage is paused for a recovery or a move, and the catalogue may lack rows. No broker answers. */
+    /** Tiered storage is paused for a recovery or a move, and the catalogue may lack rows. Brokers refuse all calls. */
     RESTORING(SourceOfTruth.NOWHERE);
 
     private final SourceOfTruth sourceOfTruth;
@@ -35,7 +35,7 @@ public enum ClusterState {
         this.sourceOfTruth = sourceOfTruth;
     }
 
-    /** Returns the side that has every acknowledged change. */
+    /** Returns where every acknowledged change can be found in this state. */
     public SourceOfTruth sourceOfTruth() {
         return sourceOfTruth;
     }

@@ -14,7 +14,7 @@ import java.util.TreeMap;
  *
  * @param catalogueId a random id in Kafka's textual form. A restored backup has the id of the original
  * @param replaces the ids of earlier catalogues that this catalogue replaces, as a recovery has confirmed
- * @param brokers each broker's record, by broker id
+ * @param brokers each broker's record, ordered by broker id
  * @param repairLock the partitions that are under repair
  * @param server the server that this was read from
  */
@@ -77,8 +77,8 @@ public record CoordinationState(
         List<QuarantinedPartition> listed = new ArrayList<>(repairLock.partitions());
         statuses().forEach((id, status) -> {
             for (QuarantinedPartition partition : status.quarantine().partitions()) {
-                // A quarantine for damage does not end at any version, and a broker that has stopped cannot withdraw
-                // it.
+                // No version ends a DAMAGED quarantine. Only its broker can withdraw it, so ignore it once that broker
+                // has stopped.
                 if (partition.quarantine().cause() != Quarantine.Cause.DAMAGED || isRunning(id)) {
                     listed.add(partition);
                 }

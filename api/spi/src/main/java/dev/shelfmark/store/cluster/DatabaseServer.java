@@ -8,7 +8,7 @@ package dev.shelfmark.store.cluster;
  */
 public record DatabaseServer(String id) {
 
-    /** For a store that has no failovers, or cannot see them. */
+    /** Used by a store that has no failovers, or cannot detect them. */
     public static final DatabaseServer UNKNOWN = new DatabaseServer("");
 
     /** Whether this server is known, and has that id. */

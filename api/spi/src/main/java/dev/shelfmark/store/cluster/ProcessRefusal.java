@@ -7,7 +7,7 @@ import java.time.Instant;
  * A notice in which a process explains why it has paused tiered storage for itself. Unlike a
  * {@link BrokerStatus#pause}, it does not affect brokers that are working.
  *
- * @param process the process, with its host; empty if the schema does not keep it
+ * @param process identifies the process and its host
  * @param at when the process last renewed the notice, by the store's clock
  * @param refusal why the process keeps tiered storage paused
  */

@@ -3,15 +3,16 @@ package dev.shelfmark.store.cluster;
 import dev.shelfmark.store.Generations;
 
 /**
- * The reason why brokers refuse all calls for a partition. A quarantine ends when the partition's version reaches a new
- * {@linkplain Generations generation}, which a repair begins once it has proved the partition complete.
+ * The reason why brokers refuse all calls for a partition. Except for {@link Cause#DAMAGED}, a quarantine ends when the
+ * partition's version reaches a new {@linkplain Generations generation}, which a repair begins once it has proved the
+ * partition complete.
  *
  * @param cause why the partition is refused
  * @param requiredVersion the version that ends the quarantine; 0 for {@link Cause#DAMAGED}
  */
 public record Quarantine(Cause cause, long requiredVersion) {
 
-    /** The partition's rows cannot be read, or their number is not the one in its summary. */
+    /** The partition's rows cannot be read, or their number differs from the count in its summary. */
     public static final Quarantine DAMAGED = new Quarantine(Cause.DAMAGED, 0);
 
     /** Why a partition is refused. The names are stored, so they must not change. */

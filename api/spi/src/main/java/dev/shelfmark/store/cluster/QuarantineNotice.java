@@ -11,7 +11,9 @@ import java.util.List;
  */
 public record QuarantineNotice(List<QuarantinedPartition> partitions, int omitted, long acknowledgedLock) {
 
-    /** Every poll reads the notices of all brokers, so they must be short. */
+    /**
+     * The maximum number of partitions in a notice. Every poll reads the notices of all brokers, so they must be short.
+     */
     public static final int MAX_NAMED = 1_000;
 
     /** The broker refuses no partition. */

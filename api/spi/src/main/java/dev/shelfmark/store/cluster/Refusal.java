@@ -18,7 +18,9 @@ public record Refusal(Kind kind, String catalogueId, Set<String> seenIds, String
 
     /** What is wrong. The names are stored, so they must not change. */
     public enum Kind {
-        /** The database has an earlier id of the broker's catalogue, or an earlier state of its cluster. */
+        /**
+         * The database has gone back to an earlier id of the broker's catalogue, or to an earlier state of the cluster.
+         */
         OLDER_CATALOGUE,
 
         /** The broker has never worked with this catalogue, nor with one that it replaces. */
@@ -39,10 +41,15 @@ public record Refusal(Kind kind, String catalogueId, Set<String> seenIds, String
         /** This broker was pointed at a different database, but some of the other brokers were not. */
         MOVED_ALONE,
 
-        /** An unregistered process has refused the catalogue, while the registered broker with its id was using it. */
+        /**
+         * The refusal comes from a process that is not the real broker, such as a staging copy. The registered broker
+         * with the same id is using the catalogue without problems.
+         */
         STRANGER;
 
-        /** Whether the catalogue is at fault, assuming that the process really is the broker that it claims to be. */
+        /**
+         * Whether this kind means that the catalogue is at fault, provided that the refusal comes from the real broker.
+         */
         public boolean blamesCatalogue() {
             return this == OLDER_CATALOGUE || this == OTHER_CATALOGUE || this == CANNOT_HEAL;
         }

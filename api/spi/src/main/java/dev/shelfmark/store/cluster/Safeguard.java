@@ -7,14 +7,14 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * A protection that can be off without stopping a broker from tiering. Since nothing would fail to alert the operator,
- * the broker lists such safeguards in its {@link BrokerHeartbeat}, and {@code shelfmark check} and
- * {@code shelfmark state} show them. The names are stored, so they must not change.
+ * A protection that can be off without stopping a broker from tiering. The operator would not notice, because no call
+ * fails. The broker therefore lists the safeguards that are off in its {@link BrokerHeartbeat}, and {@code shelfmark
+ * check} and {@code shelfmark state} show them. The names are stored, so they must not change.
  */
 public enum Safeguard {
     /** The journal, from which the broker replays the commits that the database has lost. */
     JOURNAL,
-    /** The comparison of the catalogue with Kafka's own files at a start, which detects a missing or stale journal. */
+    /** The comparison of the catalogue with Kafka's own files at startup, which detects a missing or stale journal. */
     LOG_COMPARISON,
     /** The checkpoint file, by which a restarted broker detects an older or a different catalogue. */
     CHECKPOINT,
@@ -22,13 +22,15 @@ public enum Safeguard {
     PERSISTENT_STATE,
     /** The broker recognises Kafka's threads by their names, and so knows which task a call belongs to. */
     THREAD_NAMES,
-    /** Tiered segments expire, and no more of them than {@code retention.bytes} requires. */
+    /**
+     * Retention works as configured: tiered segments expire, but no more of them than {@code retention.bytes} requires.
+     */
     RETENTION,
     /** The broker runs a version of Kafka that this release was tested with. */
     TESTED_KAFKA,
-    /** The database has a commit on its disk before it acknowledges the commit. */
+    /** The database writes each commit to its disk before acknowledging it. */
     DURABLE_COMMITS,
-    /** The database ends statements that take longer than the broker's settings allow. */
+    /** The database cancels statements that take longer than the broker's settings allow. */
     STATEMENT_TIMEOUT,
     /** The broker's login can change neither the cluster's state nor the schema. */
     LEAST_PRIVILEGE,

@@ -8,13 +8,13 @@ package dev.shelfmark.store.cluster;
 public enum TopicManagerStatus {
     /** The cluster is not migrating, so the broker leaves the manager and its settings alone. */
     NOT_REPORTED,
-    /** The broker has not tried the topic since the cluster's record changed. */
+    /** The broker has not tested its access to the topic since the cluster's record changed. */
     CHECKING,
     /** The manager is not running, but could start. */
     STARTABLE,
     /** The manager is started, and has not read all of the broker's partitions yet. */
     LOADING,
-    /** The manager has read the broker's partitions, and answers. */
+    /** The manager has read the broker's partitions, and is answering calls. */
     RUNNING,
     /** No broker answers the manager's clients. The address or the security protocol may be wrong. */
     NO_CONNECTION,
@@ -22,7 +22,7 @@ public enum TopicManagerStatus {
     LOGIN_FAILED,
     /** The manager's login may not describe, read or write the topic. */
     NOT_AUTHORIZED,
-    /** The topic does not exist. The manager would create it, and find nothing tiered. */
+    /** The topic does not exist. The manager would create an empty one, and conclude that nothing is tiered. */
     NO_TOPIC,
     /** The topic has a different number of partitions than the manager's settings specify. */
     WRONG_PARTITION_COUNT,
