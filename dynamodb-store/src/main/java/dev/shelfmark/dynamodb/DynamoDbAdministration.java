@@ -40,12 +40,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
-/** Creates and upgrades the table, and keeps the cluster records. */
+/**
+ * Implements the administrative operations of the {@code shelfmark} command on DynamoDB, such as creating the table,
+ * writing cluster records and starting an import.
+ */
 record DynamoDbAdministration(
         DynamoDbTable table, ClusterTable clusterTable, CoordinationTable coordinationTable, PartitionWriter writer)
         implements StoreAdministration {
 
-    /** How long a new table may take to become active and take its settings. */
+    /** How long to wait for a new table to become active and for its settings to be applied. */
     private static final Duration MIGRATE_TIMEOUT = Duration.ofMinutes(5);
 
     private static final int DELETED_AT_ONCE = 100;
@@ -87,7 +90,8 @@ record DynamoDbAdministration(
 
     @Override
     public List<ClusterRecord> clusters() {
-        // Commands begin with this read, so it rejects a schema that is too old. A newer schema can still be read.
+        // Commands start by listing the clusters, so this is where we reject a schema that is too old. A newer schema
+        // is accepted, because it can still be read.
         TableSchema.requireUpgradable(table);
         return clusterTable.list();
     }
@@ -133,7 +137,7 @@ record DynamoDbAdministration(
     }
 
     /**
-     * Deletes the items of a partition key, a page at a time.
+     * Deletes all items with the given partition key, one page at a time.
      *
      * @param first is called with each sort key before the item is deleted
      */

@@ -38,7 +38,7 @@ public final class DynamoDbStoreProvider implements StoreProvider {
      */
     private static ClassLoader storeLoader() {
         ClassLoader own = DynamoDbStoreProvider.class.getClassLoader();
-        // Compare names, because each loader has its own copy of the class StoreClassLoader.
+        // Compare names instead of using instanceof, because each loader has its own copy of StoreClassLoader.
         boolean isolated = StoreClassLoader.NAME.equals(own.getName());
         return own instanceof URLClassLoader plugin && !isolated ? new StoreClassLoader(plugin) : own;
     }

@@ -34,7 +34,10 @@ import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 
-/** Administers the PostgreSQL catalogue as its owner, on the connections of a store. */
+/**
+ * Implements the administrative operations of the {@code shelfmark} command on PostgreSQL. It shares the store's
+ * connections, and its changes require a login with the privileges of the schema's owner.
+ */
 record JdbcAdministration(
         Database database, ClusterDao clusterDao, CoordinationDao coordinationDao, CatalogueListing listing)
         implements StoreAdministration {
@@ -97,7 +100,8 @@ record JdbcAdministration(
 
     @Override
     public List<ClusterRecord> clusters() {
-        // Commands begin with this read, so it rejects a schema that is too old. A newer schema can still be read.
+        // Commands start by listing the clusters, so this is where we reject a schema that is too old. A newer schema
+        // is accepted, because it can still be read.
         new StartupChecks(database).requireUpgradable();
         return clusterDao.all();
     }

@@ -10,9 +10,9 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.rds.RdsUtilities;
 
 /**
- * Logs in to RDS, Aurora or RDS Proxy with an IAM token. Each connection gets a new one, which is signed locally with the
- * credentials of the AWS SDK's default chain. {@code jdbc.credentials.provider.config} is the database's region; it may be
- * left out if the host name has it.
+ * Logs in to RDS, Aurora or RDS Proxy with an IAM token. Each connection gets a new token, which is signed locally with
+ * the credentials from the AWS SDK's default chain. Set {@code jdbc.credentials.provider.config} to the database's
+ * region, unless the region is part of the host name.
  */
 public final class IamLogin implements CredentialsProvider {
 
@@ -28,7 +28,7 @@ public final class IamLogin implements CredentialsProvider {
 
     private volatile String configuredRegion = "";
 
-    /** Creates the provider, without asking for credentials. */
+    /** Creates the provider. AWS credentials are not fetched until the first login. */
     public IamLogin() {}
 
     @Override

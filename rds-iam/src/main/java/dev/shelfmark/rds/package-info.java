@@ -1,4 +1,7 @@
-/** IAM logins on RDS and Aurora. It is a jar of its own, so that the plugin for PostgreSQL has no AWS SDK. */
+/**
+ * IAM authentication for RDS and Aurora. This is a separate jar, so that the PostgreSQL plugin does not have to include
+ * the AWS SDK.
+ */
 @NullMarked
 package dev.shelfmark.rds;
 

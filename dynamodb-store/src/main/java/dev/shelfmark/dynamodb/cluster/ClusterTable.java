@@ -38,7 +38,7 @@ import java.util.Optional;
  * beats                 17
  * mode                  "BRIDGE"
  * pluginVersion         "1.0.0"
- * acknowledged          "IMPORTING", missing before the first
+ * acknowledged          "IMPORTING", missing until the broker has acknowledged a state
  * acknowledgedRevision  4
  * leaseMs               15000
  * at                    "2026-01-01T00:00:00Z"
@@ -67,10 +67,10 @@ public final class ClusterTable {
     }
 
     /**
-     * Writes a record if the stored one has the previous revision, and returns whether the record was written.
+     * Writes the record if the stored record is exactly one revision behind, and returns whether the write succeeded.
      *
-     * <p>If an earlier attempt got no answer, the condition may fail merely because that attempt was applied. We
-     * recognise this case by the stored item, which DynamoDB returns with the failure.
+     * <p>If an earlier attempt got no answer, the condition may fail merely because that attempt was applied. DynamoDB
+     * returns the stored item with the failure, so we report success if that item is the one we sent.
      */
     public boolean put(ClusterRecord next) {
         Item item = item(next);

@@ -15,23 +15,25 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Converts a broker's status and registration to attributes, and back. The attributes have kept their original names:
- * {@code closure} is the reason for a pause, and {@code acknowledgedFence} is the acknowledged repair lock.
+ * Converts a broker's status and registration to and from attributes. Some attribute names are older than the terms in
+ * the code: {@code closure} is the reason for a pause, and {@code acknowledgedFence} is the revision of the repair lock
+ * that the broker has acknowledged.
  *
  * <pre>
  * status                                                     registration
  * catalogueId  "xtzWWN4bTjitpL3kfd9s5g"                      state        "RUNNING"
- * mark         {number}: the beat                            process      "4711@kafka-1/..."
+ * mark         {number}, the status's beat                   process      "4711@kafka-1/..."
  * closure      {kind, catalogueId, seenIds, reason}, if any  directoryId  "..."
- * quarantine   {partitions, omitted, acknowledgedFence}      asking       "", or the process that asks
- *                                                            refusal      as closure, with process and at, if any
+ * quarantine   {partitions, omitted, acknowledgedFence}      asking       "", or BrokerRegistration.askedBy
+ *                                                            refusal      like closure, plus process and at, if any
  * </pre>
  *
  * <p>Each broker rewrites only its own items, so a broker that was removed long ago may have left items in the format
- * of schema version 1. We treat these items as empty, just as PostgreSQL does after an upgrade has dropped the old
- * columns.
+ * of schema version 1. We treat these items as empty, which matches the PostgreSQL store, where the upgrade dropped the
+ * old columns.
  *
- * <p>A quarantined partition takes at most 370 bytes, so {@link QuarantineNotice#MAX_NAMED} fit into an item of 400 KB.
+ * <p>Each quarantined partition takes at most 370 bytes, so a list of {@link QuarantineNotice#MAX_NAMED} partitions
+ * stays within DynamoDB's limit of 400 KB per item.
  */
 final class CoordinationItems {
 

@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes a cluster's coordination state: the catalogue's id, the repair lock and the brokers' records. The
- * three kinds of item below share a partition key, so that a poll is a single query. {@link CoordinationItems} lists
- * the attributes of a status and of a registration.
+ * three kinds of item below share a partition key, so that a broker can poll all of them with a single query.
+ * {@link CoordinationItems} lists the attributes of a status and of a registration.
  *
  * <pre>
  * pk               "progress#lkc-1"               the same                 the same
  * sk               "CATALOGUE"                    "0000000003"             "PRESENCE#0000000003"
  * id               "xtzWWN4bTjitpL3kfd9s5g"       counter  500             the broker's registration
- * replaces         "", ids with spaces between    the broker's status
+ * replaces         "", or space-separated ids     the broker's status
  * fenceRevision    2, missing for 0
  * fencePartitions  [], may be missing
  * </pre>
@@ -73,7 +73,8 @@ public final class CoordinationTable {
     }
 
     /**
-     * Registrations sort after all the brokers' records, so a registration is added to the record that was read before.
+     * Parses an item that holds either a broker's status or its registration. All statuses sort before the
+     * registrations, so a registration is merged with the broker's status from {@code before}, the records read so far.
      */
     private static BrokerRecord broker(String clusterId, Item item, Map<Integer, BrokerRecord> before) {
         int brokerId = brokerId(item);
@@ -148,7 +149,7 @@ public final class CoordinationTable {
      * Sets the catalogue's id, and releases the repair lock.
      *
      * @param current the id that the catalogue is expected to have, or null if it should have none yet
-     * @return false if the catalogue has a different id
+     * @return false if the stored id does not match {@code current}
      */
     public boolean putId(String clusterId, @Nullable String current, String id, Set<String> replaces) {
         Item item = Item.of(ItemKeys.coordination(clusterId), CATALOGUE)
@@ -161,7 +162,10 @@ public final class CoordinationTable {
         return call.transaction(write).isEmpty();
     }
 
-    /** Replaces a catalogue's repair lock if it has the preceding revision, and returns whether it did. */
+    /**
+     * Writes the repair lock if the stored lock is exactly one revision behind, and returns whether the write
+     * succeeded.
+     */
     public boolean putRepairLock(String clusterId, RepairLock next) {
         Write update = Write.update(Item.of(ItemKeys.coordination(clusterId), CATALOGUE)
                 .with(ItemKeys.LOCK_REVISION, next.revision())

@@ -31,7 +31,7 @@ import software.amazon.awssdk.services.dynamodb.model.WriteRequest;
  * One operation on the table, such as a read or a commit, which may consist of several requests with a common deadline.
  * All reads are strongly consistent, and every request reports the capacity that it consumed.
  *
- * @param operation the name that the listener sees, from a small fixed set
+ * @param operation the name under which the call appears in metrics, from a small fixed set
  * @param about a description for error messages, such as {@code commit to ...}
  * @param changes whether the operation writes, in which case a lost answer leaves the outcome unknown
  * @param deadline the time limit for all requests, including retries
@@ -86,7 +86,7 @@ public record Call(DynamoDbTable table, String operation, String about, boolean 
         return found;
     }
 
-    /** Returns the first items that a query finds, in its order, and at most {@code limit}. */
+    /** Returns the first {@code limit} items that a query finds, or all of them if there are fewer. */
     public List<Item> first(int limit, Query query) {
         List<Item> found = new ArrayList<>();
         do {
@@ -133,8 +133,8 @@ public record Call(DynamoDbTable table, String operation, String about, boolean 
     }
 
     /**
-     * Sends the elements in batches. {@code send} returns those that DynamoDB left unprocessed for lack of throughput,
-     * and they are sent again.
+     * Sends the elements in batches. {@code send} returns the elements that DynamoDB left unprocessed because of
+     * throttling, and we resend these after a pause.
      */
     private <T> void sendInBatches(List<T> all, int size, UnaryOperator<List<T>> send) {
         for (int from = 0; from < all.size(); from += size) {
@@ -161,8 +161,8 @@ public record Call(DynamoDbTable table, String operation, String about, boolean 
     }
 
     /**
-     * Sends a transaction, which is the only kind of write that the brokers' IAM policy allows. Returns empty on
-     * success.
+     * Sends a transaction with a new client token, and returns empty on success. Even a single write is sent this way,
+     * because the brokers' IAM policy only allows writes in transactions.
      */
     public Optional<ConditionFailedException> transaction(Write... writes) {
         return transaction(UUID.randomUUID().toString(), List.of(writes));
@@ -180,7 +180,7 @@ public record Call(DynamoDbTable table, String operation, String about, boolean 
                 .returnConsumedCapacity(TOTAL);
         try {
             var response = table.send(this, request, DynamoDbClient::transactWriteItems, got -> actions.size());
-            // A repeat of an applied transaction is billed as a read.
+            // Report both kinds of units, because DynamoDB bills a repeat of an applied transaction as a read.
             response.consumedCapacity()
                     .forEach(used -> reportCapacity(used.readCapacityUnits(), used.writeCapacityUnits()));
             return Optional.empty();

@@ -31,7 +31,7 @@ final class CallTimers extends ScheduledThreadPoolExecutor {
         setRemoveOnCancelPolicy(true);
     }
 
-    /** The SDK calls this on the thread that makes the call. */
+    /** Schedules a timeout. The SDK invokes this method on the thread that is sending the request. */
     @Override
     public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
         Thread caller = Thread.currentThread();
@@ -46,7 +46,9 @@ final class CallTimers extends ScheduledThreadPoolExecutor {
                 unit);
     }
 
-    /** Runs a call on the current thread, and restores any interrupt from elsewhere that the SDK has cleared. */
+    /**
+     * Runs a call on the current thread, and restores the interrupt flag if the SDK cleared someone else's interrupt.
+     */
     <T> T keepingInterrupts(Supplier<T> call) {
         Thread caller = Thread.currentThread();
         interrupted.remove(caller);

@@ -24,12 +24,14 @@ public final class ConditionFailedException extends RuntimeException {
         return "ConditionalCheckFailed".equals(reason.code());
     }
 
-    /** Returns whether the condition of an action failed, by its index in the transaction. */
+    /** Returns whether the action at this index in the transaction failed its condition. */
     public boolean failed(int action) {
         return conditionFailed(reasons.get(action));
     }
 
-    /** Returns the stored item that failed the condition of a put, if there is such an item. */
+    /**
+     * If the action is a put whose condition failed, returns the item that was already stored under its key, if any.
+     */
     public Optional<Item> found(int action) {
         CancellationReason reason = reasons.get(action);
         return failed(action) && reason.hasItem() ? Optional.of(new Item(reason.item())) : Optional.empty();

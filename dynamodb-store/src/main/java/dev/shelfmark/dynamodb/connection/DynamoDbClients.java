@@ -28,14 +28,15 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClientBuilder;
  * off. {@link DynamoDbTable} retries instead, because it needs to know whether an earlier attempt may have been
  * applied.
  *
- * <p>Apache's HTTP client is the smallest one that limits its pool and the wait for a connection. The smaller
- * alternative uses the JDK's HttpURLConnection, which keeps five idle connections per host for any number of threads,
- * and repeats a POST on its own.
+ * <p>We use Apache's HTTP client because it is the smallest one that can limit both the pool's size and the wait for a
+ * connection. The SDK's smaller client is based on the JDK's HttpURLConnection, which keeps only five idle connections
+ * per host however many threads there are, and silently retries a POST.
  */
 public final class DynamoDbClients implements AutoCloseable {
 
     /**
-     * Longer than the brokers' poll interval, but shorter than the time after which DynamoDB closes an idle connection.
+     * How long an idle connection is kept. This is longer than the brokers' poll interval, but shorter than the time
+     * after which DynamoDB closes the connection itself.
      */
     private static final Duration IDLE = Duration.ofSeconds(45);
 
@@ -71,7 +72,7 @@ public final class DynamoDbClients implements AutoCloseable {
                 .retryStrategy(DefaultRetryStrategy.doNotRetry())
                 .putAdvancedOption(SdkAdvancedClientOption.USER_AGENT_SUFFIX, applicationName);
         credentials = new DynamoDbCredentials(config, applicationName, http, limits.build());
-        // Interceptors receive responses in reverse order.
+        // The SDK passes a response to the interceptors in reverse order, so the check for an empty response runs last.
         List<ExecutionInterceptor> all = new ArrayList<>(List.of(new EmptyResponseInterceptor(), calledAddress));
         all.addAll(interceptors);
         DynamoDbClientBuilder builder = DynamoDbClient.builder()
@@ -88,7 +89,7 @@ public final class DynamoDbClients implements AutoCloseable {
         return client;
     }
 
-    /** Returns the address to which the last request was sent; empty before the first. */
+    /** Returns the address to which the last request was sent, or empty if none has been sent yet. */
     Optional<String> calledAddress() {
         return Optional.ofNullable(calledAddress.last);
     }

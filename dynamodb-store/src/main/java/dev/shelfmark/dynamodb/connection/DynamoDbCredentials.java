@@ -28,14 +28,12 @@ import software.amazon.awssdk.services.sts.auth.StsAssumeRoleCredentialsProvider
 import software.amazon.awssdk.services.sts.auth.StsWebIdentityTokenFileCredentialsProvider;
 import software.amazon.awssdk.utils.SdkAutoCloseable;
 
-/**
- * Provides AWS credentials from the source that the settings select. They are first requested when a call needs them.
- */
+/** Provides AWS credentials from the configured source. The credentials are not fetched until a request needs them. */
 final class DynamoDbCredentials implements AwsCredentialsProvider, AutoCloseable {
 
     /**
-     * No credentials could be obtained. Unlike other failures in the client, this one proves that the request was not
-     * sent.
+     * No credentials could be obtained. This failure has a class of its own because, unlike a general
+     * {@code SdkClientException}, it proves that the request was not sent.
      */
     static final class Missing extends SdkClientException {
         Missing(RuntimeException cause) {
@@ -114,7 +112,7 @@ final class DynamoDbCredentials implements AwsCredentialsProvider, AutoCloseable
         return closing(DefaultCredentialsProvider.builder().build());
     }
 
-    /** Returns a builder that takes from the environment whatever the caller does not set. */
+    /** Returns a builder whose unset values default to those in the environment. */
     private StsWebIdentityTokenFileCredentialsProvider.Builder webIdentity() {
         return StsWebIdentityTokenFileCredentialsProvider.builder()
                 .stsClient(sts(AnonymousCredentialsProvider.create()));

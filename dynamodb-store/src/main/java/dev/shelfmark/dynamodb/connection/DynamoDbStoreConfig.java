@@ -116,7 +116,7 @@ public final class DynamoDbStoreConfig {
         return (String) value(TABLE);
     }
 
-    /** Returns the endpoint that replaces the region's own, if one is set. */
+    /** Returns the URL to call instead of the region's public endpoint, if one is configured. */
     public Optional<URI> endpoint() {
         return text(ENDPOINT).map(text -> {
             try {
@@ -141,7 +141,8 @@ public final class DynamoDbStoreConfig {
     }
 
     /**
-     * The SDK would turn any string into a host name, so a mistyped region would only show when every request fails.
+     * Checks the format of the region. The SDK would turn any string into a host name, so a malformed region would
+     * otherwise go unnoticed until requests fail.
      */
     private static void checkRegion(String name, @Nullable Object region) {
         if (region != null && !REGION_CODE.matcher((String) region).matches()) {

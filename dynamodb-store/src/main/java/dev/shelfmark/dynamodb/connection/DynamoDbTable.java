@@ -25,15 +25,16 @@ import software.amazon.awssdk.utils.builder.SdkBuilder;
 
 /**
  * The connection to the table, through which every {@link Call} sends its requests. Transient failures are retried with
- * exponential backoff and jitter, up to a limit, and all other failures are translated into {@link StoreException}s.
+ * exponential backoff and jitter. Permanent failures, and transient ones that outlast the retries, are translated into
+ * {@link StoreException}s.
  */
 public final class DynamoDbTable implements AutoCloseable {
 
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(40), Duration.ofSeconds(1));
 
     /**
-     * The longest pause, plus time for the next response. With less time left, the deadline would abort the retry,
-     * which looks like a network failure.
+     * The time needed for one more attempt: the longest pause, plus time for a response. If we retried with less time
+     * left, the deadline would abort the request, and throttling would be misreported as a network failure.
      */
     private static final Duration ANOTHER_ATTEMPT = BACKOFF.longest().plusMillis(500);
 
@@ -62,7 +63,7 @@ public final class DynamoDbTable implements AutoCloseable {
         return config.table();
     }
 
-    /** Returns a deadline that starts now, and lasts as long as the given setting says. */
+    /** Returns a deadline that expires after the timeout in the given setting, counted from now. */
     public Deadline deadline(String setting) {
         return Deadline.in(config.duration(setting));
     }
@@ -86,7 +87,7 @@ public final class DynamoDbTable implements AutoCloseable {
      * Sends a request, and retries transient failures within the call's limits.
      *
      * @param rows counts the items that were read or written, for the listener
-     * @throws ConditionFailedException if it is a transaction, and one of its conditions failed
+     * @throws ConditionFailedException if the request is a transaction, and one of its conditions failed
      */
     public <Q, R> R send(
             Call call, SdkBuilder<?, Q> request, BiFunction<DynamoDbClient, Q, R> api, ToLongFunction<R> rows) {
@@ -133,7 +134,7 @@ public final class DynamoDbTable implements AutoCloseable {
         }
     }
 
-    /** Returns how far DynamoDB's clock was ahead of this machine's at its last answer. */
+    /** Returns how far DynamoDB's clock was ahead of this machine's clock, according to the latest response. */
     public Duration clockOffset() {
         return clockOffset;
     }
@@ -146,9 +147,9 @@ public final class DynamoDbTable implements AutoCloseable {
     }
 
     /**
-     * Whether a call may keep retrying a busy table after its last regular attempt. A broker gives up, because the
-     * plugin will repeat the call and needs the thread in the meantime. The command has no second chance, so it uses
-     * its whole time limit.
+     * Whether a call may keep retrying a busy table after {@code dynamodb.max.attempts} attempts. A broker gives up,
+     * because the plugin will repeat the call later and needs the thread in the meantime. Nothing repeats the calls of
+     * the {@code shelfmark} command, so the command keeps trying until the deadline.
      */
     private boolean mayKeepWaiting(Deadline deadline) {
         return !isBroker && deadline.nanosLeft() > ANOTHER_ATTEMPT.toNanos();
@@ -196,8 +197,8 @@ public final class DynamoDbTable implements AutoCloseable {
     }
 
     /**
-     * DynamoDB reports a missing table and one that is still being created with the same error, so we look up the
-     * table's status.
+     * Creates the exception for a table that was not found. DynamoDB returns the same error for a missing table and for
+     * one that is still being created, so we look up the table's status to tell them apart.
      */
     StoreException notFound(Call call, Throwable cause) {
         try {
@@ -207,7 +208,7 @@ public final class DynamoDbTable implements AutoCloseable {
                     this + ": the table is " + status + "; wait until it is ACTIVE", cause);
         } catch (SdkException | IllegalStateException | RejectedExecutionException e) {
             cause.addSuppressed(e);
-            // Creating the table now would occupy the name that is needed to restore its backup.
+            // We warn against creating the table, because a backup cannot be restored under a name that is taken.
             String next = "if it was deleted or is being restored, do not create it, and follow docs/guides/restore.md."
                     + " Otherwise, check dynamodb.table and dynamodb.region, or run 'shelfmark upgrade-schema' for a new catalogue";
             return new StoreException.SchemaMismatch(withAddress() + ": there is no such table; " + next, cause);
@@ -215,15 +216,15 @@ public final class DynamoDbTable implements AutoCloseable {
     }
 
     /**
-     * Waits before the next attempt. Returns false if there is no time left for one, the store closes, or the thread is
-     * interrupted.
+     * Waits before the next attempt. Returns false if the deadline leaves no time for the wait, the store is closed, or
+     * the thread is interrupted.
      */
     public boolean pause(Deadline deadline, int attempts) {
         Duration pause = BACKOFF.pause(attempts);
         return deadline.nanosLeft() >= pause.toNanos() && !waitUnlessClosed(pause);
     }
 
-    /** Waits. Returns true if the wait ended early, because the store closed or the thread was interrupted. */
+    /** Waits for the given time, and returns true if the wait was cut short by closing the store or by an interrupt. */
     public boolean waitUnlessClosed(Duration pause) {
         try {
             return closed.await(pause.toNanos(), TimeUnit.NANOSECONDS);

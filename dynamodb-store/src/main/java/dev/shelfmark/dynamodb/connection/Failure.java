@@ -45,7 +45,7 @@ record Failure(Kind kind, String code) {
         NOT_SENT,
         /** The answer was lost, or DynamoDB had an internal error: the request may have been applied. */
         UNCLEAR,
-        /** This machine's clock and DynamoDB's differ too much. The SDK corrects the difference from the response. */
+        /** This machine's clock is too far from DynamoDB's. The SDK compensates for the skew on the next attempt. */
         CLOCK,
         /** A permission is missing, or the credentials are invalid. */
         DENIED,
@@ -152,9 +152,9 @@ record Failure(Kind kind, String code) {
     }
 
     /**
-     * An expired signature has the same error code as an invalid signature; only the response's date distinguishes
-     * them. The SDK looks at that date to correct its clock, but the exception that it throws afterwards no longer says
-     * so.
+     * Whether the request was rejected because of clock skew. An expired signature has the same error code as an
+     * invalid one, so we compare the response's date with our clock. The SDK makes the same comparison, but has already
+     * corrected for the skew when it throws, so its exception does not report the skew.
      */
     private static boolean isClockSkew(AwsServiceException refused) {
         if (!WRONG_SIGNATURES.contains(code(refused))) {
@@ -180,7 +180,9 @@ record Failure(Kind kind, String code) {
         return new Failure(code.equals("UnknownOperationException") ? Kind.NOT_OFFERED : Kind.UNCLEAR, code);
     }
 
-    /** A cancelled transaction applied nothing. The caller has already handled failed conditions. */
+    /**
+     * Classifies a cancelled transaction, which has changed nothing. The caller has already handled failed conditions.
+     */
     private static Failure ofCancelled(TransactionCanceledException cancelled) {
         List<String> codes = cancelled.cancellationReasons().stream()
                 .map(CancellationReason::code)
@@ -197,7 +199,8 @@ record Failure(Kind kind, String code) {
     }
 
     /**
-     * The request was not sent. It is worth retrying if the source of the credentials was merely busy or unreachable.
+     * Classifies a failure to obtain credentials, which means that the request was not sent. A retry is worthwhile if
+     * the source of the credentials was merely busy or unreachable.
      */
     private static Failure ofCredentials(DynamoDbCredentials.Missing credentials) {
         SdkServiceException refused = Causes.first(credentials, SdkServiceException.class);
@@ -268,7 +271,7 @@ record Failure(Kind kind, String code) {
         if (code.startsWith("AccessDenied")) {
             return ": " + serviceMessage(cause) + "; compare the IAM policy with docs/guides/dynamodb.md#permissions";
         }
-        // We do not quote other responses, because the one about a wrong signature contains the session token.
+        // We do not quote other responses, because the message for an invalid signature contains the session token.
         boolean blamesCredentials = code.equals(NO_CREDENTIALS) || (DENIALS.contains(code) && !code.startsWith("KMS"));
         return blamesCredentials ? "; check the credentials under dynamodb.credentials.*" : "";
     }

@@ -10,9 +10,10 @@ import java.util.TreeMap;
  * Stores a partition's highest offsets, in one item for every 64 leader epochs. Such an item usually stays below 1 KB,
  * which is the smallest size that DynamoDB bills for.
  *
- * <p>A commit may raise epochs in more items than fit into its transaction. It then writes all of them to one extra
- * item, and readers take the highest value that they find for each epoch. As a consequence, a
- * {@linkplain PartitionSummary#WITHDRAWN withdrawal} has no effect on an epoch that appears in several items.
+ * <p>If a commit raises the offsets of very many epochs, it may not have room in its transaction to update all their
+ * items. The commit then writes all the raised offsets to one extra item instead. An epoch can therefore appear in
+ * several items, and readers use the highest value that they find. As a consequence,
+ * {@linkplain PartitionSummary#WITHDRAWN withdrawing} the offset of such an epoch has no effect.
  *
  * <pre>
  * pk        "partition#lkc-1/AAAAAAAAAAAAAAAAAAAAAQ-7"
@@ -33,8 +34,8 @@ public final class HighestItem {
     }
 
     /**
-     * Groups the raised epochs by the sort key of the item to write. If that would make more than {@code maxActions}
-     * groups, returns a single group instead.
+     * Groups the raised offsets by the sort key of the item that stores them. If that would need more than
+     * {@code maxActions} items, returns a single group for the extra item instead.
      */
     public static Map<String, NavigableMap<Integer, Long>> group(
             NavigableMap<Integer, Long> raised, long version, int maxActions) {
@@ -53,13 +54,14 @@ public final class HighestItem {
     }
 
     /**
-     * Merges an epoch's known offset with a value that was read later: a withdrawal wins, otherwise the higher offset.
+     * Combines an epoch's known offset with a value that was read later. Returns the later value if it is
+     * {@link PartitionSummary#WITHDRAWN}, and otherwise the higher of the two.
      */
     public static long afterChange(long known, long changed) {
         return changed == PartitionSummary.WITHDRAWN ? changed : Math.max(known, changed);
     }
 
-    /** Merges the epochs of an item into the highest offsets that are known. */
+    /** Merges an item's offsets into {@code highest}, keeping the higher value for each epoch. */
     public static void mergeInto(NavigableMap<Integer, Long> highest, Item item) {
         item.attributes().forEach((name, value) -> {
             if (!name.equals(ItemKeys.PK) && !name.equals(ItemKeys.SK) && !name.equals(ItemKeys.VERSION)) {

@@ -18,15 +18,15 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
  *
  * <pre>
  * pk            "history#lkc-1/AAAAAAAAAAAAAAAAAAAAAQ-7"
- * sk            "0000000000000000012"   the version that the commit made
+ * sk            "0000000000000000012"   the version after the commit
  * recordedAtMs  1767225601500           by the committing broker's clock
  * expiresAt     1767830401
  * changes       [{"version": 12, "segment": "AAAAAAAAAAAAAAAAAAAAKg", "from": "COPY_SEGMENT_STARTED",
  *                 "to": "COPY_SEGMENT_FINISHED", "broker": 2, "atMs": 1767225601000}]
  * </pre>
  *
- * <p>A change of the partition's deletion has no {@code segment}. The change that adds a segment has no {@code from}.
- * A deletion may have a {@code reason}.
+ * <p>{@code segment} is absent if the change is a step in the partition's deletion, and {@code from} is absent if the
+ * change adds a segment. {@code reason} is optional, and says why a segment was deleted.
  */
 public final class HistoryItem {
 
@@ -43,10 +43,10 @@ public final class HistoryItem {
     private HistoryItem() {}
 
     /**
-     * Returns the item of a commit.
+     * Creates the history item for a commit.
      *
-     * @param version the version that the commit made
-     * @param changes at least one
+     * @param version the partition's version after the commit
+     * @param changes the commit's changes, which must not be empty
      * @param expiresAt when the item expires, in seconds since 1970
      */
     public static Item of(String history, long version, List<StateChange> changes, long expiresAt) {
@@ -78,7 +78,7 @@ public final class HistoryItem {
         return item.number(ItemKeys.EXPIRES_AT) <= now.getEpochSecond();
     }
 
-    /** Returns the changes in an item, by version. */
+    /** Returns the changes in an item, ordered by version. */
     public static List<RecordedChange> parse(Item item) {
         Instant recordedAt = Instant.ofEpochMilli(item.number(RECORDED_AT));
         return item.items(CHANGES).stream()

@@ -133,8 +133,8 @@ public record Item(Map<String, AttributeValue> attributes) {
     }
 
     /**
-     * Returns a map attribute as an item. The result inherits this item's key, so that its error messages can say where
-     * it is.
+     * Returns a map attribute as an item. The result inherits this item's key, so that error messages can identify the
+     * stored item.
      */
     public Item item(String name) {
         Item inner = of(text(ItemKeys.PK), sortKey());
@@ -147,7 +147,7 @@ public record Item(Map<String, AttributeValue> attributes) {
         return list(name, Item::item);
     }
 
-    /** Returns a list, whose elements are read like attributes, for example with {@code Item::text}. */
+    /** Returns a list attribute, and converts each element with a getter such as {@code Item::text}. */
     public <T> List<T> list(String name, BiFunction<Item, String, T> element) {
         List<T> elements = new ArrayList<>();
         for (AttributeValue value :
@@ -173,7 +173,7 @@ public record Item(Map<String, AttributeValue> attributes) {
         }
     }
 
-    /** Parses a number in an attribute. The error message names the attribute. */
+    /** Parses a number that was taken from an attribute. {@code name} is only used in the error message. */
     public long number(String name, @Nullable String digits) {
         try {
             return Long.parseLong(digits == null ? "" : digits);
@@ -182,7 +182,7 @@ public record Item(Map<String, AttributeValue> attributes) {
         }
     }
 
-    /** Returns a failure that names the item, the attribute and what is wrong with it. */
+    /** Creates an exception that names the item and the attribute, and says what is wrong with the attribute. */
     public StoreException.Corrupt corrupt(String name, String what, @Nullable Throwable cause) {
         return new StoreException.Corrupt(
                 "item " + key() + ": attribute " + name + " " + what + "; inspect it before you change anything",

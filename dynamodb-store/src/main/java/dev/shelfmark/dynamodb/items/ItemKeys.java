@@ -25,28 +25,29 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
  * progress#<cluster id>                CATALOGUE                the catalogue's id, and the RepairLock
  * progress#<cluster id>                <broker id>, ten digits  BrokerRecord
  * progress#<cluster id>                PRESENCE#<broker id>     BrokerRegistration
- * registry#<cluster id>                <topic id>-0000000007    that a partition exists, so listings need no scan
- * import#<cluster id>                  CLAIM                    who imports, and until when
+ * registry#<cluster id>                <topic id>-0000000007    one per partition, so that listings need no scan
+ * import#<cluster id>                  CLAIM                    who holds the import lock, and until when
  * import#<cluster id>                  CHECKPOINT#<source>      how far a source was imported
- * import#<cluster id>                  PROGRESS#<source>#...    how far a partition was, beyond the checkpoint
+ * import#<cluster id>                  PROGRESS#<source>#...    a partition's progress beyond the checkpoint
  * partition#<cluster id>/<topic id>-7  HEAD                     PartitionSummary and the last commit's extent
  * partition#<cluster id>/<topic id>-7  HIGHEST#<epoch / 64>     highest offsets of 64 epochs, an attribute each
- * partition#<cluster id>/<topic id>-7  HIGHEST#at-<version>     the same, of a commit that raised very many epochs
+ * partition#<cluster id>/<topic id>-7  HIGHEST#at-<version>     the same, for a commit that raised very many epochs
  * partition#<cluster id>/<topic id>-7  HIGHEST#removed          the last version in which an import removed records
  * partition#<cluster id>/<topic id>-7  SEGMENT#<segment id>     SegmentRecord
- * history#<cluster id>/<topic id>-7    <version, 19 digits>     the changes of the commit that made the version
+ * history#<cluster id>/<topic id>-7    <version, 19 digits>     the changes in the commit with that version
  *
  * local index  sort key                          contents
  * changes      version                           segments and highest offsets, by the version of their last change
  * live         position: start offset and id     segments that are not DELETE_SEGMENT_FINISHED
  * finished     finishedPosition: the same        segments that are COPY_SEGMENT_FINISHED
- * txn-index    txnPosition: start offset and id  of those, the ones that may have a transaction index
+ * txn-index    txnPosition: start offset and id  finished segments that may have a transaction index
  * }</pre>
  *
- * <p>A partition's items, except its history, share one partition key, because only local indexes can be read
- * consistently. DynamoDB limits such an item collection to 10 GB. {@code HEAD} and {@code HIGHEST#} sort before
- * {@code SEGMENT#}, so one short query reads both. A partition key begins with a kind and {@code #}, and ends with the
- * topic id and the partition. The keys of two clusters therefore cannot collide, whatever characters their ids contain.
+ * <p>All items of a Kafka partition, except its history, share one partition key, because only local indexes support
+ * strongly consistent reads. DynamoDB limits such an item collection to 10 GB. {@code HEAD} and {@code HIGHEST#} sort
+ * before {@code SEGMENT#}, so one short query reads the summary and the highest offsets. The keys of two clusters
+ * cannot collide, whatever characters their ids contain, because the parts before and after the cluster id have a fixed
+ * format. A <em>source</em> is a partition of the metadata topic, and {@link SummaryItem} explains the <em>extent</em>.
  */
 public final class ItemKeys {
 
@@ -56,9 +57,9 @@ public final class ItemKeys {
     public static final String POSITION = "position";
     public static final String FINISHED_POSITION = "finishedPosition";
     public static final String TXN_POSITION = "txnPosition";
-    /** An attribute of the registry's items. */
+    /** The attribute of a registry item that holds the topic's name at the partition's first commit. */
     public static final String FIRST_TOPIC_NAME = "topicNameAtFirst";
-    /** In seconds since 1970, for DynamoDB's time to live. */
+    /** The attribute that DynamoDB's time to live uses: the time of expiry, in seconds since 1970. */
     public static final String EXPIRES_AT = "expiresAt";
 
     /** The local indexes, each with the attribute that is its sort key. */
@@ -88,14 +89,14 @@ public final class ItemKeys {
     public static final String SUMMARY = "HEAD";
     static final String HIGHEST_PREFIX = "HIGHEST#";
     /**
-     * The item that records when an import last removed records. It sorts among the highest offsets, so that every read
-     * of these offsets or of the changes finds it.
+     * The sort key of the item that records the version at which an import last removed segments. It sorts among the
+     * highest offsets, so every read of the highest offsets or of the changes also returns this item.
      */
     public static final String REMOVED = HIGHEST_PREFIX + "removed";
 
     public static final String SEGMENT_PREFIX = "SEGMENT#";
 
-    /** The patterns of the partition keys under which brokers write. All other keys are reserved for the owner. */
+    /** Patterns for the partition keys that brokers may write to. Only the table's owner may write to other keys. */
     public static final List<String> WRITTEN_BY_BROKERS =
             List.of("brokers#*", "history#*", "partition#*", PROBE, "progress#*", "registry#*");
 
@@ -152,12 +153,12 @@ public final class ItemKeys {
         return "progress#" + cluster(clusterId);
     }
 
-    /** Returns the partition key of a cluster's list of partitions. */
+    /** Returns the partition key of a cluster's registry, which has one item for each Kafka partition. */
     public static String registry(String clusterId) {
         return "registry#" + clusterId;
     }
 
-    /** Returns a partition's sort key in that list. */
+    /** Returns the sort key of a partition's item in the registry. */
     public static String registered(PartitionKey key) {
         return TextualId.of(key.topicId()) + "-" + ZeroPadded.of(key.partition(), ZeroPadded.INT);
     }
@@ -183,12 +184,12 @@ public final class ItemKeys {
         return "import#" + cluster(clusterId);
     }
 
-    /** Returns the sort key of the checkpoint in a partition of the metadata topic. */
+    /** Returns the sort key of the import's checkpoint for one partition of the metadata topic. */
     public static String checkpoint(int source) {
         return CHECKPOINT_PREFIX + source;
     }
 
-    /** Returns the prefix of the sort keys of all progress in a partition of the metadata topic. */
+    /** Returns the sort key prefix of all progress items for one partition of the metadata topic. */
     public static String progress(int source) {
         return "PROGRESS#" + source + "#";
     }
@@ -202,12 +203,12 @@ public final class ItemKeys {
         return SEGMENT_PREFIX + TextualId.of(segmentId);
     }
 
-    /** Returns the sort key of the highest offsets of a group of 64 epochs. */
+    /** Returns the sort key of the item that holds the highest offsets for a group of 64 epochs. */
     public static String highest(int bucket) {
         return HIGHEST_PREFIX + bucket;
     }
 
-    /** Returns the sort key of the highest offsets of a commit that raised very many epochs. */
+    /** Returns the sort key of the extra item for a commit that raises very many epochs. See {@link HighestItem}. */
     public static String highestAt(long version) {
         return HIGHEST_PREFIX + "at-" + version;
     }
@@ -223,12 +224,12 @@ public final class ItemKeys {
                 + hex.toHexDigits(segmentId.getLeastSignificantBits());
     }
 
-    /** Sorts before all positions with this start offset or a higher one. */
+    /** Returns a bound that sorts before all positions with this start offset or a higher one. */
     public static String before(long startOffset) {
         return offset(Math.max(startOffset, 0));
     }
 
-    /** Sorts after all positions with this start offset or a lower one. */
+    /** Returns a bound that sorts after all positions with this start offset or a lower one. */
     public static String after(long startOffset) {
         return offset(startOffset) + AFTER_IDS;
     }

@@ -8,7 +8,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
-/** Collects the attribute names and values of one request's expressions, which DynamoDB takes separately. */
+/**
+ * Collects the attribute names and values that a request's expressions use, because DynamoDB expects placeholders in
+ * the expressions, and the names and values in separate maps.
+ */
 final class Placeholders {
 
     private static final Pattern NAME_OR_VALUE = Pattern.compile("#([\\w-]+)|\\?");
@@ -35,7 +38,7 @@ final class Placeholders {
         return placeholder;
     }
 
-    /** DynamoDB refuses an empty map. */
+    /** Returns null for an empty map, which DynamoDB would reject. */
     static <T> @Nullable Map<String, T> orNull(Map<String, T> placeholders) {
         return placeholders.isEmpty() ? null : placeholders;
     }

@@ -37,7 +37,7 @@ public final class Query {
         return this;
     }
 
-    /** Sets how many items a page examines at most, before the filter. */
+    /** Sets the maximum number of items that DynamoDB reads for one page, before it applies the filter. */
     public Query limit(int items) {
         request.limit(items);
         return this;

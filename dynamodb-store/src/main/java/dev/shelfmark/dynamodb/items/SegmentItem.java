@@ -13,7 +13,7 @@ import java.util.UUID;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /**
- * The item of a segment, with one attribute for each field of its record.
+ * Converts a segment's record to and from an item, which has one attribute for each field.
  *
  * <pre>
  * pk               "partition#lkc-1/AAAAAAAAAAAAAAAAAAAAAQ-7"
@@ -63,7 +63,7 @@ public final class SegmentItem {
     }
 
     /**
-     * Returns the item of a segment.
+     * Converts a segment's record to an item.
      *
      * @param expiresAt when the item expires if the segment is deleted, in seconds since 1970
      * @throws StoreException.Unsupported if the segment is being copied or is finished, and is too large for DynamoDB
@@ -95,8 +95,9 @@ public final class SegmentItem {
     }
 
     /**
-     * Checks from the start that the segment will still fit once it is finished, when it appears in more indexes. If
-     * only the final update were rejected, Kafka would upload the segment again and again.
+     * Checks that the item will still fit once the segment is finished and appears in more indexes. We already check
+     * this when the upload starts, because if only the final update were rejected, Kafka would upload the segment again
+     * and again.
      */
     private static void requireRoomWhenFinished(Item item, SegmentRecord segment) {
         int indexes = ItemKeys.Index.values().length - (segment.txnIndexEmpty() ? 1 : 0);

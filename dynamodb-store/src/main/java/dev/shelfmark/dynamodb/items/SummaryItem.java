@@ -13,23 +13,23 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * The item of a partition's summary, with the <em>extent</em> of the commit that wrote it: which items, and how many,
- * that commit changed. While a transaction is being applied, its items become visible one by one. The extent lets a
- * reader that sees this summary check whether it also sees the rest of the commit.
+ * The item that stores a partition's summary. It also stores the <em>extent</em> of the last commit, that is, how many
+ * items the commit wrote and which segments it deleted. While DynamoDB applies a transaction, the items become visible
+ * one by one. With the extent, a reader that sees this summary can check whether it also sees the rest of the commit.
  *
  * <pre>
  * pk                 "partition#lkc-1/AAAAAAAAAAAAAAAAAAAAAQ-7"
  * sk                 "HEAD"
- * currentVersion     12       not "version", which is a key of an index: a commit then has no index entry to update
+ * currentVersion     12       not named "version", to keep the summary out of the index "changes"
  * stamp              8301776920311254417; absent if the commit had none
  * topicName          "orders"
  * liveSegments       9
  * maxOffsetSpan      999
  * deletion           "NONE"
  * lastCommit         "1b4e28ba-2fa1-11d2-883f-0016d3cca427", the id of the commit
- * lastCommitFrom     11       the version that it was decided on
+ * lastCommitFrom     11       the version on which the commit was based
  * lastCommitLive     1        how many live segments it wrote
- * lastCommitHighest  1        how many items of highest offsets it wrote, including the mark of removed records
+ * lastCommitHighest  1        how many HIGHEST# items it wrote, including HIGHEST#removed
  * lastCommitDeleted  the ids of the segments that it deleted or removed, 16 bytes each; absent if there are none
  * </pre>
  *
@@ -37,8 +37,8 @@ import java.util.UUID;
  * @param lastCommit the id of the commit that wrote this summary
  * @param from the version on which the commit was based
  * @param live how many live segments the commit wrote
- * @param highest how many items of highest offsets the commit wrote, including the mark of removed records
- * @param deleted the segments that the commit deleted or removed
+ * @param highest how many {@link HighestItem}s the commit wrote, counting {@link ItemKeys#REMOVED} as one of them
+ * @param deleted the segments that the commit set to DELETE_SEGMENT_FINISHED, or whose items it removed
  */
 public record SummaryItem(
         PartitionSummary summary, String lastCommit, long from, int live, int highest, Set<UUID> deleted) {
@@ -113,7 +113,7 @@ public record SummaryItem(
                 item.bytes(DELETED).map(bytes -> split(item, bytes)).orElse(Set.of()));
     }
 
-    /** Returns this summary without its extent, so that a reader has nothing to check. */
+    /** Returns this summary with an empty extent, so that readers skip the check of the last commit. */
     public SummaryItem withoutExtent() {
         return new SummaryItem(summary, lastCommit, version(), 0, 0, Set.of());
     }

@@ -32,7 +32,7 @@ public final class Write {
         return new Write(Kind.PUT, item);
     }
 
-    /** Sets this item's attributes, and keeps the others. */
+    /** Sets the attributes that {@code item} has, and leaves the stored item's other attributes unchanged. */
     public static Write update(Item item) {
         Write update = new Write(Kind.UPDATE, item);
         item.attributes().forEach((name, value) -> {

@@ -1,4 +1,4 @@
-/** The items of the table, their conversion from and to records, and descriptions of queries and writes. */
+/** The table's items, their conversion to and from records, and builders for queries and writes. */
 @NullMarked
 package dev.shelfmark.dynamodb.items;
 

@@ -39,20 +39,20 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /**
- * Lists the catalogue without scanning the table. Partitions come from the registry, and their summaries are read in
- * batches. Live segments come from the sorted index. To find deleted segments, we read all of the partition's items and
- * filter out the live ones.
+ * Lists the catalogue without scanning the table. Partitions come from the registry (see {@link ItemKeys}), and their
+ * summaries are read in batches. Live segments come from the index {@code live}. To find deleted segments, we read all
+ * of the partition's segments and filter out the live ones.
  *
- * <p>Reads are strongly consistent, because a listing may lead someone to delete data. They cost twice as much as
- * eventually consistent reads: about a cent for a million segments.
+ * <p>Reads are strongly consistent, because someone may delete data on the basis of a listing. Although that doubles
+ * the price, listing a million segments costs only about a cent.
  *
- * <p>There are no {@linkplain #excerpts excerpts}, because no index has only the unfinished segments, and a filter is billed
- * for every item that it examines.
+ * <p>This store does not offer {@linkplain #excerpts excerpts}, because they would save nothing. No index contains just
+ * the unfinished segments, and DynamoDB bills a filtered query for every item that it examines.
  */
 public final class DynamoDbListing implements CatalogueListing {
 
     /**
-     * How often to look for a missing summary. A new partition's registry item and its summary are written in one
+     * How many times to look for a missing summary. A new partition's registry item and its summary are written in one
      * transaction, but they can become visible a few milliseconds apart.
      */
     private static final int READS_OF_SUMMARIES = 4;
@@ -73,8 +73,8 @@ public final class DynamoDbListing implements CatalogueListing {
     }
 
     /**
-     * This is about 3,000 read units a second. We need a fixed limit, because DynamoDB's latency does not show how much
-     * of the table's capacity is left.
+     * Limits a listing to about 3,000 read units per second. The limit has to be fixed, because DynamoDB's latency does
+     * not show how much of the table's capacity is left.
      */
     @Override
     public double rowsPerSecond() {
@@ -132,7 +132,8 @@ public final class DynamoDbListing implements CatalogueListing {
         Map<String, Item> summaries = summaryItems(call, keys);
         for (PartitionKey key : keys) {
             Item summary = summaries.get(ItemKeys.partition(key));
-            // If the registry item has gone too, the partition was just removed, and its summary is not lost.
+            // A missing summary is reported as damage, unless the registry item is gone too, which means that the
+            // partition has just been removed.
             if (summary != null || call.get(registry, ItemKeys.registered(key)).isPresent()) {
                 listed.add(listedPartition(key, summary));
             }
@@ -143,7 +144,7 @@ public final class DynamoDbListing implements CatalogueListing {
                 listed, examined < items.size() ? items.get(examined - 1).sortKey() : query.next(ItemKeys.SK));
     }
 
-    /** Returns the name with which a partition was registered, if the writer knew the name. */
+    /** Returns the topic name in a registry item, or empty if the writer did not know the name. */
     private static Optional<String> firstName(Item registered) {
         return Optional.ofNullable(registered.attributes().get(ItemKeys.FIRST_TOPIC_NAME))
                 .map(AttributeValue::s)
@@ -185,7 +186,7 @@ public final class DynamoDbListing implements CatalogueListing {
         Call call = table.reading("list.segments", "listing of the segments of " + key);
         Query query = page(ItemKeys.partition(key), kept == Kept.LIVE ? null : after, limit);
         if (kept == Kept.LIVE) {
-            // A key cannot be empty, and every position begins with a digit, which sorts after a space.
+            // The first page starts after a space, which sorts before every position. DynamoDB rejects an empty key.
             query.index(Index.LIVE).where("#position > ?", after == null ? " " : after);
         } else {
             // Select everything that is not in the index of live segments, so that each segment appears in one of the
@@ -224,8 +225,8 @@ public final class DynamoDbListing implements CatalogueListing {
     }
 
     /**
-     * The position of a page is a version rather than an item, because one item holds all changes of a commit, and a
-     * page may end in the middle of them.
+     * Lists the history. A page's position is the version of its last change rather than an item's key, because one
+     * item holds all changes of a commit, and a page may end in the middle of them.
      */
     @Override
     public Page<RecordedChange> history(PartitionKey key, @Nullable String after, int limit) {

@@ -20,8 +20,8 @@ import java.util.TreeMap;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /**
- * Deletes a partition's unreadable items. If that leaves a registered partition without a summary, the partition gets
- * an empty one, which the repair then corrects by counting the segments.
+ * Deletes a partition's unreadable items on behalf of {@code repair}. If that leaves a registered partition without a
+ * summary, we write an empty summary, which {@code repair} then corrects by counting the segments.
  */
 public record UnreadableItems(DynamoDbTable table, PartitionKey key) {
 

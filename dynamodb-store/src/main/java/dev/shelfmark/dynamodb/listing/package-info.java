@@ -1,4 +1,4 @@
-/** Listings of partitions, segments and history, page by page, with an auditor's permissions. */
+/** Paged listings of partitions, segments and history, which need only an auditor's read permissions. */
 @NullMarked
 package dev.shelfmark.dynamodb.listing;
 

@@ -30,31 +30,32 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * Bulk loading on DynamoDB. Every transaction begins with two actions. The first renews the claim if our token is still
- * the current one, and the second checks that the cluster is still in the expected state. Small loads share a
- * transaction.
+ * Writes the data of an import to DynamoDB. A loader must hold the <em>claim</em>, a lock that allows only one import
+ * per cluster at a time. Each transaction that loads data or writes a checkpoint begins with two actions: the first
+ * renews the claim if it still has our token, and the second checks that the cluster is still in the expected state.
+ * Several small loads can share a transaction. The claim's item looks like this:
  *
  * <pre>
  * pk           "import#lkc-1"
  * sk           "CLAIM"
- * token        "1b4e28ba-2fa1-11d2-883f-0016d3cca427", the claim's own id, a condition of every change by its holder
+ * token        "1b4e28ba-2fa1-11d2-883f-0016d3cca427", a random id that identifies the loader
  * holder       "anna on host-1"
  * heldUntilMs  1767225600000
  * </pre>
  *
  * <p>A DynamoDB condition cannot read the server's clock, so the clock of the next claimant decides whether a claim has
- * expired. If that clock is fast, the claim is taken over too early. This does no harm, because the token fences the
- * former holder.
+ * expired. If that clock is fast, the claim is taken over too early. This does no harm, because the token changes, so
+ * all further writes of the former holder fail.
  */
 public final class DynamoDbBulkLoader implements BulkLoader {
 
     /**
-     * Leaves room in a transaction for the claim, the cluster's state, the summary, the registry, the progress, the mark
-     * of removed records and four items of highest offsets.
+     * A transaction has at most 100 actions. This limit leaves ten of them for the claim, the cluster's state, the
+     * summary, the registry item, the progress item, {@link ItemKeys#REMOVED} and four items of highest offsets.
      */
     private static final int MAX_SEGMENTS = 90;
 
-    /** A transaction may have 4 MB. This limit leaves a quarter of that for the attributes with a fixed size. */
+    /** A transaction is limited to 4 MB, of which we reserve a quarter for the attributes with a fixed size. */
     private static final long MAX_BYTES = 3_000_000;
 
     private static final int OWN_ACTIONS = 2;
@@ -100,7 +101,7 @@ public final class DynamoDbBulkLoader implements BulkLoader {
                 .with("heldUntilMs", Instant.now().plus(term).toEpochMilli());
     }
 
-    /** Reads the registry, which has an item for every partition that was ever written. */
+    /** Checks whether the registry is empty, because the registry has an item for every partition in the catalogue. */
     @Override
     public boolean empty() {
         Call call = table.reading("import.read", "registry of cluster " + clusterId);
@@ -155,8 +156,8 @@ public final class DynamoDbBulkLoader implements BulkLoader {
         private long bytes;
 
         /**
-         * Adds a load. Returns false if there is no room for it, or the batch has a load of the same partition. The
-         * first load always fits.
+         * Adds a load. Returns false if there is no room for it, or if the batch already has a load for the same
+         * partition. The first load always fits.
          */
         boolean add(PartitionLoad load) {
             var commit = new PartitionCommit(load.expectedVersion(), load.summary(), load.written(), List.of());
@@ -226,15 +227,15 @@ public final class DynamoDbBulkLoader implements BulkLoader {
         return refusal.map(DynamoDbBulkLoader::reason).orElse(LoadResult.LOADED);
     }
 
-    /** The first two actions of each transaction: the claim, then the cluster's state. */
+    /** Returns the two actions that begin a transaction: the claim's renewal, and the check of the cluster's state. */
     private List<Write> claimAndStateChecks() {
         Write renewal = Write.update(renewedClaim()).onlyIf("#token = ?", token);
         return new ArrayList<>(List.of(renewal, ClusterTable.inState(clusterId, during)));
     }
 
     /**
-     * If neither of the {@link #claimAndStateChecks} has failed, a summary's version did not match, since no other
-     * action has a condition.
+     * Works out why a transaction was rejected. If both {@link #claimAndStateChecks} passed, the cause must be a
+     * version conflict, because the summaries are the only other actions with a condition.
      */
     private static LoadResult reason(ConditionFailedException refusal) {
         if (refusal.failed(0)) {

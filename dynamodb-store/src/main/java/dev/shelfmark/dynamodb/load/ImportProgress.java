@@ -17,14 +17,15 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Records how far an import has come, with a checkpoint for each partition of the metadata topic (a <em>source</em>),
- * and a progress item for each tiered partition that is ahead of the checkpoint. Progress counts only if it is beyond
- * the checkpoint, so one write of a checkpoint makes all earlier progress obsolete. The obsolete items are deleted
- * before the next checkpoint.
+ * Records how far an import has got, so that it can resume after a crash. Each partition of the metadata topic (a
+ * <em>source</em>) has a checkpoint, below which all events are imported. A tiered partition that has been loaded
+ * beyond the checkpoint also has a progress item. Readers ignore progress at or below the checkpoint, so advancing the
+ * checkpoint makes older progress items obsolete with a single write. These items are deleted just before the next
+ * checkpoint is written.
  *
- * <p>The key of a progress item includes the checkpoint that was current when the item was written. Only the keys of
- * earlier checkpoints are deleted, and these are never written again, so a loader that has lost its claim cannot delete
- * its successor's progress.
+ * <p>The key of a progress item includes the checkpoint that was current when the item was written. We only delete
+ * items whose keys have an earlier checkpoint, and such keys are never written again. A loader that has lost its claim
+ * therefore cannot delete its successor's progress.
  *
  * <pre>
  * pk  "import#lkc-1"   sk  "CHECKPOINT#3"
@@ -38,7 +39,7 @@ public final class ImportProgress {
     private static final String SOURCE_ID = "sourceId";
     private static final String NEXT_OFFSET = "nextOffset";
 
-    /** Sorts after whatever follows a prefix. */
+    /** Appended to a prefix, this sorts after every key with that prefix. */
     private static final String LAST = "~";
 
     private final DynamoDbTable table;
@@ -92,8 +93,8 @@ public final class ImportProgress {
     }
 
     /**
-     * Deletes the progress that the last checkpoint discarded. Runs before the next checkpoint, so that a failure
-     * leaves nothing half done.
+     * Deletes the progress items that the current checkpoint has made obsolete. Call this before writing the next
+     * checkpoint, so that a failure here leaves the checkpoint unchanged and the whole step can be repeated.
      */
     void sweep(int source) {
         List<String> forgotten = new ArrayList<>();

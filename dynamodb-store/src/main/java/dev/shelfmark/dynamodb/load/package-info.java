@@ -1,4 +1,4 @@
-/** Bulk loading for an import: the claim, the loads, and how far the import has come. */
+/** Bulk loading for an import, and the checkpoints from which an interrupted import resumes. */
 @NullMarked
 package dev.shelfmark.dynamodb.load;
 

@@ -14,7 +14,8 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * Checks whether a commit is fully visible, by comparing the index of changes with a summary that was read just before.
+ * Checks whether all items of a partition's last commit are visible yet. The caller reads the summary, and then passes
+ * in the items from the index {@code changes}, which this class compares with the summary.
  *
  * <p>For example, if the summary says that its commit wrote two live segments and one item of highest offsets, the
  * index must show exactly those three items, and nothing from a later commit. The caller must read the index from the
@@ -72,7 +73,9 @@ final class CommitVisibility {
         return raised;
     }
 
-    /** The version of the last change that removed records; 0 if there is none among the changes. */
+    /**
+     * Returns the version at which an import last removed segments, or 0 if the items that were read show no removal.
+     */
     long removedAt() {
         return removedAt;
     }
@@ -81,7 +84,7 @@ final class CommitVisibility {
         return !later && live.size() == summary.live() && highest.size() == summary.highest();
     }
 
-    /** The segments deleted by the last commit that were not among the changes. */
+    /** Returns the segments that the last commit deleted, but whose deletion did not appear in the index. */
     Set<UUID> unseenDeletions() {
         Set<UUID> unseen = new HashSet<>(summary.deleted());
         unseen.removeAll(deleted);

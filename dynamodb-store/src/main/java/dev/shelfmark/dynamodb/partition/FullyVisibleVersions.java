@@ -6,9 +6,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * An LRU cache of the partition versions that are known to be fully visible, either because a read has verified this or
- * because DynamoDB has acknowledged our own commit. A read at such a version can skip the check of the last commit,
- * which is expensive if that commit was large. An eviction only costs another check.
+ * An LRU cache that remembers, for each partition, the latest version whose commit is known to be fully visible. We
+ * know this either because a read has checked it with {@link CommitVisibility}, or because DynamoDB has acknowledged
+ * our own commit. A read at such a version can skip the check, which is expensive if the commit was large. Evicting an
+ * entry only costs another check.
  */
 public final class FullyVisibleVersions {
 
@@ -28,7 +29,10 @@ public final class FullyVisibleVersions {
         versions.merge(key, version, Math::max);
     }
 
-    /** Returns the summary, and strips its extent if the commit is known to be fully visible. */
+    /**
+     * Returns the summary {@linkplain SummaryItem#withoutExtent without its extent} if its commit is known to be fully
+     * visible, and otherwise unchanged.
+     */
     synchronized SummaryItem withoutVisibleExtent(PartitionKey key, SummaryItem summary) {
         Long version = versions.get(key);
         return version != null && version == summary.version() ? summary.withoutExtent() : summary;

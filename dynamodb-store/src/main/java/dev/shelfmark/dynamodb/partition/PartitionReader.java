@@ -37,18 +37,19 @@ import java.util.function.Function;
  * read that was checked in the same way, or on the acknowledgement of the previous commit.
  *
  * <ul>
- *   <li>A read of all segments, or of the changes since a version, streams what it finds to the caller, and then
- *       follows the changes until one version is fully visible. No change is missed, because a segment only moves up in
- *       the index of changes, and we read that index upwards. However, a record cannot be taken back, so the read fails
- *       if an import removes a record that the caller already has.
- *   <li>A small selection is read again if anything changed meanwhile.
+ *   <li>A read of all segments, or of the changes since a version, streams the segments to the caller. It then reads
+ *       the index {@code changes} repeatedly, until it finds the latest commit fully visible. No change is missed,
+ *       because a change always moves a segment to a higher version in that index, and we read in ascending order.
+ *       However, we cannot take back a segment that the caller has received, so the read fails if an import removes
+ *       such a segment.
+ *   <li>A read of a few segments, such as a lookup, simply starts again if the partition has changed in the meantime.
  * </ul>
  */
 public final class PartitionReader {
 
     /**
-     * A transaction is applied within milliseconds. If one is still incomplete after this many reads, it is stuck, or a
-     * backup contains only part of it.
+     * A transaction is applied within milliseconds. If one is still incomplete after this many reads, either it is
+     * stuck, or the table was restored from a backup that contains only part of it.
      */
     private static final int MAX_READS = 12;
 
@@ -114,7 +115,8 @@ public final class PartitionReader {
     private PartitionSummary readAll(Consumer<SegmentRecord> segments) {
         SummaryAndHighest start = readSummaryAndHighest();
         if (start.summary().version() == 0) {
-            // Highest offsets that have outlived their summary tell the caller that the partition is not new.
+            // Return any highest offsets even without a summary, so that the caller can tell a lost summary from a new
+            // partition.
             return start.summary().toSummary(start.highest());
         }
         Set<UUID> staleSegments = new HashSet<>();
@@ -136,8 +138,8 @@ public final class PartitionReader {
     }
 
     /**
-     * Reads a summary whose commit is fully visible. The existence of a later commit also proves this, so the read
-     * succeeds even if the partition is written continuously.
+     * Reads a summary whose commit is fully visible. A later commit proves that the earlier one is complete, so the
+     * read succeeds even if the partition is written to continuously.
      */
     private PartitionSummary fullyVisibleSummary() {
         SummaryAndHighest seen = readSummaryAndHighest();
@@ -163,8 +165,8 @@ public final class PartitionReader {
     }
 
     /**
-     * Wraps a consumer, and collects in {@code staleSegments} the segments that it receives although the last commit
-     * deleted them.
+     * Wraps a consumer to record in {@code staleSegments} which of the segments it receives are among {@code deleted},
+     * the segments that the last commit deleted.
      */
     private static Consumer<SegmentRecord> trackingDeleted(
             Set<UUID> deleted, Set<UUID> staleSegments, Consumer<SegmentRecord> segments) {
@@ -177,9 +179,9 @@ public final class PartitionReader {
     }
 
     /**
-     * Passes changes to the consumer until it has a consistent snapshot of the partition.
+     * Passes changes to the consumer until the consumer has a consistent snapshot of the partition.
      *
-     * @param staleSegments the segments that were passed on although the commit of {@code start} deleted them
+     * @param staleSegments the segments that the consumer has received, and that the commit in {@code start} deleted
      */
     private PartitionSummary followChanges(
             SummaryItem start,
@@ -208,7 +210,7 @@ public final class PartitionReader {
         throw stillBeingApplied();
     }
 
-    /** Reads the summary and a small selection, and repeats until no commit has come in between. */
+    /** Reads the summary and a few segments, and starts again if the partition changed between the reads. */
     private PartitionSummary readSelection(
             Selection selection, Function<SummaryItem, List<Item>> select, Consumer<SegmentRecord> segments) {
         for (int reads = 0; reads < MAX_READS; reads++) {
@@ -234,8 +236,8 @@ public final class PartitionReader {
     }
 
     /**
-     * Whether a selection includes the effects of the last commit. We read the selection before we checked that the
-     * commit is fully visible, so part of the commit may have appeared only in between.
+     * Whether the selected segments reflect all of the last commit. We read them before we checked that the commit is
+     * fully visible, so part of the commit may have become visible only after that read.
      */
     private static boolean reflects(
             Selection selection, List<SegmentRecord> selected, List<SegmentRecord> committed, Set<UUID> removed) {
@@ -353,8 +355,9 @@ public final class PartitionReader {
     }
 
     /**
-     * Whether all of the last commit is visible. If one of its deletions is missing from the changes, we look the
-     * segment up. If the segment is gone, it has been purged, and if it still exists, the deletion is not visible yet.
+     * Whether all of the last commit is visible. If one of its deletions is missing from the index, we look the segment
+     * up by id. If the item is gone, it has been purged or removed, whereas if it still exists, the deletion is not
+     * visible yet.
      */
     private boolean isFullyVisible(CommitVisibility changes) {
         Set<UUID> unseen = changes.unseenDeletions();

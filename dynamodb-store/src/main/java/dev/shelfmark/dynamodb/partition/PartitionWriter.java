@@ -35,7 +35,10 @@ import java.util.UUID;
  */
 public final class PartitionWriter {
 
-    /** Leaves room in a transaction for the summary, the registry, the history and one item of highest offsets. */
+    /**
+     * A transaction has at most 100 actions. This limit leaves four of them for the summary, the registry item, the
+     * history and one item of highest offsets.
+     */
     public static final int MAX_SEGMENTS = 96;
 
     private final DynamoDbTable table;
@@ -57,7 +60,7 @@ public final class PartitionWriter {
             return new CommitResult.Committed();
         }
         if (!refusal.get().failed(0) && refusal.get().mayBeApplied()) {
-            // A segment that was declared new has a record, perhaps from the earlier attempt.
+            // A segment that should be new already exists, perhaps because our earlier attempt was applied.
             throw movedOn(key, refusal.get());
         }
         return new CommitResult.VersionConflict();
@@ -70,10 +73,9 @@ public final class PartitionWriter {
      *
      * <ul>
      *   <li>If the summary has this commit's id, the commit was applied.
-     *   <li>If the summary's version is lower than ours, no attempt was applied, and none can be, because the condition
-     *       will keep failing.
-     *   <li>Otherwise another commit has either beaten ours or followed it. We cannot tell which, so this method throws
-     *       {@link StoreException.OutcomeUnknown}.
+     *   <li>If the summary's version is lower than the one we tried to write, the commit was not applied.
+     *   <li>Otherwise, another writer has committed either instead of us or after us. If an earlier attempt got no
+     *       answer, we cannot tell which, so this method throws {@link StoreException.OutcomeUnknown}.
      * </ul>
      *
      * @param action the index of the action that puts the summary {@code next}
@@ -100,8 +102,8 @@ public final class PartitionWriter {
      *
      * @param removed segments whose records are deleted at once, which only an import does
      * @param commitId the id of the transaction
-     * @param maxActions how many actions are possible. There must be room for the segments, the summary, the registry, the
-     *     history and one item of highest offsets
+     * @param maxActions the maximum number of actions to return, which must be enough for the segments, the summary,
+     *     the registry item, the history and one item of highest offsets
      */
     public List<Write> writes(
             PartitionKey key, PartitionCommit commit, Set<UUID> removed, String commitId, int maxActions) {
@@ -126,7 +128,7 @@ public final class PartitionWriter {
         removed.forEach(id -> writes.add(Write.delete(Item.of(partition, ItemKeys.segment(id)))));
         int marks = removed.isEmpty() ? 0 : 1;
         if (marks > 0) {
-            // A reader would not notice that a record vanished between two of its requests, so this item tells it.
+            // A removed segment leaves no trace in the index of changes, so this item tells readers about the removal.
             writes.add(Write.put(Item.of(partition, ItemKeys.REMOVED).with(ItemKeys.VERSION, version)));
         }
         Map<String, NavigableMap<Integer, Long>> highest =

@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** IAM policies with the least permissions that each role needs. A test compares them with the calls that are made. */
+/** The least-privilege IAM policy for each role. A test compares the policies with the calls that the store makes. */
 public enum AccessPolicy {
     /** A broker with the plugin. */
     BROKER("", "PutItem UpdateItem", ItemKeys.WRITTEN_BY_BROKERS),
@@ -32,7 +32,7 @@ public enum AccessPolicy {
     /**
      * The first two arguments list the actions that the role needs in addition to reading, separated by spaces.
      *
-     * @param writableKeys the patterns of the partition keys that its transactions may change; empty for all
+     * @param writableKeys patterns for the partition keys that the role may change, or empty to allow all keys
      */
     AccessPolicy(String onTable, String inTransactions, List<String> writableKeys) {
         this.onTable = onTable;

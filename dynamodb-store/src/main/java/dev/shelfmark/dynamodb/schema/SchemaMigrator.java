@@ -32,16 +32,17 @@ import software.amazon.awssdk.services.dynamodb.model.UpdateTimeToLiveRequest;
 import software.amazon.awssdk.utils.builder.SdkBuilder;
 
 /**
- * Creates and upgrades the table, with the owner's permissions. Each step runs only if it is still needed, so the next
- * run can finish an interrupted one. This also gives a restored table the settings that a backup does not contain.
+ * Creates and upgrades the table, which requires the owner's permissions. Each step runs only if it is still needed, so
+ * a second run finishes the work of an interrupted one. In the same way, a run on a restored table enables the settings
+ * that backups do not include, such as the time to live.
  */
 public final class SchemaMigrator {
 
     private static final Duration POLL = Duration.ofMillis(500);
 
     /**
-     * A pause, plus time for the next response. With less time left, the deadline would abort the request, which looks
-     * like a network failure.
+     * The time needed for one more poll: a pause, plus time for a response. If we polled with less time left, the
+     * deadline would abort the request, and a slow table would be misreported as a network failure.
      */
     private static final Duration ANOTHER_POLL = POLL.multipliedBy(2);
 
@@ -62,7 +63,7 @@ public final class SchemaMigrator {
         this.limit = limit;
     }
 
-    /** A setting that every table gets, with its name for people to read. */
+    /** A setting that we enable on every table. The name is shown to the operator. */
     private record Setting(String name, BooleanSupplier done, Runnable apply) {}
 
     private List<Setting> settings() {

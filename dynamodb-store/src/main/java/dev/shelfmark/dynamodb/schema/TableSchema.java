@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The version of the table's layout, from its schema item. The item also names the oldest build that can still use the
- * layout, which allows old and new brokers to run side by side during a rolling upgrade.
+ * The version of the table's layout, as stored in the schema item. The item also says which builds can still use the
+ * layout, so that old and new brokers can run side by side during a rolling upgrade.
  *
  * <pre>
  * pk             "shelfmark"
@@ -27,7 +27,7 @@ public record TableSchema(int version, int oldestBuild) {
     /** The layout version of this build. */
     public static final int SUPPORTED = 2;
 
-    /** What this build writes. */
+    /** The schema item that this build writes. */
     public static final TableSchema CURRENT = new TableSchema(SUPPORTED, 2);
 
     private static final String SCHEMA_VERSION = "schemaVersion";
@@ -59,8 +59,8 @@ public record TableSchema(int version, int oldestBuild) {
     }
 
     /**
-     * Tries both kinds of action that commits use. Their conditions always fail, but DynamoDB checks the permissions
-     * first.
+     * Tests the permission for both kinds of action that commits use, put and update. Nothing is written, because the
+     * conditions always fail, but DynamoDB checks the permissions first.
      */
     private static void probeWrites(Call call) {
         Write put = Write.put(Item.of(ItemKeys.PROBE, "probe-put"));

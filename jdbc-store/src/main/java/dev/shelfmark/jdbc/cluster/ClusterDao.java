@@ -99,7 +99,7 @@ public final class ClusterDao {
             delete from <schema>.topic_partition where partition_id = (table one)
             """;
 
-    /** Deletes all of a cluster's rows apart from its partitions. */
+    /** Deletes the rows that remain of a cluster once its partitions have been deleted. */
     private static final String DELETE_CLUSTER = """
             with claims as (delete from <schema>.import_claim where cluster_id = :clusterId),
               checkpoints as (delete from <schema>.import_checkpoint where cluster_id = :clusterId),
@@ -145,7 +145,9 @@ public final class ClusterDao {
                         session.query(ALL).map(session.counting(this::cluster)).list());
     }
 
-    /** Writes a record if the stored one has the previous revision, and returns whether it did. */
+    /**
+     * Writes the record if the stored record is exactly one revision behind, and returns whether the write succeeded.
+     */
     public boolean put(ClusterRecord next) {
         boolean creates = next.revision() == 1;
         int written = database.update(
@@ -192,8 +194,8 @@ public final class ClusterDao {
 
     /**
      * Encodes the column {@code waiting_for}. Its first line says what the broker is waiting for, and each further line
-     * describes a safeguard that is off. A new column for the safeguards would have hidden them until the schema was
-     * upgraded.
+     * describes a safeguard that is off. The safeguards share this column so that brokers can report them without a
+     * schema upgrade.
      */
     private static String waitingForColumn(BrokerHeartbeat beat) {
         StringJoiner lines = new StringJoiner("\n").add(beat.waitingFor().replace('\n', ' '));
@@ -219,7 +221,7 @@ public final class ClusterDao {
                         .bind("brokerId", brokerId));
     }
 
-    /** Deletes a cluster, and reports the number of partitions deleted so far. */
+    /** Deletes a cluster, one partition at a time. After each partition, {@code deleted} receives the count so far. */
     public void delete(String clusterId, LongConsumer deleted) {
         database.run(Request.ownersChange("delete.cluster", clusterId), session -> {
             long partitions = 0;
@@ -231,7 +233,7 @@ public final class ClusterDao {
         });
     }
 
-    /** Removes a partition that has this version and no segment, and returns whether it was removed. */
+    /** Removes a partition if it is still at this version and has no segments, and returns whether it was removed. */
     public boolean removeSummary(PartitionKey key, long version) {
         return database.update(
                         Request.ownersChange("remove.head", key),

@@ -29,8 +29,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts statuses, registrations and repair locks to columns, and back. The columns have kept their original names,
- * so {@code closure_*} holds the reason for a pause, and {@code fence_*} holds the repair lock.
+ * Converts brokers' statuses and registrations, and the repair lock, to and from columns. Some column names are older
+ * than the terms in the code: {@code closure_*} holds the reason for a pause, and {@code fence_*} holds the repair
+ * lock.
  *
  * <p>An empty array is stored as null, so that an ordinary poll does not make the driver load its classes for arrays.
  */

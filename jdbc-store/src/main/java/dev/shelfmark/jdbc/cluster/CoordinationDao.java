@@ -40,7 +40,10 @@ public final class CoordinationDao {
     private static final Set<String> LOCK_COLUMNS =
             CoordinationColumns.ofRepairLock(List.of()).keySet();
 
-    /** Returns a row for each broker. The repair lock may be long, so only the first row includes it. */
+    /**
+     * Returns one row for each broker, or a single row if there are no brokers. The repair lock may list many
+     * partitions, so only the first row includes it.
+     */
     private static final String FIND = """
             with server as materialized (<server>)
             select server_id, c.id, c.replaces, f.fence_revision, <lock>, b.broker_id, b.counter, <broker>
@@ -190,7 +193,7 @@ public final class CoordinationDao {
         resets.forEach(ofRow -> ofRow.forEach(Runnable::run));
     }
 
-    /** Returns a write for each part of a row that cannot be read. */
+    /** Returns the writes that reset the unreadable parts of a row. */
     private List<Runnable> resetsOf(String clusterId, ResultSet row) throws SQLException {
         Request request = Request.ownersChange("progress.discard", clusterId);
         List<Runnable> resets = new ArrayList<>();
@@ -223,7 +226,7 @@ public final class CoordinationDao {
      * Sets the catalogue's id, and releases the repair lock.
      *
      * @param current the id that the catalogue is expected to have, or null if it should have none yet
-     * @return false if the catalogue has a different id
+     * @return false if the stored id does not match {@code current}
      */
     public boolean putId(Request request, String clusterId, @Nullable String current, String id, Set<String> replaces) {
         int written = database.update(
@@ -237,7 +240,10 @@ public final class CoordinationDao {
         return written == 1;
     }
 
-    /** Replaces a catalogue's repair lock if it has the preceding revision, and returns whether it did. */
+    /**
+     * Writes the repair lock if the stored lock is exactly one revision behind, and returns whether the write
+     * succeeded.
+     */
     public boolean putRepairLock(String clusterId, RepairLock next) {
         int written = database.update(
                 Request.ownersChange("progress.fence", clusterId),

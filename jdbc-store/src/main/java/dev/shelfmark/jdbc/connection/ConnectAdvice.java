@@ -39,7 +39,7 @@ final class ConnectAdvice {
     private static final Set<CertPathValidatorException.Reason> SIGNED_BY_ANOTHER =
             Set.of(PKIXReason.NO_TRUST_ANCHOR, CertPathValidatorException.BasicReason.INVALID_SIGNATURE);
 
-    /** Where a password comes from, which decides what may be wrong with it. */
+    /** Where a password comes from, which determines our advice if the server rejects it. */
     enum PasswordSource {
         /** {@code jdbc.password} of a broker, which may have changed since the broker started. */
         BROKER_SETTING,
@@ -52,7 +52,7 @@ final class ConnectAdvice {
     private ConnectAdvice() {}
 
     /**
-     * Returns the cause, and the cure if it is known, without the server's address.
+     * Describes the cause, and says how to fix it if we know. The caller adds the server's address.
      *
      * @param password the password that was given, or null
      */
@@ -116,8 +116,8 @@ final class ConnectAdvice {
     }
 
     /**
-     * These causes have no SQLSTATE of their own, so we match the English message. A message in another language gets
-     * no advice.
+     * Returns advice for causes that have no SQLSTATE of their own, by matching the English message. A message in
+     * another language gets no advice.
      */
     private static @Nullable String nextStepByWords(String message, boolean withPassword) {
         if (!withPassword && message.contains("no password was provided")) {
@@ -133,7 +133,9 @@ final class ConnectAdvice {
         return null;
     }
 
-    /** Returns the cause and the cure for a known problem with the server's certificate, and otherwise null. */
+    /**
+     * Describes a known problem with the server's certificate and how to fix it. Returns null for any other failure.
+     */
     private static @Nullable String explainTlsFailure(Throwable failure, String message) {
         // This exception has no cause, but every translation of the message contains the verifier's name.
         if (message.contains("HostnameVerifier")) {

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ConnectionPool implements AutoCloseable {
 
-    /** A broker always keeps one connection open despite this timeout, because it polls more often. */
+    /** A broker polls more often than this, so it always keeps at least one connection open. */
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionPool.class);
@@ -45,7 +45,7 @@ final class ConnectionPool implements AutoCloseable {
     private final ServerWatch servers;
     private final HikariDataSource pool;
 
-    /** How many connections the requests other than a poll may hold. See {@link #takeTurn}. */
+    /** How many connections are available to requests other than polls. See {@link #takeTurn}. */
     private final int sharedConnections;
 
     private final Semaphore turns;
@@ -81,9 +81,9 @@ final class ConnectionPool implements AutoCloseable {
     }
 
     /**
-     * Returns how long a request waits for a connection. A broker can give up while the driver is still trying the
-     * hosts, because its next request will find the connection. A command has only one try, so it allows extra time for
-     * each host that may not respond.
+     * Returns how long a request waits for a connection. A broker can give up while the pool is still trying the hosts
+     * in the background, because its next request will get the new connection. The {@code shelfmark} command has only
+     * one try, so it waits longer for each additional host, in case that host does not respond.
      */
     private static Duration waitLimit(JdbcStoreConfig config, StoreContext.Role role) {
         Duration configured = config.duration(JdbcStoreConfig.POOL_WAIT);
@@ -104,7 +104,8 @@ final class ConnectionPool implements AutoCloseable {
     }
 
     /**
-     * Opens connections for the pool. Instead of throwing, it returns a {@linkplain QuietConnections#failed stand-in}.
+     * Opens connections for the pool. If that fails, it returns a {@linkplain QuietConnections#failed dummy connection}
+     * that carries the failure to {@link #borrow}.
      */
     private final class Connections extends PGSimpleDataSource {
 
@@ -128,8 +129,8 @@ final class ConnectionPool implements AutoCloseable {
     }
 
     /**
-     * Borrows a connection within {@link #waitLimit}. Tries again while there is time for another attempt, and throws a
-     * permanent failure at once.
+     * Borrows a connection, waiting no longer than {@link #waitLimit}. A transient failure is retried as long as there
+     * is time for another attempt, whereas a permanent failure is thrown at once.
      */
     Connection borrow() throws ConnectionFailedException {
         ensureOpen();
@@ -158,9 +159,10 @@ final class ConnectionPool implements AutoCloseable {
     }
 
     /**
-     * Waits until a request that is not a poll may borrow a connection. The caller must {@link #endTurn} afterwards. A
-     * broker keeps one connection for its polls, because it would otherwise mistake a locked table for an unreachable
-     * database.
+     * Waits until one of the shared connections is free, for a request that is not a poll. The caller must call
+     * {@link #endTurn} afterwards. This reserves one of a broker's connections for its polls. Otherwise, requests that
+     * wait for a locked table could occupy the whole pool, and the broker would conclude that the database is
+     * unreachable.
      */
     void takeTurn() throws ConnectionFailedException {
         try {
@@ -187,7 +189,10 @@ final class ConnectionPool implements AutoCloseable {
         }
     }
 
-    /** Returns how long HikariCP waits in one attempt: nearly half of the whole wait, so that two fit into it. */
+    /**
+     * Returns how long HikariCP waits in one attempt: just under half of the total wait, which leaves time for a second
+     * attempt.
+     */
     private static Duration attemptTimeout(Duration wait) {
         Duration attempt = wait.multipliedBy(49).dividedBy(100);
         return attempt.compareTo(SHORTEST_ATTEMPT) < 0 ? SHORTEST_ATTEMPT : attempt;

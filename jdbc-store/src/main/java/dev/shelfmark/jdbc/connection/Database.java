@@ -39,12 +39,13 @@ public final class Database implements AutoCloseable {
     private @Nullable Database longTimeouts;
 
     /**
-     * Counts the changes with an unknown outcome. Even if we can read such a change back, it may not have reached the
-     * synchronous standby, so later requests first wait for the standby.
+     * Counts the writes whose outcome is unknown. Such a write may be visible on the primary without having reached the
+     * synchronous standby, in which case a failover would lose it. Later requests therefore wait for the standby before
+     * they run.
      */
     private final AtomicLong uncertain = new AtomicLong();
 
-    /** How many {@link #uncertain} changes are known to be on the standby, because a later change has reached it. */
+    /** How many of the {@link #uncertain} writes are settled, because a later commit has reached the standby. */
     private final AtomicLong replicated = new AtomicLong();
 
     /** Lets one request at a time wait for the standby, so that a missing standby blocks only one session. */
@@ -63,15 +64,15 @@ public final class Database implements AutoCloseable {
         Jdbi jdbi = Jdbi.create(pool::borrow).define("schema", schema.quoted()).addCustomizer(new WarningLogger());
         // The pool rolls back an open transaction. Jdbi's check for one would fail on a broken connection.
         jdbi.getConfig(Handles.class).setForceEndTransactions(false);
-        // No bound value may reach an error or a recording: a RemoteStorageManager's metadata may contain keys.
+        // Keep bound values out of error messages and telemetry, because custom metadata may contain encryption keys.
         jdbi.getConfig(SqlStatements.class).setIncludeBindingsInTelemetry(false);
         jdbi.getConfig(StatementExceptions.class).setMessageRendering(StatementExceptions.MessageRendering.NONE);
         return jdbi;
     }
 
     /**
-     * Returns the database for migrations, bulk loading and the deletion of a cluster. It needs a separate pool,
-     * because timeouts are set when a connection is opened. That pool is closed together with this one.
+     * Returns an instance with longer timeouts, for migrations, bulk loading and the deletion of a cluster. It has a
+     * separate pool, because timeouts are set when a connection is opened. That pool is closed together with this one.
      */
     public synchronized Database withLongTimeouts() {
         pool.ensureOpen();
@@ -94,7 +95,7 @@ public final class Database implements AutoCloseable {
         return dataSource;
     }
 
-    /** Runs a request of one statement, and returns the number of rows that it changed. */
+    /** Runs a request that consists of one statement, and returns the number of rows that it changed. */
     public int update(Request request, Function<Session, Update> statement) {
         return run(request, session -> {
             int changed = statement.apply(session).execute();
@@ -108,7 +109,10 @@ public final class Database implements AutoCloseable {
         return run(request, session -> session.handle().inTransaction(handle -> work.run(session)));
     }
 
-    /** Runs a request in autocommit mode. Fails if the server changes before the request has a connection. */
+    /**
+     * Runs a request in autocommit mode. The request fails if {@link ServerWatch} detects a failover before the request
+     * has obtained a connection.
+     */
     public <T> T run(Request request, Session.Work<T> work) {
         long serverChanges = servers().changes();
         for (int attempt = 1; ; attempt++) {
@@ -147,12 +151,12 @@ public final class Database implements AutoCloseable {
     private void awaitStandby() {
         lockStandbyCheck();
         try {
-            // This check covers only the changes that are uncertain so far.
+            // Read the count first, because the wait below says nothing about writes that become uncertain later.
             long before = uncertain.get();
             if (replicated.get() < before) {
                 withConnection(session -> {
-                    // A healthy commit waits for milliseconds, whereas an abandoned one has waited for the whole socket
-                    // timeout.
+                    // A healthy commit waits only milliseconds for the standby, whereas a commit that its client gave
+                    // up on has waited for the whole socket timeout. Half of that timeout tells the two apart.
                     Replication.requireNoStalledCommits(
                             session,
                             config.duration(JdbcStoreConfig.SOCKET_TIMEOUT).dividedBy(2));
@@ -189,9 +193,9 @@ public final class Database implements AutoCloseable {
      * Rejects the result of a read if the server has become read-only, because another server may be the primary by
      * now, and the result may be stale.
      *
-     * <p>PostgreSQL 14 and newer notify the client when these parameters change, so the check is usually free. With
-     * older versions it always passes. A pooler may pass on outdated values, so we confirm a report by asking the
-     * server.
+     * <p>PostgreSQL 14 and newer notify the client when the server becomes read-only, so the check usually needs no
+     * query. With older versions it always passes. A pooler may pass on outdated notifications, so we ask the server
+     * before we reject a result.
      */
     private void requireStillPrimary(Request request, Session session) throws SQLException {
         if (request.changes()) {
@@ -223,7 +227,8 @@ public final class Database implements AutoCloseable {
                 servers().requireUnchanged(serverChanges);
                 T result = work.run(session);
                 if (request.owners()) {
-                    // A warning from an explicit commit belongs to no statement, so Replication.CHECK would miss it.
+                    // Wait for the standby explicitly. These changes may end with an explicit commit, whose warning is
+                    // not attached to any statement, so Replication.CHECK would miss it.
                     Replication.await(session);
                 }
                 requireStillPrimary(request, session);

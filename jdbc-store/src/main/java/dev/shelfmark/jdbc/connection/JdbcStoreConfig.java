@@ -128,8 +128,8 @@ public record JdbcStoreConfig(Map<String, Object> values, String statementTimeou
     }
 
     /**
-     * Allows up to a day, which is longer than any sensible timeout, and still fits into APIs that take milliseconds as
-     * an int.
+     * Returns the valid range for a timeout. The maximum of one day is longer than any sensible timeout, and still fits
+     * into APIs that take milliseconds as an int.
      */
     private static Range millis(long least) {
         return Range.between(least, Duration.ofDays(1).toMillis());

@@ -52,7 +52,7 @@ final class Logins {
 
     private static CredentialsProvider loadProvider(String name, String config) {
         try {
-            // Uses the plugin's class loader, whatever the calling thread's is.
+            // Class.forName uses the plugin's class loader, rather than the thread's context class loader.
             CredentialsProvider provider = Class.forName(name)
                     .asSubclass(CredentialsProvider.class)
                     .getConstructor()

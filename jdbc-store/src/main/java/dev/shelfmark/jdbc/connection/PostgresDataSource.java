@@ -123,7 +123,7 @@ public final class PostgresDataSource extends PGSimpleDataSource {
         }
     }
 
-    /** Returns a failure to connect that does not come from the driver. */
+    /** Creates the exception for a connection failure that was detected outside the driver. */
     ConnectionFailedException failure(String why, Throwable cause) {
         return new ConnectionFailedException(url, defaultUser, why, "08001", cause);
     }

@@ -16,8 +16,8 @@ import org.postgresql.ssl.NonValidatingFactory;
 
 /**
  * The value of {@link JdbcStoreConfig#URL}, as pgjdbc parses it. URLs appear in logs, process lists and
- * {@code DescribeConfigs}, so they must not contain secrets. Parameters that have a setting of their own are refused too,
- * because the URL would silently override the setting.
+ * {@code DescribeConfigs}, so they must not contain secrets. We also reject parameters for which Shelfmark has a
+ * setting, because the URL would silently override the setting.
  */
 record PostgresUrl(String text, Properties parsed) {
 
@@ -48,7 +48,7 @@ record PostgresUrl(String text, Properties parsed) {
     /**
      * Parses and validates a JDBC URL.
      *
-     * @throws ConfigException if the URL is refused
+     * @throws ConfigException if the URL is malformed, or has a parameter that is not allowed
      */
     static PostgresUrl of(String url) {
         String hint = "the URL has the form jdbc:postgresql://host:port/database?parameter=value&...";
@@ -61,8 +61,8 @@ record PostgresUrl(String text, Properties parsed) {
             throw refused("user and password do not belong in the URL, which is logged and listed in plain text: use "
                     + JdbcStoreConfig.USER + " and " + JdbcStoreConfig.PASSWORD);
         }
-        // The driver would treat this as part of the database's name, and the server would quote it in its error
-        // message.
+        // A parameter before the question mark may be a password. The driver would treat it as part of the database's
+        // name, and the server would quote it in an error message.
         if (url.split("\\?", 2)[0].contains("=")) {
             throw refused(
                     "a URL has no equals sign before its question mark; user and password do not belong in it at all; "
@@ -83,8 +83,8 @@ record PostgresUrl(String text, Properties parsed) {
         });
         refuseUnknown(parsed);
         refuseUnknownValues(parsed);
-        // In simple mode, values are sent within the statement's text, and arrays lose their types. Only commits of
-        // several segments would fail.
+        // In simple mode, values are sent within the statement's text, and arrays lose their types. The problem would
+        // surface late, because only commits of several segments would fail.
         if ("simple".equals(parsed.getProperty(PGProperty.PREFER_QUERY_MODE.getName()))) {
             throw refused(PGProperty.PREFER_QUERY_MODE.getName() + " must not be simple; a pooler does not need it");
         }
@@ -135,8 +135,8 @@ record PostgresUrl(String text, Properties parsed) {
     }
 
     /**
-     * Refuses parameters that pgjdbc does not know. It ignores them silently, so a misspelt TLS parameter could mean no
-     * encryption.
+     * Rejects parameters that pgjdbc does not know. The driver would silently ignore them, so a misspelt TLS parameter
+     * could leave the connection unencrypted.
      */
     private static void refuseUnknown(Properties parsed) {
         if (PLUGGED_IN.stream().anyMatch(property -> parsed.getProperty(property.getName()) != null)) {

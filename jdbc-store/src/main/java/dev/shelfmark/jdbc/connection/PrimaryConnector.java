@@ -14,8 +14,8 @@ import org.postgresql.PGProperty;
 
 /**
  * Connects to the primary among the URL's hosts, and makes the connection ready for use. We do not use pgjdbc's own
- * search, because it believes a pooler that still reports a promoted server as a standby (see {@link ServerStatus}).
- * Thread-safe.
+ * search, because it would skip a newly promoted server that a pooler still reports as a standby (see
+ * {@link ServerStatus}). Thread-safe.
  */
 final class PrimaryConnector {
 
@@ -116,7 +116,10 @@ final class PrimaryConnector {
         }
     }
 
-    /** Ranks failures for the message: a refused login first, then a standby, then a host that is down. */
+    /**
+     * Picks the failure to report. A rejected login says more than a standby, and a standby more than a host that is
+     * down.
+     */
     private static HostFailure mostInformative(List<HostFailure> failures) {
         List<HostFailure> answers = failures.stream()
                 .filter(failure -> !SqlErrors.state(failure.reason).equals("08001"))

@@ -30,7 +30,7 @@ final class QuietConnections {
                 }
                 return result;
             } catch (InvocationTargetException e) {
-                // The pool sets a timeout before and after its test.
+                // The pool sets a timeout before and after its liveness test, which throws if the connection is closed.
                 if (method.getName().equals("setNetworkTimeout") && connection.isClosed()) {
                     return null;
                 }
@@ -40,8 +40,8 @@ final class QuietConnections {
     }
 
     /**
-     * Returns a stand-in that carries a failure through the pool, so that the caller can unwrap it at once. It
-     * implements only the methods that the pool calls on a new connection.
+     * Returns a dummy connection that carries a failure through the pool, so that the caller can unwrap the failure at
+     * once. It implements only the methods that the pool calls on a new connection.
      *
      * @param networkTimeout the timeout of real connections, because the pool reads the timeout from its first
      *     connection and applies it to all

@@ -74,9 +74,10 @@ public final class Replication {
     }
 
     /**
-     * Throws if a commit of this role has waited for the standby for longer than {@code limit}. Such a session outlives
-     * its connection and the statement timeout, so every further commit would leave another one behind. Cancelling the
-     * session would not help, because other brokers would then see a change that a failover can lose.
+     * Throws if one of this role's commits has been waiting for the standby for longer than {@code limit}. The server
+     * keeps such a session even after the client has disconnected or the statement timeout has passed, so every further
+     * commit would use up another session. We do not cancel the wait, because other brokers would then see a change
+     * that a failover can still lose.
      */
     static void requireNoStalledCommits(Session session, Duration limit) throws SQLException {
         if (!session.query(SEES_SESSIONS).mapTo(Boolean.class).one()) {

@@ -3,15 +3,17 @@ package dev.shelfmark.jdbc.connection;
 /**
  * Describes a request to PostgreSQL, for metrics and error messages.
  *
- * @param operation the name that the {@link dev.shelfmark.store.StoreListener} sees, from a small fixed set
+ * @param operation the name under which the {@link dev.shelfmark.store.StoreListener} reports the request, from a small
+ *     fixed set
  * @param subject what the request is about, such as a partition; may be empty
  * @param changes whether the request writes, in which case a lost connection leaves its outcome unknown
- * @param owners whether only the schema's owner may make the request, so that an error must not suggest a grant
- * @param isOfPoll whether a broker's poll makes the request, so that it may use the connection that the pool keeps for polls
+ * @param owners whether only the schema's owner may make the request. Such a request ends with a wait for the standby,
+ *     and if it is denied, the error advises logging in as the owner
+ * @param isOfPoll whether the request may use the connection that is reserved for a broker's polls
  */
 public record Request(String operation, Object subject, boolean changes, boolean owners, boolean isOfPoll) {
 
-    /** Describes a read, or another request whose outcome does not matter after a failure. */
+    /** Describes a read, or a write for which an unknown outcome does no harm, such as a purge. */
     public static Request read(String operation, Object subject) {
         return new Request(operation, subject, false, false, false);
     }
@@ -26,7 +28,10 @@ public record Request(String operation, Object subject, boolean changes, boolean
         return new Request(operation, subject, true, true, false);
     }
 
-    /** Returns this request as a part of a broker's poll, which touches only the small tables of clusters and brokers. */
+    /**
+     * Returns a copy of this request that may use the connection reserved for polls. Use this only for quick requests
+     * that stay away from partitions and segments, such as a heartbeat or a check at start-up.
+     */
     public Request ofPoll() {
         return new Request(operation, subject, changes, owners, true);
     }

@@ -9,9 +9,9 @@ import java.util.Set;
 import org.postgresql.PGConnection;
 
 /**
- * The state of the server behind a connection, found with a query. We cannot rely on the parameters that are announced
- * at login, because PgBouncer repeats the values that it saw first, such as {@code in_hot_standby=on} after a
- * promotion.
+ * Describes the server behind a connection, as determined by a query. We cannot rely on the parameters that the server
+ * announces at login, because PgBouncer repeats the values that it saw first. For example, it still reports
+ * {@code in_hot_standby=on} after a promotion.
  *
  * @param writable whether the server is a primary that accepts changes
  * @param readOnlyLogin whether the server is a primary, but this login's own setting forbids changes
@@ -19,7 +19,10 @@ import org.postgresql.PGConnection;
  */
 record ServerStatus(boolean writable, boolean readOnlyLogin, boolean pooled) {
 
-    /** Runs before the search path is set, so each name has its schema. A standby's transactions are read-only too. */
+    /**
+     * The names are schema-qualified, because this query runs before the search path is set. It also detects a standby,
+     * because all transactions on a standby are read-only.
+     */
     private static final String SELECT =
             "select pg_catalog.current_setting('transaction_read_only'), pg_catalog.pg_backend_pid()";
 
@@ -30,12 +33,12 @@ record ServerStatus(boolean writable, boolean readOnlyLogin, boolean pooled) {
             """;
 
     /**
-     * The sources that show that a setting comes from ALTER ROLE or the connection's options, and not from a
-     * switchover.
+     * The values of {@code pg_settings.source} for a setting that comes from ALTER ROLE or the connection's options. A
+     * switchover would make the whole server or database read-only instead.
      */
     private static final Set<String> OF_LOGIN = Set.of("user", "database user", "client");
 
-    /** Asks the server, with one round trip, or with two if it is read-only. */
+    /** Queries the server's status. This takes one round trip, or two if the server is read-only. */
     static ServerStatus of(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(SELECT)) {
@@ -56,8 +59,9 @@ record ServerStatus(boolean writable, boolean readOnlyLogin, boolean pooled) {
     }
 
     /**
-     * Whether a client may treat the server as the primary. A read-only login hides whether a switchover has also fenced the
-     * server. So it is accepted only from a client that deletes nothing, and only if the URL offers no other server.
+     * Whether a client may treat the server as the primary. With a read-only login, we cannot tell whether a switchover
+     * has also made the server itself read-only, in which case its data may be stale. We therefore accept such a login
+     * only from a client that changes nothing, and only if the URL lists no other server.
      */
     boolean isPrimaryFor(Role client, PostgresUrl url) {
         return writable

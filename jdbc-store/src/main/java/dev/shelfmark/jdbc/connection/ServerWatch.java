@@ -33,7 +33,10 @@ public final class ServerWatch {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerWatch.class);
 
-    /** SQLSTATEs with which an engine refuses a function: unsupported, unknown, revoked, switched off, internal error. */
+    /**
+     * The SQLSTATEs that mean the server cannot run {@link #IDENTIFY}: feature not supported, unknown function, missing
+     * privilege, feature switched off, and internal error.
+     */
     private static final Set<String> NOT_OFFERED =
             Set.of("0A000", "42883", SqlErrors.INSUFFICIENT_PRIVILEGE, "55000", "XX000");
 
@@ -57,8 +60,8 @@ public final class ServerWatch {
     }
 
     /**
-     * Reads the columns of {@link #IDENTIFY}. The schema's name is added, because each schema holds a separate
-     * catalogue.
+     * Reads the result of {@link #IDENTIFY}. We append the schema's name to the id, because each schema holds a
+     * separate catalogue.
      */
     public DatabaseServer read(ResultSet row) throws SQLException {
         String id = row.getString("server_id");
@@ -90,7 +93,7 @@ public final class ServerWatch {
     /**
      * Records the server that has answered a request.
      *
-     * @param changesAtStart the count of changes when the request began
+     * @param changesAtStart the value of {@link #changes()} when the request began
      * @throws StoreException.Unavailable if the server has changed
      */
     public synchronized void confirm(DatabaseServer answered, long changesAtStart) {

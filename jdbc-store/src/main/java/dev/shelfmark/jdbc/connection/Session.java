@@ -10,8 +10,8 @@ import org.jdbi.v3.core.statement.Update;
 import org.postgresql.PGConnection;
 
 /**
- * The connection on which one request runs, in autocommit mode. It also counts the request's rows for the listener.
- * Statements are constant strings, in which {@code :name} stands for a value and {@code <schema>} for the schema.
+ * The connection on which one request runs. The session also counts the rows that the request reads or changes, for
+ * metrics. In its statements, {@code :name} stands for a bound value and {@code <schema>} for the catalogue's schema.
  */
 public final class Session {
 
@@ -70,7 +70,7 @@ public final class Session {
         return rowCount;
     }
 
-    /** Returns the handle, for control of the transaction. */
+    /** Returns Jdbi's handle, for example to begin or roll back a transaction. */
     public Handle handle() {
         return handle;
     }

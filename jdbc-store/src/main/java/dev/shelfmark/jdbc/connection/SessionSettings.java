@@ -36,7 +36,10 @@ final class SessionSettings {
      */
     private static final String OWN_NAMES = "set search_path = pg_catalog, pg_temp;";
 
-    /** A warning is the only sign that a commit has not waited for its standby: see {@link Replication}. */
+    /**
+     * Makes sure that we receive warnings, because a warning is the only sign that a commit has not waited for the
+     * standby. See {@link Replication}.
+     */
     private static final String WARNINGS = "set client_min_messages = warning;";
 
     private final String statements;

@@ -11,18 +11,19 @@ import org.postgresql.util.PSQLException;
 /**
  * Translates database failures into {@link StoreException}s, by SQLSTATE and never by a message's text.
  *
- * <p>For a change, the question is whether it may have been applied. It was certainly not applied if
+ * <p>When a write fails, the caller needs to know whether it may have been applied. It was certainly not applied if
  *
  * <ul>
  *   <li>there was no connection, because nothing was sent, or
- *   <li>the server reported an error of the statement, because it has then rolled the statement back.
+ *   <li>the server rejected the statement, because the server has then rolled the statement back.
  * </ul>
  *
- * <p>It may have been applied if the connection broke, or if the server's last message was that the session or the
- * server is ending. This includes 57P0x, and also internal, I/O and disk-full errors, which stop the server if they
- * occur while it writes the WAL. Such a message can come between a commit and its acknowledgement. An SQLSTATE that is
- * not listed here also counts as an unknown outcome, after which the catalogue reads the partition to find out. That
- * costs a read, whereas a wrong "not applied" would lose the change.
+ * <p>The write may have been applied if the connection broke, or if the server reported that the session or the server
+ * itself is shutting down, because that can happen between a commit and its acknowledgement. This covers the SQLSTATEs
+ * 57P0x, and also internal, I/O and disk-full errors, which stop the server if they occur while it writes the WAL. Any
+ * SQLSTATE that this class does not know also counts as an unknown outcome, so the catalogue reads the partition to
+ * find out. That only costs a read, whereas wrongly reporting "not applied" would hide a committed change from the
+ * caller.
  */
 public final class SqlErrors {
 
@@ -52,12 +53,12 @@ public final class SqlErrors {
         return failure.getSQLState() == null ? "" : failure.getSQLState();
     }
 
-    /** Whether it is a serialization failure or a deadlock, after which the request can be repeated safely. */
+    /** Whether the failure is a serialization failure or a deadlock, after which the request can safely be repeated. */
     static boolean isRetriable(SQLException failure) {
         return CONFLICTS.contains(state(failure)) && !(failure instanceof ConnectionFailedException);
     }
 
-    /** Whether the server ended a statement because it took, or waited, too long. */
+    /** Whether the server cancelled the statement because of the statement timeout or the lock timeout. */
     public static boolean isTimeout(Exception failure) {
         SQLException cause = Causes.first(failure, SQLException.class);
         return cause != null && Set.of(STATEMENT_TIMED_OUT, LOCK_TIMED_OUT).contains(state(cause));
@@ -77,7 +78,7 @@ public final class SqlErrors {
         SQLException sql = Causes.first(failure, SQLException.class);
         String state = sql == null ? "" : state(sql);
         Throwable cause = sql == null ? failure : sql;
-        // Users know the partition, but not the request's internal name.
+        // Name the partition, but leave out the request's internal name, which means nothing to users.
         String about = request.subject() instanceof PartitionKey partition ? partition + ": " : "";
         String what = about + cause.getMessage() + (state.isEmpty() ? "" : " (SQLSTATE " + state + ")");
         StoreException permanent = translatePermanent(request, state, what, database, cause);
@@ -103,8 +104,8 @@ public final class SqlErrors {
     }
 
     /**
-     * Whether the server reported the failure. The driver can fail after a change was sent, for example for lack of
-     * memory, and uses some of the server's SQLSTATEs for that.
+     * Whether the failure came from the server rather than the driver. The SQLSTATE alone does not tell us, because the
+     * driver uses some of the same codes, for example when it runs out of memory after sending a write.
      */
     private static boolean isReportedByServer(Throwable cause) {
         return cause instanceof PSQLException said && said.getServerErrorMessage() != null;

@@ -13,8 +13,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps a connection pooler from mixing up prepared statements. pgjdbc names them S_1, S_2 and so on, starting again
  * for each connection. If a pooler shares server connections between clients and passes these names through, a client
- * can run a statement that another one prepared under the same name, and gets its answer without an error. Poolers that
- * rename the statements are safe. Behind any other pooler, prepared statements are switched off. Thread-safe.
+ * can run a different statement that another client prepared under the same name, and silently get the wrong result.
+ * Poolers that rename the statements are safe. Behind any other pooler, prepared statements are switched off.
+ * Thread-safe.
  */
 final class StatementPooling {
 
@@ -27,7 +28,10 @@ final class StatementPooling {
     private static final String SELECT =
             "select exists (select from pg_prepared_statements where left(name, 2) = 'S_')";
 
-    /** We remember a positive result, because each further probe would leave an error in the server's log. */
+    /**
+     * Once a probe has found that the pooler passes names through, we stop probing, because each further probe would
+     * leave an error in the server's log.
+     */
     private volatile boolean namesPassThrough;
 
     /** Switches prepared statements off on a new connection to a pooler, unless the pooler renames them. */

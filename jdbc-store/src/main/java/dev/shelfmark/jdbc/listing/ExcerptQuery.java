@@ -22,20 +22,25 @@ import org.jdbi.v3.core.statement.Query;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the {@linkplain Excerpt excerpts} of a set of partitions with one statement. A partition gets none if its excerpt
- * would fill more than a page, or has a row that cannot be understood. The listing's pages report such rows.
+ * Reads the {@linkplain Excerpt excerpts} of several partitions with one statement. An excerpt holds the segments at
+ * both ends of a partition's log. If an excerpt would be larger than a page or has an unreadable row, the result for
+ * that partition is empty, and the caller falls back on the ordinary listing, which reports such rows.
  */
 public final class ExcerptQuery {
 
-    /** Each partition costs some twenty random reads, and the statement must end in time even if none is cached. */
+    /**
+     * The maximum number of partitions per statement. Each partition costs about twenty random reads, and the statement
+     * must finish within its timeout even if all of them go to disk.
+     */
     private static final int PARTITIONS_OF_SET = 100;
 
-    /** More than the statement returns of one partition, so the first partition is always complete. */
+    /** The statement's row limit. One partition cannot reach it, so the first partition is always complete. */
     private static final int ROWS_OF_SET = 5 * MAX_PAGE;
 
     /**
-     * Selects a row for the summary of each partition, and rows for its segments. Each part reads a range of one index, in
-     * that index's order. {@code offset 0} keeps the planner from repeating the search for the bounds in every part.
+     * Selects one row for each partition's summary, and one for each segment in its excerpt. Each branch of the union
+     * reads a range of one index, in index order. {@code offset 0} stops the planner from inlining the subquery
+     * {@code bounds}, which would then run again for every branch.
      */
     public static final String SET = """
             select wanted.ordinal, found.*
@@ -97,7 +102,10 @@ public final class ExcerptQuery {
                 + "from <schema>.segment s where s.partition_id = p.partition_id " + selection + ")\n";
     }
 
-    /** Answers the leading requests that fit into a set, at least one. The partitions belong to one cluster. */
+    /**
+     * Reads the excerpts for as many requests as fit into one statement, starting with the first and covering at least
+     * one. All partitions must belong to the same cluster.
+     */
     static List<Optional<Excerpt>> read(Session session, List<Excerpt.Request> all) {
         List<Excerpt.Request> requests = all.subList(0, Math.min(all.size(), PARTITIONS_OF_SET));
         Query query = session.query(SET)
@@ -118,7 +126,7 @@ public final class ExcerptQuery {
                     return index;
                 }))
                 .list();
-        // At the limit, the partition of the last row may have more. The next set begins with that partition.
+        // If we hit the limit, the last partition may be incomplete, so we leave it for the next call.
         int complete =
                 partitionOfEachRow.size() < ROWS_OF_SET ? requests.size() : partitionOfEachRow.get(ROWS_OF_SET - 1);
         return partitions.stream().limit(complete).map(Collected::toExcerpt).toList();

@@ -54,7 +54,10 @@ public final class JdbcListing implements CatalogueListing {
             limit :limit
             """;
 
-    /** No index has the names, because the server goes through 100,000 summaries in a fraction of a second. */
+    /**
+     * Filters by topic name or id. The names are not indexed, because the server can scan 100,000 summaries in a
+     * fraction of a second.
+     */
     private static final String PARTITIONS_OF_TOPICS =
             PARTITIONS.replace("order by", "and (topic_name like :names or topic_id = cast(:id as uuid)) order by");
 
@@ -80,9 +83,9 @@ public final class JdbcListing implements CatalogueListing {
      * Reads a page of the history. A commit with several changes is stored as one row of arrays, called a group, and
      * the groups of a partition never overlap.
      *
-     * <p>The statement first finds the groups that fill the page, in index order, and then unnests only these. Simply
-     * sorting by the versions of the single changes would unnest all of the partition's groups, because the planner
-     * assumes that there are few.
+     * <p>The statement first finds the groups that fill the page, in index order, and then unnests only these. If we
+     * simply sorted the individual changes by version, PostgreSQL would unnest all of the partition's groups, because
+     * the planner assumes that there are few.
      */
     public static final String HISTORY = """
             with of_partition as materialized (

@@ -18,13 +18,14 @@ import org.jdbi.v3.core.statement.Query;
  */
 final class PartitionPrefetch {
 
-    /** More rows than the statement can return for one partition, so the first partition is always complete. */
+    /** The statement's row limit. One partition cannot reach it, so the first partition is always complete. */
     private static final int ROWS_OF_SET = 5 * MAX_PAGE;
 
     /**
-     * Selects a row for the summary of each partition, and a row for each segment unless the summary counts more than a
-     * page. Finished and unfinished segments are in separate indexes. We sort only by partition, so that the statement
-     * can stop reading when it reaches its limit.
+     * Selects one row for each partition's summary, and one for each of its segments. The segments are skipped if the
+     * summary says that they would not fit into a page. Finished and unfinished segments need separate branches,
+     * because they are in separate indexes. We sort only by partition, so that the statement can stop reading when it
+     * reaches its limit.
      */
     private static final String SET = """
             select wanted.ordinal, found.*
@@ -58,7 +59,9 @@ final class PartitionPrefetch {
 
     private PartitionPrefetch() {}
 
-    /** Selects one row more than a page holds, to detect a large partition whose summary has too low a count. */
+    /**
+     * Selects one row more than a page holds, to detect a large partition even if its summary counts too few segments.
+     */
     private static String unionOfSegments(String condition) {
         return """
                 union all (
@@ -72,8 +75,8 @@ final class PartitionPrefetch {
     }
 
     /**
-     * Reads as many of the partitions as fit into one set, starting with the first. All keys must belong to the same
-     * cluster.
+     * Reads as many of the partitions as fit within the row limit, starting with the first. All keys must belong to the
+     * same cluster.
      */
     static List<Prefetched> read(Session session, List<PartitionKey> keys, Scope scope) {
         Query query = session.query(SET)
@@ -92,7 +95,7 @@ final class PartitionPrefetch {
                     return index;
                 }))
                 .list();
-        // If we hit the limit, the last partition may be incomplete, so the next set begins with it.
+        // If we hit the limit, the last partition may be incomplete, so we leave it for the next call.
         int complete = partitionOfEachRow.size() < ROWS_OF_SET ? keys.size() : partitionOfEachRow.get(ROWS_OF_SET - 1);
         return partitions.stream()
                 .limit(complete)

@@ -4,7 +4,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The place of a row in a listing.
+ * A row's sort key in a listing, which tells the next page where to continue.
  *
  * @param number a partition's number, a segment's start offset, or a change's version
  * @param id the id of the topic or of the segment

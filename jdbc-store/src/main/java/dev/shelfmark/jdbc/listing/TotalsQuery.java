@@ -21,18 +21,20 @@ import org.jdbi.v3.core.statement.Query;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the server add up live segments. A statement covers either several small partitions, or a range of start offsets
- * of a large one. A segment's start offset never changes, so each segment is counted once even while brokers change it.
+ * Computes the totals of live segments on the server, so that the rows need not be transferred. To keep statements
+ * short, each covers either several small partitions, or one range of start offsets in a large partition. A segment's
+ * start offset never changes, so no segment is counted twice even if brokers update it between two statements.
  */
 public final class TotalsQuery {
 
     /**
-     * In a catalogue that is larger than the server's memory, each row may be on another page. This many pages can be read
-     * within the default statement timeout, even from a network disk that needs a millisecond for each.
+     * Roughly how many rows one statement reads at most. If the catalogue is larger than the server's memory, each row
+     * may need a disk read. This many reads fit within the default statement timeout, even on a network disk that takes
+     * a millisecond for each.
      */
     static final int ROWS_OF_STATEMENT = 10_000;
 
-    /** Finished and unfinished segments have an index each. */
+    /** Finished and unfinished segments are in separate indexes, so each kind has its own branch. */
     private static final String LIVE_IN_RANGE = """
             (select %1$s from <schema>.segment s
              where s.partition_id = p.partition_id and s.start_offset between :first and :last
@@ -43,7 +45,10 @@ public final class TotalsQuery {
                and s.state <> 1 and s.deleted_at is null %2$s)
             """;
 
-    /** Selects the start offset at which a range is full, or nothing if the rest of the partition fits into the range. */
+    /**
+     * Finds where the next range ends, which is the start offset of its {@code :rows}-th segment. Returns no row if
+     * fewer segments are left in the partition.
+     */
     public static final String END_OF_RANGE =
             """
             select live.start_offset
@@ -70,15 +75,16 @@ public final class TotalsQuery {
                  end) is true
             """;
 
-    /** {@code SegmentCriteria.selects} in SQL. */
+    /** The SQL equivalent of {@code SegmentCriteria.selects}. */
     private static final String SELECTED = """
             s.state = any (:states) and s.event_timestamp_ms between :minEventTimestampMs and :maxEventTimestampMs
             and s.max_timestamp_ms <= :maxTimestampMs and s.end_offset >= :minEndOffset
             """;
 
     /**
-     * The order makes the planner use the indexes by start offset, which read only the range. It also keeps the planner from
-     * copying the two conditions into each aggregate.
+     * Selects one row of totals for each partition. The inner {@code order by} makes the planner use the indexes on the
+     * start offset, so that only the range is read. It also stops the planner from copying the expressions
+     * {@code readable} and {@code selected} into each aggregate.
      */
     public static final String TOTALS = """
             select total.*
@@ -126,7 +132,10 @@ public final class TotalsQuery {
         return LIVE_IN_RANGE.replace("%1$s", columns).replace("%2$s", ending);
     }
 
-    /** Adds up the leading partitions that fit into a statement, or the next range of the first partition. */
+    /**
+     * Adds up as many partitions from the start of the list as fit into one statement. If the first partition is too
+     * large, adds up only its next range, which begins above the start offset {@code after}.
+     */
     List<Subtotal> read(List<ListedPartition> partitions, @Nullable String after) {
         List<PartitionKey> fitting = after == null ? leadingThatFit(partitions) : List.of();
         if (!fitting.isEmpty()) {

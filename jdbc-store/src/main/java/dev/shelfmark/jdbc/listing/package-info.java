@@ -1,4 +1,4 @@
-/** Listings of partitions, segments and history, page by page, with an auditor's privileges. */
+/** Paged listings of partitions, segments and history, which need only an auditor's read privileges. */
 @NullMarked
 package dev.shelfmark.jdbc.listing;
 

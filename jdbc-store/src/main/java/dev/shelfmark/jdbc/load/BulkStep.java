@@ -21,7 +21,7 @@ import org.jdbi.v3.core.statement.Query;
 import org.jdbi.v3.core.statement.SqlStatement;
 import org.jdbi.v3.core.statement.Update;
 
-/** Writes loads of different partitions, within the caller's transaction. */
+/** Writes one step of an import within the caller's transaction. A step has at most one load for each partition. */
 final class BulkStep {
 
     private static final String CREATE_SUMMARIES = """
@@ -83,9 +83,10 @@ final class BulkStep {
     }
 
     /**
-     * Writes all loads. After {@code VERSION_CONFLICT}, some summaries may be written, and the caller must roll back.
+     * Writes all loads. If the result is {@code VERSION_CONFLICT}, the caller must roll back, because some summaries
+     * may already have been written.
      *
-     * @param checkpointed tells which loads are covered by a checkpoint in the same transaction, and so need no
+     * @param checkpointed true for loads that are covered by a checkpoint in the same transaction, and so need no
      *     progress row
      */
     LoadResult apply(List<PartitionLoad> loads, Predicate<PartitionLoad> checkpointed) throws SQLException {
@@ -117,7 +118,10 @@ final class BulkStep {
                 .ints("partitions", load -> load.key().partition());
     }
 
-    /** Skips the partitions that are not at their expected version. */
+    /**
+     * Writes the selected summaries and records their row ids, skipping partitions that are not at the expected
+     * version.
+     */
     private void writeSummaries(String statement, List<PartitionLoad> all, Predicate<PartitionLoad> which) {
         List<PartitionLoad> loads = all.stream().filter(which).toList();
         if (loads.isEmpty()) {
@@ -135,7 +139,7 @@ final class BulkStep {
                 .forEach(summary -> ids.put(summary.getKey(), summary.getValue()));
     }
 
-    /** Deletes the segments to remove, and those to replace, because COPY can only insert. */
+    /** Deletes the rows of removed segments, and also those of replaced segments, because COPY can only insert. */
     private void deleteSegments(List<PartitionLoad> loads) {
         record Deleted(long partitionId, UUID segmentId) {}
         List<Deleted> rows = new ArrayList<>();

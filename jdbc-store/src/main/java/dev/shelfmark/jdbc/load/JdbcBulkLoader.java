@@ -28,8 +28,9 @@ import java.util.function.Predicate;
 import org.jdbi.v3.core.statement.SqlStatement;
 
 /**
- * Bulk loading on PostgreSQL. Each step is one transaction for any number of partitions, and writes the segments with
- * COPY.
+ * Writes the data of an import to PostgreSQL. A loader must hold the <em>claim</em>, a lock that allows only one import
+ * per cluster at a time. Each {@link BulkStep} is one transaction, which can cover any number of partitions and writes
+ * the segments with COPY.
  */
 public final class JdbcBulkLoader implements BulkLoader {
 
@@ -142,7 +143,7 @@ public final class JdbcBulkLoader implements BulkLoader {
         return checkpoints(database, clusterId);
     }
 
-    /** Reads the checkpoints by source, which needs no claim. */
+    /** Reads the checkpoint of each partition of the metadata topic. The caller does not need to hold the claim. */
     public static Map<Integer, Checkpoint> checkpoints(Database database, String clusterId) {
         Map<Integer, Checkpoint> found = database.run(
                 Request.read("import.checkpoints", clusterId),
@@ -209,7 +210,9 @@ public final class JdbcBulkLoader implements BulkLoader {
         return new BulkStep(session, database.config().schema(), clusterId);
     }
 
-    /** Splits loads into steps that contain each partition once, since its second load builds on the first. */
+    /**
+     * Splits the loads into steps with at most one load per partition, because a later load builds on the earlier one.
+     */
     private static List<List<PartitionLoad>> steps(List<PartitionLoad> loads) {
         List<List<PartitionLoad>> steps = new ArrayList<>();
         Set<PartitionKey> keys = new HashSet<>();

@@ -1,4 +1,4 @@
-/** Bulk loading for an import: {@code COPY} into the segment table, under a claim that only one loader holds. */
+/** Bulk loading for an import with {@code COPY}, and the lock that allows only one import per cluster at a time. */
 @NullMarked
 package dev.shelfmark.jdbc.load;
 

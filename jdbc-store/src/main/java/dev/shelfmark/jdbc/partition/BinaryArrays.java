@@ -47,7 +47,7 @@ public final class BinaryArrays {
         return values;
     }
 
-    /** Decodes leader epochs and an offset for each. */
+    /** Decodes two parallel arrays into a map from leader epoch to offset. */
     public static NavigableMap<Integer, Long> byEpoch(byte @Nullable [] sentEpochs, byte @Nullable [] sentOffsets) {
         int[] epochs = integers(sentEpochs);
         long[] offsets = longs(sentOffsets);
@@ -58,7 +58,7 @@ public final class BinaryArrays {
         return byEpoch;
     }
 
-    /** Each element is preceded by its size in bytes. */
+    /** Returns the position of an element's value. Each value is preceded by its size in bytes. */
     private static int elementAt(int index, int elementBytes) {
         return HEADER_BYTES + index * (Integer.BYTES + elementBytes) + Integer.BYTES;
     }

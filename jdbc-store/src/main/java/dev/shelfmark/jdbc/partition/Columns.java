@@ -24,7 +24,7 @@ public abstract class Columns<T> {
         };
     }
 
-    /** Binds the plain values of one row. */
+    /** Binds a single row, with one scalar value per column. */
     static <T> Columns<T> values(SqlStatement<?> statement, T row) {
         return new Columns<>() {
             @Override

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes commits. Each commit is a single statement in autocommit mode, so it is atomic and takes one round trip.
  *
- * <p>The statement's first part updates the summary if the partition is at the expected commit, and waits for the row
- * lock of a concurrent commit. The other parts use the partition id that the first part returns, so they do nothing if
- * the version does not match.
+ * <p>The statement's first part updates the summary if the partition still has the expected version and stamp, after
+ * waiting for the row lock of any concurrent commit. It returns the partition's id as {@code head}. All other parts
+ * select from {@code head}, so they do nothing if the version or the stamp does not match.
  *
  * <p>At READ COMMITTED, the first part sees what the concurrent commit wrote, while the other parts see the snapshot
  * taken when the statement began. This is safe because the writer has already read the version that it expects. The
@@ -59,8 +59,8 @@ public final class CommitDao {
     /**
      * The statement for any commit. A partition's first commit creates the partition.
      *
-     * <p>With {@code limit 1}, each search for a new segment is one probe of the primary key, as in
-     * {@link PartitionDao#BY_ID}.
+     * <p>The commit is also rejected if a segment that should be new already exists. {@code limit 1} makes this check a
+     * single probe of the primary key for each segment, as in {@link PartitionDao#BY_ID}.
      */
     static final String COMMIT = """
             with updated as (
@@ -176,7 +176,10 @@ public final class CommitDao {
         this.historyMillis = historyMillis;
     }
 
-    /** Applies a commit of at most {@link #MAX_SEGMENTS} segments, if the partition is at the expected commit. */
+    /**
+     * Applies a commit of at most {@link #MAX_SEGMENTS} segments, if the partition still has the expected version and
+     * stamp.
+     */
     public CommitResult commit(PartitionKey key, PartitionCommit commit) {
         int segments = commit.segments().size();
         commit.requireAtMost(MAX_SEGMENTS, key);

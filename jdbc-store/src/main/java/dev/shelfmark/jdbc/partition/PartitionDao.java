@@ -24,9 +24,10 @@ import org.jdbi.v3.core.statement.Query;
  * Reads partitions. Each read is a single statement, so it takes one round trip and sees one snapshot, even at
  * PostgreSQL's default isolation level. The statement returns the summary, if there is one, and the selected segments.
  *
- * <p>The summary is materialised, so that its row is looked up once. It contains only highest offsets that were raised
- * after {@code :since}. If the partition has not changed since that version, the statement reads neither highest
- * offsets nor segments, and costs one index lookup.
+ * <p>The statements call the summary {@code head}, and materialise it so that its row is looked up only once. It
+ * includes only the highest offsets that changed after the version {@code :since}, which is 0 unless the caller asks
+ * for changes. If the partition has not changed since that version, the statement reads neither highest offsets nor
+ * segments, and costs one index lookup.
  */
 public final class PartitionDao {
 
@@ -57,8 +58,8 @@ public final class PartitionDao {
             """;
 
     /**
-     * The partition's id comes from a subquery. As a join condition, it would allow the planner to scan a whole index
-     * that it believes to be empty.
+     * Selects the live segments. The partition's id comes from a subquery, because a join condition would allow the
+     * planner to scan a whole index that it believes to be empty.
      */
     private static final String LIVE = SEGMENTS + """
             join <schema>.segment s on s.partition_id = (select id from head) and s.deleted_at is null
@@ -92,7 +93,10 @@ public final class PartitionDao {
     public static final String FINISHED_HOLDING = SUMMARY + LIVE_HOLDING + "and s.state = 1 ";
     public static final String HOLDING = FINISHED_HOLDING + LIVE_HOLDING + "and s.state <> 1";
 
-    /** The page starts after the given position, even if no segment is there any more. */
+    /**
+     * Selects a page of the finished segments that may have a transaction index. The page starts after the given
+     * position, even if the segment at that position has since been deleted.
+     */
     public static final String WITH_TXN_INDEX = SUMMARY + SEGMENTS + """
             cross join lateral (
               select *
@@ -106,7 +110,9 @@ public final class PartitionDao {
             order by start_offset, segment_id
             """;
 
-    /** The versions of many partitions. Probes the unique key once for each, for the same reason as {@link #BY_ID}. */
+    /**
+     * Selects the versions of many partitions, with one index probe for each, for the same reason as {@link #BY_ID}.
+     */
     public static final String VERSIONS = """
             select wanted.ordinal, found.version, found.stamp
             from unnest(:topicIds, :partitions) with ordinality as wanted (topic_id, partition, ordinal)
@@ -294,7 +300,7 @@ public final class PartitionDao {
         }
     }
 
-    /** Returns the last commits of those partitions that have a summary. */
+    /** Returns the current version and stamp of each partition, leaving out partitions that have no summary. */
     public Map<PartitionKey, CommitId> versions(String clusterId, List<PartitionKey> keys) {
         return database.run(Request.read("read.versions", clusterId), session -> {
             Query query = session.query(VERSIONS).bind("clusterId", clusterId);

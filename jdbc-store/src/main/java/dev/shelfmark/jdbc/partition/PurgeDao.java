@@ -7,13 +7,13 @@ import dev.shelfmark.jdbc.connection.Request;
 public final class PurgeDao {
 
     /**
-     * Deletes the rows of deleted segments after their retention. Rows that another broker is about to delete are
-     * skipped.
+     * Deletes the rows of deleted segments once they have been kept for the configured time. Rows that another broker
+     * has locked for its own purge are skipped.
      *
-     * <p>The keys are passed as arrays. The planner cannot see their length, so it assumes that they are short, and
-     * looks up each row by its key. For a plain join it would assume a tenth of all expired rows, and read the whole
-     * table. The last condition spares a row that is no longer due, and its {@code is true} keeps the planner from
-     * choosing an index for that condition.
+     * <p>The keys are passed as arrays because the planner cannot see their length, so it assumes that they are short
+     * and looks up each row by its key. With a plain join, it would expect a tenth of all expired rows, and scan the
+     * whole table. The last condition checks again that the row has expired, in case it has just changed, and
+     * {@code is true} keeps the planner from using an index for that condition.
      */
     public static final String PURGE = """
             with due as materialized (

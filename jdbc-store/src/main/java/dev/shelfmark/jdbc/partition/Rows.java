@@ -27,7 +27,9 @@ public final class Rows {
         return row.getObject(column, OffsetDateTime.class).toInstant();
     }
 
-    /** Converts a summary with its highest offsets, which come as {@link BinaryArrays}. */
+    /**
+     * Reads a partition summary, including its highest offsets, which are encoded as {@link BinaryArrays} describes.
+     */
     public static PartitionSummary summary(ResultSet row) throws SQLException {
         return new PartitionSummary(
                 row.getLong("head_version"),

@@ -10,8 +10,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects and reads the columns of a segment. Loads and audits read millions of them, so arrays come as
- * {@link BinaryArrays}, and columns are read by position.
+ * Selects and reads the columns of a segment. Loads and audits read millions of rows, so for speed we decode arrays
+ * with {@link BinaryArrays}, and access columns by position.
  */
 public final class SegmentColumns {
 

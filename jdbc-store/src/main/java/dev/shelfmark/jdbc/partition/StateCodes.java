@@ -37,7 +37,10 @@ public final class StateCodes {
                 : constant(PartitionDeletion.values(), StateCodes::code, "partition deletion", code);
     }
 
-    /** Returns the name in lower case. Renaming a constant therefore changes the schema. */
+    /**
+     * Returns the stored form of a constant, which is its name in lower case. Renaming a constant would therefore make
+     * existing rows unreadable.
+     */
     public static String word(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT);
     }

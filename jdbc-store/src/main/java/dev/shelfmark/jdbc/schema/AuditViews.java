@@ -18,7 +18,10 @@ import java.util.regex.Pattern;
  */
 final class AuditViews {
 
-    /** The name of the step, which is the same as Flyway's for the script. */
+    /**
+     * The name under which this step is reported. It matches Flyway's description of the script, so that the step is
+     * listed only once.
+     */
     static final String STEP = "audit views";
 
     private static final String SCRIPT = "migration/R__audit_views.sql";

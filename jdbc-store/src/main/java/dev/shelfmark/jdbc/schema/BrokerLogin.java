@@ -12,22 +12,22 @@ import java.util.List;
  */
 public record BrokerLogin(String user, boolean isOwners) {
 
-    /** Tells an operator whose brokers share the owner's login what a role of their own would add. */
+    /** Advice for an operator whose brokers share the owner's login, on why a separate role is safer. */
     public static final List<String> ADVICE = List.of(
             "This catalogue has no role for brokers, so they will use the same login as this command. That works, but",
             "anyone who can read a broker's password can then change a cluster's state or drop the tables. A separate",
             "role prevents that: see docs/guides/install.md#a-database-with-a-single-login.");
 
     /**
-     * The default role may exist only for another catalogue on the same server, so we check whether it can write to
-     * this one.
+     * Checks whether {@code shelfmark_broker} can write to this catalogue. It is not enough that the role exists,
+     * because it may belong to another catalogue on the same server.
      */
     private static final String USUAL_ROLE_MAY_WRITE =
             "select coalesce(has_table_privilege(to_regrole(:role)::oid, to_regclass(:segments)::oid, 'insert'), false)";
 
     /**
-     * Returns the role that {@code jdbc.grant.broker} names. Without that setting, returns the default role if it can
-     * write to this catalogue, and otherwise the command's own login.
+     * Returns the first role in {@code jdbc.grant.broker}. Without that setting, returns {@code shelfmark_broker} if
+     * that role can write to this catalogue, and otherwise the command's own login.
      */
     public static BrokerLogin find(Database database) {
         JdbcStoreConfig config = database.config();
@@ -44,7 +44,7 @@ public record BrokerLogin(String user, boolean isOwners) {
             if (hasUsualRole) {
                 return new BrokerLogin(Roles.BROKER, false);
             }
-            // A pooler may know the login under a different name than the server.
+            // Prefer the configured name, because a pooler may map it to a different role on the server.
             String user = config.values().get(JdbcStoreConfig.USER) instanceof String configured
                     ? configured
                     : session.query("select session_user").mapTo(String.class).one();

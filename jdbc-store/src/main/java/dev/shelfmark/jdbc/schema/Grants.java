@@ -23,11 +23,11 @@ import org.jdbi.v3.core.statement.StatementCustomizer;
  * Grants the privileges that brokers and auditors need, and no more. Brokers cannot run DDL or change a cluster's
  * state, and may delete only from the tables that they purge.
  *
- * <p>A role that the settings name gets every privilege that it lacks. If the settings name no role, the <em>usual
- * roles</em> ({@code shelfmark_broker} and {@code shelfmark_auditor}) get their privileges when the catalogue is
- * created. Later runs respect an administrator's decisions. They grant a usual role access only to objects whose
- * privileges have never been changed, such as a recreated view, and only if the role already has access to this
- * catalogue.
+ * <p>A role that is listed in {@code jdbc.grant.broker} or {@code jdbc.grant.auditor} gets every privilege that it
+ * lacks. If both settings are empty, the <em>usual roles</em> ({@code shelfmark_broker} and {@code shelfmark_auditor})
+ * get their privileges when the catalogue is created. Later runs must not undo an administrator's decisions, so they
+ * grant a usual role access only to objects whose privileges have never been changed, such as a recreated view, and
+ * only if {@link #isMeantFor} finds that the role is meant to use this catalogue.
  */
 public final class Grants {
 
@@ -69,7 +69,7 @@ public final class Grants {
     private static final String HAS_NO_TABLES =
             "select not exists (select from pg_catalog.pg_tables where schemaname = :schemaName and tablename = 'segment')";
 
-    /** Whether the schema belongs to the usual owner, or will once {@link Ownership#createSchemas} has created it. */
+    /** Whether the schema belongs to {@code shelfmark_owner}, or will once {@link Ownership#createSchemas} has run. */
     private static final String HAS_USUAL_OWNER = """
             select coalesce((select nspowner = to_regrole(:owner) from pg_catalog.pg_namespace where nspname = :schemaName),
                             pg_has_role(to_regrole(:owner), 'member'),
@@ -82,7 +82,7 @@ public final class Grants {
             return table.isEmpty();
         }
 
-        /** Returns the target as {@code GRANT} names it. */
+        /** Returns the target in the syntax of {@code GRANT}. */
         String name(UnaryOperator<String> quote) {
             return isSchema() ? "schema " + quote.apply(schema) : quote.apply(schema) + "." + quote.apply(table);
         }
@@ -97,7 +97,7 @@ public final class Grants {
 
     private record Held(String role, Privilege privilege) {}
 
-    /** What brokers or auditors need, and which roles they use. */
+    /** One kind of user, either broker or auditor, with the privileges that it needs and the roles that it uses. */
     private record Job(String title, String setting, String usualRole, List<Privilege> needs) {}
 
     /** The privileges that one role is about to get. */
@@ -116,7 +116,7 @@ public final class Grants {
     private final SchemaName schema;
     private final boolean isNewCatalogue;
 
-    /** Notes whether the catalogue has yet to be created, so call this before the schema is migrated. */
+    /** Records whether the catalogue is new, so this object must be created before the schema is migrated. */
     public Grants(Database database) {
         this.database = database;
         this.config = database.config();
@@ -178,9 +178,9 @@ public final class Grants {
     }
 
     /**
-     * Whether a usual role is meant to use this catalogue. It is not if the schema has another owner, or if only other
-     * roles have access. If no role has access at all, the run that created the catalogue was probably killed before it
-     * could grant anything.
+     * Whether a usual role is meant to use this catalogue. The schema must belong to {@code shelfmark_owner}, and in an
+     * existing catalogue the role must already have access. We make an exception if no role has access at all, because
+     * the run that created the catalogue was then probably killed before it could grant anything.
      */
     private boolean isMeantFor(String usualRole, Session session, Set<Held> held) {
         List<String> rolesWithAccess = held.stream()

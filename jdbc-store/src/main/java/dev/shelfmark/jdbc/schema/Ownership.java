@@ -28,8 +28,8 @@ final class Ownership {
 
     /**
      * Finds the objects with the wrong owner, in the order in which to transfer them: schemas first, and tables before
-     * the views that read them. We leave a role alone if it may create objects without being a member of the owner,
-     * because an administrator must have set it up that way on purpose.
+     * the views that read them. We skip the objects of a role that may create objects in the schema without being a
+     * member of the owner role, because an administrator must have set it up that way on purpose.
      */
     private static final String STRAYS = """
             with schemas as (select * from pg_catalog.pg_namespace where nspname in (:schemaName, :auditName)),
@@ -52,7 +52,7 @@ final class Ownership {
     /**
      * An object that belongs to a role other than the owner. All names are quoted for SQL.
      *
-     * @param movable whether this login may give it to the owner
+     * @param movable whether this login may transfer the object to the owner
      */
     private record Stray(String name, String holder, String owner, boolean movable) {}
 
@@ -63,8 +63,9 @@ final class Ownership {
     }
 
     /**
-     * Creates missing schemas for the usual owner, if this login is a member of it. Otherwise the schemas will belong
-     * to the login.
+     * If the catalogue's schema is missing and this login is a member of {@code shelfmark_owner}, creates the schema
+     * and the audit schema with that role as their owner. Otherwise, the migration creates any missing schema, which
+     * then belongs to the login.
      */
     void createSchemas(Session session) {
         boolean needed = session.query(NEEDS_SCHEMAS)
@@ -80,7 +81,7 @@ final class Ownership {
         }
     }
 
-    /** Lets a member of the owner act as the owner until the connection's transaction ends. */
+    /** Switches to the owner role until the transaction ends, if this login is a member of that role. */
     void becomeOwner(Connection connection) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(BECOME_OWNER)) {
             statement.setString(1, schema.name());
@@ -96,7 +97,7 @@ final class Ownership {
                 .toList();
     }
 
-    /** Throws if an object belongs to a role from which this login cannot take it. */
+    /** Throws if an object has the wrong owner, and this login lacks the privileges to transfer it. */
     void requireMovable(Session session) {
         for (Stray stray : strays(session)) {
             if (!stray.movable()) {

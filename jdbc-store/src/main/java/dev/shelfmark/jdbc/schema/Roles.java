@@ -23,7 +23,10 @@ import org.postgresql.util.PSQLException;
 import org.postgresql.util.PasswordUtil;
 import org.postgresql.util.ServerErrorMessage;
 
-/** Creates the usual roles and their schemas with {@code roles.sql}, the script that administrators can also run by hand. */
+/**
+ * Creates the roles {@code shelfmark_owner}, {@code shelfmark_broker} and {@code shelfmark_auditor}, and the
+ * catalogue's schemas. It does so by running {@code roles.sql}, which administrators can also run by hand.
+ */
 public final class Roles {
 
     public static final String BROKER = "shelfmark_broker";
@@ -45,7 +48,9 @@ public final class Roles {
     /** SQLSTATE of the errors that the script raises itself. */
     private static final String RAISED = "P0001";
 
-    /** Makes a concurrent run wait, so that it does not see a role as missing that the first run is creating. */
+    /**
+     * Serialises concurrent runs, so that a second run does not try to create a role that the first is still creating.
+     */
     private static final String LOCK = "select pg_advisory_xact_lock(hashtext('shelfmark'), hashtext('roles.sql'))";
 
     private static final String IS_ADMINISTRATOR = """
@@ -162,7 +167,7 @@ public final class Roles {
                 .one();
     }
 
-    /** Returns the script without psql's own command, and without its transaction. */
+    /** Returns the script without psql's {@code \set} command, and without its own {@code begin} and {@code commit}. */
     private static String script() {
         try (InputStream in = Objects.requireNonNull(Roles.class.getResourceAsStream("roles.sql"))) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8)

@@ -22,7 +22,8 @@ import org.jdbi.v3.core.JdbiException;
 
 /**
  * Migrates the schema with Flyway. We give Flyway our own migrations, history table and class loader, so that other
- * software cannot interfere. The migrator never repairs a history, and never adopts a schema that it did not create.
+ * software cannot interfere. We never use Flyway's repair or baseline, so a migration fails if the history is
+ * inconsistent or the schema already holds someone else's tables.
  *
  * <p>An advisory lock on the schema's name, held by a transaction on a separate connection, keeps two migrations from
  * running at once. Flyway's own lock is not enough, because it needs the history table, which does not exist before the
@@ -93,7 +94,7 @@ public final class SchemaMigrator {
                 session -> new SchemaStatus(readVersion(session), version.supported(), pending(session)));
     }
 
-    /** Migrates the schema. Returns a line for each migration that was applied. */
+    /** Migrates the schema, and returns a line for each step, such as a migration or a transfer of ownership. */
     public List<String> migrate() {
         return guarded(Request.ownersChange("migration", schema.name()), lock -> {
             // The pool rolls this transaction back when it gets the connection back, which releases the lock.
@@ -162,7 +163,10 @@ public final class SchemaMigrator {
                 : "schema version " + migration.getVersion() + ": " + migration.getDescription();
     }
 
-    /** Returns the current version, or 0 if there are no tables. Refuses a schema that contains other tables. */
+    /**
+     * Returns the current version, or 0 if the schema has no tables. Throws if the schema is too old, has lost tables,
+     * or has tables but no migration history.
+     */
     private int readVersion(Session session) {
         List<String> tables = session.query(EXISTING_TABLES)
                 .bind("schemaName", schema.name())

@@ -49,8 +49,9 @@ public final class StartupChecks {
             current_user as role""";
 
     /**
-     * {@code auditor} is true for a role that may neither insert nor update segments. {@code missing} is for messages:
-     * the privileges that a broker needs and this role lacks, such as {@code delete on segment}.
+     * Selects everything that {@link #requireWritable} checks. {@code auditor} is true for a role that may neither
+     * insert nor update segments. {@code missing} lists the privileges that a broker needs and this role lacks, such as
+     * {@code delete on segment}.
      */
     private static final String SERVER = """
             select pg_is_in_recovery() as in_recovery,
@@ -74,7 +75,9 @@ public final class StartupChecks {
         this.schema = database.config().schema();
     }
 
-    /** Returns the schema version, or 0 for none. Needs only the privilege to read the migration history. */
+    /**
+     * Returns the schema version, or 0 if no migration has been applied. The role only needs to read the history table.
+     */
     public static int version(Session session) {
         return session.query(VERSION)
                 .map(session.counting(row -> row.getInt(1)))
@@ -91,7 +94,7 @@ public final class StartupChecks {
         SchemaVersion.CURRENT.requireUpgradable(database.run(VERIFY, StartupChecks::version), schema);
     }
 
-    /** Throws unless the schema's version fits, and this role sees every row. */
+    /** Throws unless this build supports the schema's version, and this role can see every row. */
     public void requireReadable() {
         requireVersion();
         Optional<String> hidden = database.run(
@@ -104,8 +107,8 @@ public final class StartupChecks {
     }
 
     /**
-     * Throws unless the schema's version fits, the server is a primary, and this role has a broker's privileges. Warns
-     * about risky settings.
+     * Throws unless this build supports the schema's version, the server is a primary, and this role has a broker's
+     * privileges and can see every row. Also logs a warning for each risky setting.
      */
     public void requireWritable(Role client) {
         requireVersion();
@@ -166,7 +169,10 @@ public final class StartupChecks {
                 : "log in as the owner (--user)";
     }
 
-    /** Returns the safeguards that the settings of the server or of this role switch off. */
+    /**
+     * Returns the safeguards that are off because of how the server or this role is configured, each with an
+     * explanation.
+     */
     public Map<Safeguard, String> safeguardsOff(Role client) {
         return database.run(
                 VERIFY,

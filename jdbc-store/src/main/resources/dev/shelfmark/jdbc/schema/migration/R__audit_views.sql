@@ -1,16 +1,18 @@
--- Views for auditing with SQL. They live in a separate schema, <this schema>_audit, so that access to them can be granted on its own. Their
--- helper functions stay in this schema. The views are not materialized: a query sees one consistent snapshot, and a query that names a
--- cluster and a topic reads only that topic's rows.
+-- Views for auditing with SQL. They live in a separate schema, <this schema>_audit, so that access to them can be
+-- granted separately. Their helper functions stay in the catalogue's schema. The views are not materialized, so a query
+-- sees one consistent snapshot of the current data. A query that filters by cluster and topic reads only that topic's
+-- rows.
 --
--- Flyway runs this file again whenever it changes. The views are replaced rather than dropped, which preserves their grants. The price is
--- that PostgreSQL only accepts new columns at the end of a view.
+-- Flyway runs this file again whenever it changes. The views are replaced rather than dropped, which preserves their
+-- grants. However, PostgreSQL then only accepts new columns at the end of a view.
 --
--- Each function sets its own search_path. Otherwise, an operator that somebody has planted in another schema could run with the caller's rights.
+-- Each function sets its own search_path. Otherwise, an attacker could define a function or an SQL operator in another
+-- schema, and have it run with the caller's privileges.
 
 create or replace function textual_id(id uuid) returns text
   language sql immutable strict parallel safe set search_path = pg_catalog, pg_temp
   as $$ select translate(left(encode(uuid_send(id), 'base64'), 22), '+/', '-_') $$;
-comment on function textual_id(uuid) is 'An id as Kafka''s tools print it.';
+comment on function textual_id(uuid) is 'Formats a topic id or a segment id the way Kafka''s tools print it.';
 
 create or replace function segment_state(code smallint) returns text
   language sql immutable strict parallel safe set search_path = pg_catalog, pg_temp
@@ -20,7 +22,7 @@ create or replace function segment_state(code smallint) returns text
           when 2 then 'DELETE_SEGMENT_STARTED'
           when 3 then 'DELETE_SEGMENT_FINISHED'
         end $$;
-comment on function segment_state(smallint) is 'A segment''s state in Kafka''s words; null for one that no build knows.';
+comment on function segment_state(smallint) is 'Returns Kafka''s name for a segment state code, or null if the code is unknown.';
 
 create or replace function deletion_state(code smallint) returns text
   language sql immutable strict parallel safe set search_path = pg_catalog, pg_temp
@@ -30,7 +32,7 @@ create or replace function deletion_state(code smallint) returns text
           when 2 then 'DELETE_PARTITION_FINISHED'
           when 3 then 'ALL_SEGMENTS_IN_DELETION'
         end $$;
-comment on function deletion_state(smallint) is 'How far a partition''s deletion has come, in Kafka''s words; null for one that no build knows.';
+comment on function deletion_state(smallint) is 'Returns the name of a partition''s deletion state, or null if the code is unknown. The DELETE_PARTITION_* names are Kafka''s. ALL_SEGMENTS_IN_DELETION is Shelfmark''s deletion mark, which makes all live segments count as DELETE_SEGMENT_STARTED.';
 
 create or replace function time_of(ms bigint) returns timestamptz
   language sql immutable strict parallel safe set search_path = pg_catalog, pg_temp
@@ -39,15 +41,15 @@ create or replace function time_of(ms bigint) returns timestamptz
           when ms < -210866803200000 then timestamptz '-infinity'
           else to_timestamp(ms / 1000.0)
         end $$;
-comment on function time_of(bigint) is 'Milliseconds since 1970 as a time; infinite where PostgreSQL has none that is as late or as early.';
+comment on function time_of(bigint) is 'Converts milliseconds since 1970 to a timestamp. Returns infinity or -infinity for values outside PostgreSQL''s range.';
 
 create or replace function epoch_ranges(leader_epochs integer[], epoch_start_offsets bigint[], segment_end_offset bigint)
   returns table (leader_epoch integer, start_offset bigint, end_offset bigint)
   language sql immutable strict parallel safe set search_path = pg_catalog, pg_temp
   as $$ select e.leader_epoch, e.start_offset, coalesce(epoch_start_offsets[(e.n + 1)::int] - 1, segment_end_offset)
         from unnest(leader_epochs, epoch_start_offsets) with ordinality as e (leader_epoch, start_offset, n) $$;
--- Must agree with LeaderEpochs.endOffset.
-comment on function epoch_ranges(integer[], bigint[], bigint) is 'The offsets of each leader epoch of a segment, both ends included; an empty epoch ends before it starts.';
+-- epoch_ranges must compute the same end offsets as LeaderEpochs.endOffset.
+comment on function epoch_ranges(integer[], bigint[], bigint) is 'Returns the first and last offset (inclusive) of each leader epoch in a segment. For an empty epoch, end_offset is less than start_offset.';
 
 do $$
 declare
@@ -69,7 +71,8 @@ $$;
 -- The rest of this transaction creates its objects in the audit schema.
 select set_config('search_path', format('%I, %I', current_schema() || '_audit', current_schema()), true);
 
--- Under the deletion mark (deletion = 3) every live segment counts as DELETE_SEGMENT_STARTED; see DeletionMark.
+-- While a partition has the deletion mark (deletion = 3), all its live segments count as DELETE_SEGMENT_STARTED. See
+-- DeletionMark.
 create or replace view segments as
 select p.cluster_id,
        p.topic_name as topic,
@@ -92,7 +95,7 @@ select p.cluster_id,
        s.deleted_at
 from segment s
 join topic_partition p on p.partition_id = s.partition_id;
-comment on view segments is 'Every segment, deleted ones included until they are purged. changed_at is the broker''s clock, deleted_at the database''s.';
+comment on view segments is 'One row per segment, including deleted segments until they are purged. changed_at comes from the broker''s clock, and deleted_at from the database''s.';
 
 create or replace view partitions as
 select p.cluster_id,
@@ -115,7 +118,7 @@ from topic_partition p
 left join segment s on s.partition_id = p.partition_id and s.deleted_at is null
 cross join lateral (select case when p.deletion = 3 and s.state in (0, 1) then 2::smallint else s.state end as state) m
 group by p.partition_id;
-comment on view partitions is 'Each partition with the totals of its finished segments, and the number of live segments in each state.';
+comment on view partitions is 'One row per partition, with totals for its finished segments and the number of live segments in each state.';
 
 create or replace view topics as
 select cluster_id,
@@ -132,8 +135,9 @@ select cluster_id,
        max(changed_at) as changed_at
 from partitions
 group by cluster_id, topic, topic_id;
-comment on view topics is 'Each topic with the totals of its finished segments, and the number of live segments in each state.';
+comment on view topics is 'One row per topic id, with totals for its finished segments and the number of live segments in each state.';
 
+-- A stored highest offset of -2 means that the offset was withdrawn. See PartitionSummary.WITHDRAWN.
 create or replace view epoch_coverage as
 select p.cluster_id,
        p.topic_name as topic,
@@ -151,11 +155,11 @@ join topic_partition p on p.partition_id = s.partition_id
 cross join lateral epoch_ranges(s.leader_epochs, s.epoch_start_offsets, s.end_offset) e
 left join epoch_highest_offset h on h.partition_id = p.partition_id and h.leader_epoch = e.leader_epoch and h.highest_offset <> -2
 where s.deleted_at is null;
-comment on view epoch_coverage is 'What each live segment holds of each leader epoch, and the highest offset of the epoch that was ever uploaded.';
+comment on view epoch_coverage is 'One row per live segment and leader epoch, with the offsets that the segment holds in that epoch. highest_offset is the highest offset tiered in the epoch. It survives retention, but is null if no upload has finished, or if the offset was withdrawn because the topic was deleted or its tiering was turned off.';
 
--- Reports only what the rows alone show, using the default age limits of `shelfmark check`. Anything that needs judgement, such as a gap, is
--- left to that command. The column "finding" holds the kinds of findings that the command prints. The column "kind" holds the names of the
--- command's rules, and remains for queries written for 0.4.0.
+-- Reports the problems that are evident from the rows alone, using the default age limits of `shelfmark check`.
+-- Problems that need more context, such as gaps, are left to that command. The column "finding" uses the same names as
+-- the command's output. The older column "kind" names the individual rule, and is kept for queries written for 0.4.0.
 create or replace view anomalies as
 with found (finding, kind, partition_id, segment_id, start_offset, end_offset, leader_epoch, since_ms, detail) as (
   select 'INCOMPLETE_ROW', case s.state when 0 then 'DANGLING_COPY' else 'DANGLING_DELETE' end, s.partition_id, s.segment_id, s.start_offset,
@@ -217,12 +221,13 @@ select f.kind,
        f.finding
 from found f
 join topic_partition p on p.partition_id = f.partition_id
--- The deletion mark withdraws the highest offsets at once, while the segments' rows change later.
+-- Setting the deletion mark withdraws the highest offsets at once, but the segments' rows are only updated later. A
+-- missing highest offset is therefore normal in a marked partition.
 where p.deletion is distinct from 3 or f.kind <> 'HIGHEST_OFFSET_TOO_LOW';
-comment on view anomalies is 'Rows that are wrong or overdue in themselves; `shelfmark check` finds more. Reads every live segment, so do not use it in a dashboard.';
+comment on view anomalies is 'Problems that are evident from the catalogue''s rows alone, such as damaged rows and overdue uploads. `shelfmark check` finds more. This view reads every live segment, so do not use it in a dashboard.';
 
--- Each half of the union joins topic_partition itself. PostgreSQL would not push a join from outside into the union, so a query for one
--- partition would read the groups of all partitions.
+-- Each half of the union has its own join with topic_partition. PostgreSQL would not push a single join down into the
+-- union, so a query for one partition would read state_change_group for all partitions.
 create or replace view history as
 select c.cluster_id,
        c.topic_name as topic,
@@ -254,4 +259,4 @@ from (
   where g.expires_at > now()
 ) c
 left join segment s on s.partition_id = c.partition_id and s.segment_id = c.segment_id;
-comment on view history is 'Each change that is kept: order by version. recorded_at is the database''s clock, changed_at the broker''s. Offsets are there while the segment''s row is.';
+comment on view history is 'One row per state change that has not expired yet. Sort a partition''s changes by version. recorded_at comes from the database''s clock, and changed_at from the broker''s. The offsets are null once the segment''s row has been purged.';
