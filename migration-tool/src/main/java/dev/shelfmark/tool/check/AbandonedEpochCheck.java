@@ -24,30 +24,35 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * Finds offsets that exist only in the segments of an abandoned leader epoch.
  *
- * <p>Suppose that offsets 0 to 99 were tiered in epoch 0, and an unclean election then let epoch 1 begin at offset 88. If
- * the next upload starts at 100, the rows seem to have no gap. However, brokers look for offsets 88 to 99 in epoch 1, and
- * find nothing. Only the leader knows where an epoch really ended, unless a segment holds both that epoch and a later one.
- * So the check collects the doubtful ends while the partitions are read, and then asks for all of them together.
+ * <p>Suppose that offsets 0 to 99 were tiered in epoch 0, and an unclean election then let epoch 1 begin at offset 88.
+ * If the next upload starts at 100, the rows seem to have no gap. However, brokers look for offsets 88 to 99 in epoch
+ * 1, and find nothing. Only the leader knows where an epoch really ended, unless a segment holds both that epoch and a
+ * later one. So while the partitions are read, this check collects the epochs whose end is uncertain, and afterwards
+ * asks the leaders about all of them together.
  */
 final class AbandonedEpochCheck {
 
     /**
      * An epoch whose end the leader must confirm. According to the rows, it lasts until just before {@code end}.
      *
-     * @param end no later than the first offset that a later epoch's segment or the leader's disk holds
+     * @param end the offset after the epoch's last tiered record, or the first offset in a later epoch's segment or on
+     *     the leader's disk, whichever is lowest
      */
     private record UnprovedEnd(Finding.Place place, TopicPartition partition, int epoch, long end) {}
 
     private final Brokers brokers;
 
-    /** A request can only name one epoch per partition, so a partition's second doubt goes into the second round. */
+    /**
+     * The epochs to ask about, with one list per request. A request can name only one epoch per partition, so a
+     * partition's second epoch goes into the second list.
+     */
     private final List<List<UnprovedEnd>> rounds = new ArrayList<>();
 
     AbandonedEpochCheck(Brokers brokers) {
         this.brokers = brokers;
     }
 
-    /** Notes the doubtful epochs of a partition. The snapshot must contain all of its rows. */
+    /** Notes a partition's epochs whose end is uncertain. The snapshot must contain all of the partition's rows. */
     void add(PartitionSnapshot snapshot) {
         if (!snapshot.hasLeaderOffsets() || snapshot.isPaused()) {
             return;
@@ -80,7 +85,7 @@ final class AbandonedEpochCheck {
         }
     }
 
-    /** Asks the leaders, and passes on each gap. */
+    /** Asks the leaders where the epochs really ended, and reports each gap to the consumer. */
     void finish(Consumer<List<Finding>> found) {
         for (List<UnprovedEnd> round : rounds) {
             Map<TopicPartition, Long> realEnds = brokers.earlierEpochEnds(round.stream()

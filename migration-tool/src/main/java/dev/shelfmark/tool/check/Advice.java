@@ -15,12 +15,15 @@ public enum Advice {
     private static final String LIST =
             " Run 'shelfmark segments --layout aiven --prefix PREFIX' with your key.prefix to see the object keys.";
 
-    /** Returns the advice for findings in this listing. */
+    /**
+     * Returns the advice that fits the source of the listing, which is either a real catalogue or a copy of Kafka's
+     * metadata topic.
+     */
     public static Advice of(CatalogueListing listing) {
         return listing instanceof TopicCopy ? WITHOUT_CATALOGUE : WITH_CATALOGUE;
     }
 
-    /** Returns what is wrong and what follows from it, in whole sentences. */
+    /** Describes the problem and its consequences, in whole sentences. */
     public String meaning(FindingType kind) {
         return this == WITHOUT_CATALOGUE && kind == FindingType.OUTDATED_ROWS
                 ? "Events are missing from Kafka's metadata topic, so brokers do not know about some"

@@ -79,7 +79,10 @@ public final class BucketIndex implements AutoCloseable {
                     .map(bytes -> (RemoteLogSegmentMetadata) SERDE.deserialize(Utils.toArray(bytes)));
         }
 
-        /** The finished row that the objects describe, dated no later than now. */
+        /**
+         * Builds a finished row from the segment's description; empty if there is no description. The row's event time
+         * is when the objects were written, but no later than {@code now}.
+         */
         Optional<SegmentRecord> row(Instant now) {
             return description()
                     .map(description -> KafkaMapping.record(description).toBuilder()
@@ -91,9 +94,12 @@ public final class BucketIndex implements AutoCloseable {
 
     /** Which segments' descriptions are read from the bucket. */
     public enum Depth {
-        /** Only segments that may need a repair, or that decide whether another segment is a duplicate. */
+        /**
+         * Only segments that may need a repair, and the segments that overlap them, which may show that they are
+         * duplicates.
+         */
         AS_NEEDED,
-        /** Also segments whose rows look right. */
+        /** Also segments whose rows look correct. */
         EVERY_SEGMENT
     }
 
@@ -105,7 +111,7 @@ public final class BucketIndex implements AutoCloseable {
     private final Set<UUID> compressedTopics = new HashSet<>();
 
     /**
-     * Whether we have read a segment that is probably compressed, because none of its objects has the size of its log.
+     * Whether any segment that we have read seems to be compressed, because none of its objects has the segment's size.
      */
     private volatile boolean sawCompressedSegment;
 
@@ -124,9 +130,9 @@ public final class BucketIndex implements AutoCloseable {
     /**
      * Lists the bucket.
      *
-     * @param names the names of the selected topics that are known, by id
+     * @param names the names of the selected topics by id, as far as they are known
      * @param filter if it names topics, only those are listed
-     * @param readNow selects the topics whose segments are read while the listing continues
+     * @param readNow selects the topics whose descriptions are read right away, in parallel with the listing
      */
     void list(Map<UUID, String> names, PartitionFilter filter, Predicate<UUID> readNow, Runnable step) {
         Consumer<StoredSegment> add = stored -> {
@@ -178,7 +184,7 @@ public final class BucketIndex implements AutoCloseable {
         }
     }
 
-    /** Says why the sizes of segments that were read could not be compared with their descriptions; empty if they were. */
+    /** Returns why the sizes of compressed segments could not be checked; empty if no size check was skipped. */
     Optional<String> whySizesWereNotCompared() {
         return sawCompressedSegment
                 ? bucket.whyCompressedSizesAreUnknown()
@@ -203,7 +209,7 @@ public final class BucketIndex implements AutoCloseable {
         return !other.complete() || read(one).described() != null ? one : other;
     }
 
-    /** The name of a partition's topic, if its objects have it. */
+    /** Returns the topic's name from the first readable description, if that description includes the name. */
     Optional<String> topicName(Map<UUID, Segment> segments) {
         return segments.values().stream()
                 .flatMap(segment -> read(segment).description().stream())
@@ -213,8 +219,8 @@ public final class BucketIndex implements AutoCloseable {
     }
 
     /**
-     * Asks the storage about the segments that an inventory lists although they have no live row. An inventory may be
-     * days old, so brokers have usually deleted these segments since it was made.
+     * If the listing came from a bucket inventory, checks whether the segments without a live row still exist in the
+     * bucket. An inventory can be days old, so brokers have usually deleted these segments in the meantime.
      */
     void confirmInventory(PartitionSnapshot snapshot) {
         if (!bucket.hasInventory()) {
@@ -247,7 +253,8 @@ public final class BucketIndex implements AutoCloseable {
         if (finished.isEmpty()) {
             return;
         }
-        // Only intact segments make another segment a duplicate, so the overlapping ones must be read too.
+        // A restorable segment is a duplicate only if intact segments already hold its records, so we also have to read
+        // the segments that overlap it.
         RecordSet restorableRecords = new RecordSet();
         segments.values().stream()
                 .filter(isRestorable)
@@ -308,8 +315,8 @@ public final class BucketIndex implements AutoCloseable {
     }
 
     /**
-     * The upload time in a segment's description, or -1. The objects' own times are useless, because copying a bucket
-     * resets them.
+     * Returns the upload time from a segment's description, or -1 if it is unreadable. We cannot use the objects'
+     * modification times, because copying a bucket resets them.
      */
     long uploadedMs(Segment segment) {
         return read(segment)
@@ -329,7 +336,10 @@ public final class BucketIndex implements AutoCloseable {
                         .anyMatch(description -> description.customMetadata().isPresent());
     }
 
-    /** Looks again for the objects of rows that seem lost. They may be newer than the listing, or below a former prefix. */
+    /**
+     * Searches the bucket again for objects that the listing lacks. They may have been uploaded after the listing, or
+     * be stored under a prefix that the storage plugin used earlier.
+     */
     void searchLostObjects(PartitionSnapshot snapshot) {
         Map<UUID, Segment> segments = Objects.requireNonNull(snapshot.objects());
         for (SegmentRecord row : snapshot.lostRows()) {
@@ -360,7 +370,10 @@ public final class BucketIndex implements AutoCloseable {
         requests.finish();
     }
 
-    /** Also reads the objects that it finds, so that an intact segment never counts as the duplicate of a damaged one. */
+    /**
+     * Searches for a row's objects, and reads them to detect damage. Otherwise a damaged segment would pass as intact,
+     * and an intact copy of its records could be deleted as a duplicate.
+     */
     private Segment find(PartitionKey key, String topic, SegmentRecord row) {
         StoredSegment found = bucket.find(new SegmentName(key.topicId(), key.partition(), row.segmentId()), topic, row);
         return bucket.inFolderOf(topic, found) ? read(listed(found)) : listed(found);

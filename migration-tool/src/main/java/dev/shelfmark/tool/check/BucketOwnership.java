@@ -5,7 +5,8 @@ public enum BucketOwnership {
     /** The topics that the brokers or the catalogue know. */
     KNOWN_TOPICS,
     /**
-     * Every topic that no other cluster of the catalogue has, as the operator confirms with {@code --unknown-topics}.
+     * Every topic that does not belong to another cluster in the catalogue. The operator confirms this with
+     * {@code --unknown-topics}.
      */
     ALL_TOPICS
 }

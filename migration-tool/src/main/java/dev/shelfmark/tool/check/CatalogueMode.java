@@ -4,6 +4,9 @@ package dev.shelfmark.tool.check;
 public enum CatalogueMode {
     /** Brokers use the catalogue. A recent change may belong to an upload or deletion that is still in progress. */
     IN_USE,
-    /** Tiered storage is paused for a recovery. No broker's work is in progress, and any row may be lost or outdated. */
+    /**
+     * Tiered storage is paused for a recovery. Brokers are not uploading or deleting anything, and any row may be
+     * missing or outdated.
+     */
     PAUSED
 }

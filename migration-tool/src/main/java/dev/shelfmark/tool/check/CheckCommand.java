@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code shelfmark check}: finds what is wrong, and changes nothing. */
+/** {@code shelfmark check}: looks for problems in the catalogue and the bucket, without changing anything. */
 @Command(
         name = "check",
         description = {
@@ -143,7 +143,7 @@ public final class CheckCommand extends ToolCommand {
         if (findings.isEmpty()) {
             return;
         }
-        // What was not examined may hide a finding of any kind.
+        // Always show NOT_EXAMINED, because the unexamined part could contain a finding of a requested kind.
         List<Finding> shown = findings.stream()
                 .filter(finding ->
                         only.isEmpty() || only.contains(finding.kind()) || finding.kind() == FindingType.NOT_EXAMINED)
@@ -153,8 +153,8 @@ public final class CheckCommand extends ToolCommand {
     }
 
     /**
-     * Mentions the safeguards and checks that are off by the operator's choice, so that "no findings" does not promise
-     * too much.
+     * Lists the safeguards and checks that the operator has turned off or not configured, so that "no findings" does
+     * not give a false sense of security.
      */
     private void printNotes(List<ConsistencyChecker> checkers) {
         for (ConsistencyChecker checker : checkers) {

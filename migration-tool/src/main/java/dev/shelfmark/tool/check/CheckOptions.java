@@ -7,7 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** The options that say what counts as a finding. */
+/** The thresholds that decide when something is reported as a finding, and how much of the catalogue is read. */
 public final class CheckOptions {
 
     /** A grace period, because DynamoDB can take days to remove expired items. */
@@ -31,18 +31,22 @@ public final class CheckOptions {
                             + " ${DEFAULT-VALUE}.")
     Duration stalledAfter = UploadProgress.DEFAULT_STALLED_AFTER;
 
-    /** Whether excerpts of the partitions are enough. Only {@code check} sets this, because a repair needs every row. */
+    /**
+     * Whether it is enough to read both ends of each partition. Only {@code check} sets this, because a repair needs
+     * every row.
+     */
     boolean quick;
 
-    /** Whether the partitions of the topics that are not selected can stay unlisted. */
+    /** Whether to list only the partitions of the selected topics, rather than the whole catalogue. */
     boolean selectedTopicsOnly;
 
-    /** How long after a segment's deletion its row must have been purged. */
+    /** The row of a deleted segment is reported as overdue if it has not been purged after this time. */
     Duration purgeAfter = Duration.ofDays(7).plus(PURGE_DELAY);
 
     /** Tells the checks how long brokers keep the rows of deleted segments. */
     public void expect(Retention retention) {
-        // Rows that were deleted before the setting was lowered may stay for the default time.
+        // Never go below the default, because rows that were deleted before the setting was lowered may be kept that
+        // long.
         purgeAfter =
                 Collections.max(List.of(purgeAfter, retention.deletedSegments().plus(PURGE_DELAY)));
     }

@@ -24,7 +24,7 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One pass of the checker over the selected partitions of a cluster.
+ * One run of the checker over the selected partitions of a cluster.
  *
  * <p>Brokers keep writing while we read a partition, which can produce false findings. We therefore accept findings
  * only if the partition's version was the same before and after the read, and otherwise read it again. If it changes
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CheckRun {
 
-    /** Why a partition without a leader cannot be proved complete, and the next step. */
+    /** The message for a partition that cannot be fully checked because it has no leader. */
     public static final String NO_LEADER =
             "the partition has no leader, so its tiered offsets are unknown. Start one of its"
                     + " replicas or delete the topic, and then run this again";
@@ -73,7 +73,9 @@ public final class CheckRun {
     private long partitions;
     private long segments;
 
-    /** @param stalls null if the run is for a repair, which cannot fix stalls or abandoned epochs */
+    /**
+     * @param stalls null to look for neither stalls nor abandoned epochs, for example because a repair cannot fix them
+     */
     CheckRun(ConsistencyChecker checker, CheckScope scope, @Nullable StallCheck stalls) {
         this.sources = checker.sources();
         this.topics = checker.topics();
@@ -164,11 +166,11 @@ public final class CheckRun {
         if (topics.listed().containsKey(snapshot.key()) || snapshot.hasObjects()) {
             partitions++;
         }
-        // A copy of the metadata topic has only a sample of the deleted segments.
+        // A copy of the metadata topic keeps only a few of the deleted segments, so we count just its live segments.
         boolean isCopy = sources.listing() instanceof TopicCopy;
         segments += (isCopy ? snapshot.rows().live() : snapshot.rows().all()).size();
         List<Finding> findings = evaluation.findings();
-        // The partition's own findings already cover its summary, so we need not report the listing's entry again.
+        // These findings already cover a damaged summary, so unreadableSummaries() must not report it a second time.
         if (!snapshot.rows().unreadable().isEmpty() || findings.stream().anyMatch(Finding::needsRecovery)) {
             reportedAsDamaged.add(snapshot.key());
         }
@@ -191,7 +193,8 @@ public final class CheckRun {
         if (latest.findings().isEmpty()) {
             return latest;
         }
-        // The bucket was asked after the rows were read, and a broker may have deleted a segment in between.
+        // If objects are missing and brokers are writing, force a second read with version -1. We searched the bucket
+        // after reading the rows, so a broker may have deleted the segment in between.
         long versionBefore = latest.missesObjects() && !first.isPaused() ? -1 : topics.version(first.key());
         Set<Object> inEveryRead = new HashSet<>(latest.identities());
         for (int reads = 1; !latest.findings().isEmpty() && latest.version() != versionBefore; reads++) {
@@ -223,12 +226,13 @@ public final class CheckRun {
             ofSegments = segmentFindings(reader.withCurrentLog(snapshot));
         }
         if (snapshot.rows().isExcerpt() && ofSegments.stream().anyMatch(CheckRun::isLoss)) {
-            // The omitted rows may prove that the records have expired, or that another segment has them.
+            // Read the whole partition, because the rows outside the excerpt may show that the records have expired, or
+            // that another segment holds them.
             return evaluate(snapshot.withRows(reader.readRows(snapshot.key())));
         }
         List<Finding> findings = new ArrayList<>(ofSegments);
         if (reader.listsAnInventory()) {
-            // An inventory lacks the newest objects, so it cannot prove that records are lost.
+            // A bucket inventory lacks the newest objects, so it cannot prove that records are lost.
             findings.replaceAll(
                     finding -> finding.action() instanceof Finding.MoveConsumers ? finding.withAction(null) : finding);
         }
@@ -253,8 +257,8 @@ public final class CheckRun {
     }
 
     /**
-     * Whether to ask the leader again before we report a serious finding, which may only be due to the log having moved
-     * during the run.
+     * Whether to fetch the log's offsets again before reporting a finding. A serious finding may be a false alarm,
+     * because the log's start or end has moved since the run began.
      */
     private static boolean needsCurrentLog(Finding finding, PartitionSnapshot snapshot) {
         return switch (finding.cause().severity()) {
@@ -265,8 +269,8 @@ public final class CheckRun {
     }
 
     /**
-     * The unreadable entries in the cluster's list of partitions. Only the entries of selected partitions may be
-     * discarded.
+     * Returns a finding for each unreadable entry in the cluster's list of partitions. A finding gets the action that
+     * discards the entry only if the operator has selected that partition.
      */
     private List<Finding> unreadableSummaries(Set<PartitionKey> alreadyReported) {
         List<Finding> findings = new ArrayList<>();

@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CheckSession implements AutoCloseable {
 
-    /** Enough segments to keep all requests busy while the next page of the listing is awaited. */
+    /**
+     * How many segment reads may be queued. This is enough to keep the workers busy while we wait for the next page of
+     * the bucket's listing.
+     */
     static final int READ_AHEAD = 1_000;
 
     private final SessionOptions options;
@@ -34,7 +37,7 @@ public final class CheckSession implements AutoCloseable {
     private final ProgressDisplay progress;
     private final Deque<Runnable> closeActions = new ArrayDeque<>();
 
-    /** Creates a session. It connects to the brokers and the bucket when a cluster is opened. */
+    /** Creates a session, without connecting to the brokers or the bucket yet. */
     public CheckSession(
             SessionOptions options, StoreHandle store, ToolContext context, PrintWriter out, ProgressDisplay progress) {
         this.options = options;
@@ -66,7 +69,10 @@ public final class CheckSession implements AutoCloseable {
         return new FindingsTable(options, Advice.of(store.listing()), out, progress);
     }
 
-    /** Returns a checker for each selected cluster. With a bucket, only one may be selected. */
+    /**
+     * Returns a checker for each selected cluster. If a bucket is configured, this also lists the bucket, and only one
+     * cluster may be selected.
+     */
     List<ConsistencyChecker> openClusters() {
         if (options.bucket.given()) {
             ConsistencyChecker checker = connectToCluster(BucketOwnership.KNOWN_TOPICS);
@@ -76,7 +82,7 @@ public final class CheckSession implements AutoCloseable {
         return connect(BucketOwnership.KNOWN_TOPICS);
     }
 
-    /** Returns the checker of the one selected cluster, without a bucket. */
+    /** Returns a checker without listing the bucket. Fails if more than one cluster is selected. */
     public ConsistencyChecker connectToCluster(BucketOwnership ownership) {
         List<ConsistencyChecker> checkers = connect(ownership);
         if (checkers.size() > 1) {
@@ -87,8 +93,8 @@ public final class CheckSession implements AutoCloseable {
     }
 
     /**
-     * Lists the bucket for a command that changes something, if the options name one. Fails if the bucket has another layout,
-     * even if the operator trusts it, because every segment would seem to be lost.
+     * Lists the bucket, if one is configured, for a command that changes something. Fails if the keys do not match the
+     * configured layout, even with {@code --trust-bucket}, because every segment would then seem to be lost.
      */
     public void listBucket(ConsistencyChecker checker, BucketIndex.Depth depth) {
         if (options.bucket.given()) {
@@ -161,7 +167,7 @@ public final class CheckSession implements AutoCloseable {
         return index;
     }
 
-    /** Fails if the bucket appears to be the wrong one, unless the operator trusts it. */
+    /** Fails if the bucket appears to be the wrong one, unless {@code --trust-bucket} was given. */
     public void requireRightBucket(ConsistencyChecker checker, CatalogueMode mode) {
         BucketIndex index = checker.bucketIndex();
         if (index == null || options.trustBucket) {

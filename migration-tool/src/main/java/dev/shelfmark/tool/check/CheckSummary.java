@@ -11,7 +11,7 @@ import java.util.Set;
  */
 public record CheckSummary(long partitions, long segments, Set<Omission> omissions) {
 
-    /** What a run could not examine. */
+    /** The kinds of things that a run may be unable to examine. */
     public enum Unexamined {
         /** Whether records are missing before the first segment of a partition, or after the last. */
         COVERAGE,
@@ -19,16 +19,16 @@ public record CheckSummary(long partitions, long segments, Set<Omission> omissio
         PARTITIONS,
         /** The whole bucket, because its layout is unknown. */
         OBJECTS,
-        /** What depends on sizes: those of compressed objects, or those of the logs that wait for an upload. */
+        /** Checks that need a size: either of a compressed object, or of a local log that is waiting to be uploaded. */
         SIZES,
-        /** What brokers were changing during the run. */
+        /** The summaries of partitions that brokers kept changing during the run. */
         WORK_IN_PROGRESS
     }
 
     /**
      * Something that a run could not examine.
      *
-     * @param reason a clause for the operator
+     * @param reason the explanation for the operator, without a full stop
      */
     public record Omission(Unexamined what, String reason) {}
 
@@ -41,7 +41,7 @@ public record CheckSummary(long partitions, long segments, Set<Omission> omissio
         return coversAllOffsets() && !omitted(Unexamined.SIZES) && !omitted(Unexamined.OBJECTS);
     }
 
-    /** Returns whether every partition was compared with what its leader counts as tiered. */
+    /** Returns whether every partition was compared with the offsets that its leader considers tiered. */
     public boolean coversAllOffsets() {
         return !omitted(Unexamined.COVERAGE) && !omitted(Unexamined.PARTITIONS);
     }

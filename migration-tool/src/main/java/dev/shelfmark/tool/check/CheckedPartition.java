@@ -7,7 +7,8 @@ import java.util.Set;
  * What a run has found in one partition.
  *
  * @param omissions what the run could not examine in this partition
- * @param newestVersion the highest version of the summary and the rows. Rows may have outlived their summary
+ * @param newestVersion the highest version found in the summary or in any row. A row can have the higher version if the
+ *     summary was lost
  */
 public record CheckedPartition(
         Finding.Place place, List<Finding> findings, Set<CheckSummary.Omission> omissions, long newestVersion) {}

@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Compares a row with the segment that its objects describe. Ignores values that may be missing for harmless reasons. */
+/**
+ * Compares a segment's row with the metadata recovered from its objects. Values that either side may legitimately lack
+ * are not compared.
+ */
 final class ContradictionRule {
 
     private record Field(String name, Object inCatalogue, Object inBucket) {}

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Finds uploads and deletions that never ended. A broker works on the segments of a partition one after another, so we
- * know that it has abandoned a segment if it no longer leads the partition, or has moved on to a later segment. Only
+ * Finds uploads and deletions that never finished. A broker works on the segments of a partition one after another, so
+ * we know that it has abandoned a segment if it no longer leads the partition, or has moved on to a later segment. Only
  * then do we propose to retire the row.
  */
 final class DanglingRowRules {

@@ -33,11 +33,11 @@ import org.jspecify.annotations.Nullable;
  * Decides whether the remote deletions of a partition are stalled.
  *
  * <p>Kafka ends a retention cycle at the first deletion that fails, and tries the same segment again in the next cycle.
- * Each attempt renews the time in the segment's row, so a deletion that has failed for days looks like one that has just
- * begun. Only the partition's history tells them apart. It is read if a deletion is under way and none has finished
- * lately, which is rare in a healthy partition because a deletion takes a moment.
+ * Each attempt updates the timestamp in the segment's row, so a deletion that has failed for days looks like one that
+ * has just begun. Only the partition's history tells them apart. We read the history only if a deletion is in progress
+ * and none has finished recently. That is rare in a healthy partition, where a deletion takes only a moment.
  *
- * @param rows in any order, with the deleted ones
+ * @param rows the partition's rows in any order, including those of deleted segments
  * @param log null if the brokers were not asked
  */
 record DeletionProgress(
@@ -46,11 +46,11 @@ record DeletionProgress(
         Collection<SegmentRecord> rows,
         @Nullable PartitionLog log) {
 
-    /** Without a history, an attempt that has not finished after this time is taken for a failed one. */
+    /** If no history is available, we assume that an attempt has failed when it is still unfinished after this time. */
     private static final Duration ONE_ATTEMPT = Duration.ofSeconds(5);
 
     /**
-     * Stalled deletions.
+     * Describes a partition's stalled deletions.
      *
      * @param segment the segment that the leader cannot delete
      * @param since when the first attempt began
@@ -58,10 +58,10 @@ record DeletionProgress(
      */
     record Stall(SegmentRecord segment, Instant since, String detail) {}
 
-    /** Returns how the deletions are stalled, if they have been for longer than {@code stalledAfter}. */
+    /** Returns the stall if deletions have made no progress for longer than {@code stalledAfter}; empty otherwise. */
     Optional<Stall> stall(Instant now, Duration stalledAfter) {
         long dueMs = now.minus(stalledAfter).toEpochMilli();
-        // Kafka also deletes a failed upload at once, which shows nothing about retention.
+        // Ignore failed uploads. Kafka deletes them right away, so their deletion does not show that retention works.
         List<SegmentRecord> deleted = rows.stream()
                 .filter(row -> row.state() == DELETE_SEGMENT_FINISHED)
                 .filter(row -> row.finishedVersion() != 0 || isBelowLogStart(row))
@@ -86,7 +86,9 @@ record DeletionProgress(
                 .min(Comparator.comparing(Stall::since));
     }
 
-    /** Whether an old attempt still occupies the leader. Otherwise it was abandoned, and holds nothing up. */
+    /**
+     * Whether the leader is still stuck in an old attempt. If it is not, the attempt was abandoned and blocks nothing.
+     */
     private boolean hangs(SegmentRecord row, long lastDeletionMs) {
         return log != null
                 && log.leader() == row.brokerId()
@@ -115,8 +117,8 @@ record DeletionProgress(
     }
 
     /**
-     * Returns when the deletion of each segment began, in milliseconds since 1970, as far as that is recorded. A stall begins
-     * after the last finished deletion, so the long history before that version is skipped.
+     * Returns the time of the first attempt to delete each segment, in milliseconds since 1970, if it was recorded. A
+     * stall can only begin after the last finished deletion, so we skip the history before {@code lastDeletionVersion}.
      */
     private Map<UUID, Long> firstAttemptsMs(List<SegmentRecord> segments, long lastDeletionVersion) {
         Set<UUID> wanted = segments.stream().map(SegmentRecord::segmentId).collect(Collectors.toSet());

@@ -10,14 +10,18 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Withdraws the findings about a topic that was deleted, or whose tiering was turned off, while it was being checked. The
- * leader's offsets are then older than the rows, so the deleted segments look like lost ones that wait for an upload.
+ * Withdraws the findings about a topic that was deleted, or whose tiering was turned off, while it was being checked.
+ * In that case we fetched the leader's offsets before Kafka deleted the segments, so the deleted segments look as if
+ * they were lost or still had to be uploaded.
  */
 final class EndedTopics {
 
     private EndedTopics() {}
 
-    /** Returns a partition's findings, or none if its topic has ended. Asks the brokers only if the rows suggest that. */
+    /**
+     * Returns the findings unchanged, or an empty list if the topic has been deleted or is no longer tiered. We ask the
+     * brokers only if the rows show recent deletions that could explain the findings.
+     */
     static List<Finding> confirm(PartitionSnapshot snapshot, List<Finding> findings, @Nullable Brokers brokers) {
         if (brokers == null || findings.isEmpty() || !mayHaveEnded(snapshot, findings)) {
             return findings;

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param since when the problem began, by a broker's or the storage's clock, or null
  * @param detail the facts, without a full stop
  * @param action what repairs the problem; null if no change is known to be safe
- * @param deletableBytes the size of the objects that {@code clean} would delete, at once or after their row is retired
+ * @param deletableBytes the size of the objects that {@code clean} would delete, either now or once their row has been
+ *     retired
  */
 public record Finding(
         FindingCause cause,
@@ -43,7 +44,10 @@ public record Finding(
         return cause.kind();
     }
 
-    /** Where a finding is. Topic and id are empty for a whole cluster; the partition is null for a whole topic. */
+    /**
+     * What a finding refers to. For a whole cluster, {@code topic} and {@code topicId} are empty. For a whole cluster
+     * or topic, {@code partition} is null.
+     */
     public record Place(
             String clusterId,
             String topic,
@@ -71,10 +75,13 @@ public record Finding(
      */
     public record PutRow(@Nullable SegmentRecord before, SegmentRecord after) implements Action {}
 
-    /** Replaces a summary that is still at the version at which its rows were read. */
+    /** Replaces a partition summary, unless its version has changed since the rows were read. */
     public record PutSummary(long expectedVersion, PartitionSummary summary) implements Action {}
 
-    /** Removes a partition's unreadable rows. The next run then finds them missing. */
+    /**
+     * Removes a partition's unreadable rows. The next run then reports the rows as missing, so that they can be
+     * restored.
+     */
     public record DiscardUnreadable() implements Action {}
 
     /** Raises the highest offset that the summary keeps for a leader epoch. */
@@ -83,7 +90,7 @@ public record Finding(
     /** Deletes a segment's objects. Only {@code clean} does so. */
     public record DeleteObjects(StoredSegment objects) implements Action {}
 
-    /** The operator moves consumer groups past offsets that are proved to be lost. No Shelfmark command does this. */
+    /** The operator moves consumer groups past offsets that are known to be lost. No Shelfmark command does this. */
     public record MoveConsumers() implements Action {}
 
     static Finding of(FindingCause cause, Place place, String detail) {
@@ -128,7 +135,7 @@ public record Finding(
         return new Finding(cause, place, segmentId, startOffset, endOffset, epoch, since, detail, action, bytes);
     }
 
-    /** The objects of a finding that is resolved by deleting them. */
+    /** Returns the objects to delete. Call this only if the action is {@link DeleteObjects}. */
     public StoredSegment objects() {
         return ((DeleteObjects) Objects.requireNonNull(action)).objects();
     }
@@ -144,7 +151,7 @@ public record Finding(
         return cause.remedy() == FindingCause.Remedy.RECOVER;
     }
 
-    /** A key that is equal for the same finding in another read of the partition. */
+    /** Returns a key by which the same finding can be recognised when the partition is read again. */
     Object identity() {
         return Arrays.asList(cause, segmentId, startOffset, endOffset, epoch);
     }

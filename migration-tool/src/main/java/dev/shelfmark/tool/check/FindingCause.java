@@ -1,21 +1,24 @@
 package dev.shelfmark.tool.check;
 
 /**
- * The rule that produced a finding. The cause determines the severity, and what {@code repair} and {@code clean} may do.
- * A partition's findings are repaired in this order.
+ * The rule that produced a finding. The cause determines the severity, and what {@code repair} and {@code clean} may
+ * do. A partition's findings are repaired in the order of these constants.
  *
  * <p>Operators only see a finding's {@link FindingType} and its detail, so each detail must make sense without the
  * cause. However, scripts see these names in the JSON and CSV field {@code cause}, so they must not change.
  */
 public enum FindingCause {
-    /** A broker has seen more than the catalogue holds now, or cannot read another broker's coordination state. */
+    /**
+     * A broker has refused the catalogue, for example because the catalogue lacks changes that the broker has seen, or
+     * because the broker cannot read another broker's coordination state.
+     */
     REFUSED_BY_BROKER(FindingType.CLOSED, Severity.ERROR, Remedy.RECOVER),
     /** The cluster is restoring, or is not registered. */
     CLOSED(FindingType.CLOSED, Severity.ERROR, Remedy.RECOVER),
     FOREIGN_BROKER(FindingType.FOREIGN_BROKER, Severity.ERROR, Remedy.BY_HAND),
     /**
-     * The broker, or another process with its id, has paused tiered storage. A refused process is reported for up to
-     * five minutes after it has stopped.
+     * The broker, or another process with its id, has paused tiered storage. A process that was refused is still
+     * reported for up to five minutes after it has stopped.
      */
     CLOSED_BROKER(FindingType.BROKER_NOT_TIERING, Severity.ERROR, Remedy.BY_HAND),
     /** The broker has not shut down, but writes no heartbeats. */
@@ -34,7 +37,7 @@ public enum FindingCause {
     DEGRADED_BROKER(FindingType.SAFEGUARD_OFF, Severity.WARNING, Remedy.BY_HAND),
     UNFINISHED_ROLLBACK(FindingType.UNFINISHED_ROLLBACK, Severity.WARNING, Remedy.BY_HAND),
     QUARANTINED(FindingType.QUARANTINED, Severity.ERROR, Remedy.RECOVER),
-    /** The row cannot be read, so brokers do not answer for its partition. */
+    /** The row cannot be read, so brokers cannot answer requests for its partition. */
     UNREADABLE_ROW(FindingType.DAMAGED_ROW, Severity.LOSS, Remedy.REWRITE),
     /**
      * The partition summary is missing, or does not match the rows. Brokers refuse the partition, or miss a segment.
@@ -47,33 +50,33 @@ public enum FindingCause {
     /** The row lacks the storage plugin's custom metadata. */
     MISSING_CUSTOM_METADATA(FindingType.INCOMPLETE_ROW, Severity.WARNING, Remedy.REPAIR),
     /**
-     * A segment lies below the log start offset. Kafka would count it towards retention.bytes, and delete others in
-     * its place.
+     * A segment lies below the log start offset. Kafka would still count it towards retention.bytes, and so delete too
+     * many other segments.
      */
     EXPIRED_ROW(FindingType.OUTDATED_ROWS, Severity.WARNING, Remedy.RECOVER),
-    /** The bucket does not have the object. */
+    /** At least one object of a finished segment is missing from the bucket. */
     ROW_WITHOUT_OBJECT(FindingType.MISSING_OBJECT, Severity.LOSS, Remedy.RETIRE),
     /**
-     * An object is cut short, malformed, archived or below another prefix, and no other segment has its records.
-     * Consumers get stuck, or skip records without an error.
+     * An object is truncated, malformed, archived or stored under a different prefix, and no other segment has its
+     * records. Consumers get stuck, or skip records without an error.
      */
     DAMAGED_OBJECT(FindingType.DAMAGED_SEGMENT, Severity.LOSS, Remedy.BY_HAND),
-    /** The segment has a finished row. Once that is retired, brokers neither read nor delete the objects. */
-    ROW_OUTSIDE_LOG(FindingType.OUTSIDE_LOG, Severity.LOSS, Remedy.RETIRE),
-    /** The segment has objects, and no live row. */
-    OUTSIDE_LOG(FindingType.OUTSIDE_LOG, Severity.LOSS, Remedy.CLEAN_IF_NAMED),
     /**
-     * The first or the last tiered offsets are missing. At the next leader change Kafka may give them up permanently.
+     * A finished segment holds records that are not in the brokers' log. Once its row is retired, brokers neither read
+     * nor delete the objects.
      */
+    ROW_OUTSIDE_LOG(FindingType.OUTSIDE_LOG, Severity.LOSS, Remedy.RETIRE),
+    /** Like {@link #ROW_OUTSIDE_LOG}, but the segment has no live row, so only its objects remain. */
+    OUTSIDE_LOG(FindingType.OUTSIDE_LOG, Severity.LOSS, Remedy.CLEAN_IF_NAMED),
+    /** The first or the last tiered offsets are missing. At the next leader change Kafka may drop them permanently. */
     NOT_COVERED(FindingType.GAP, Severity.LOSS, Remedy.BY_HAND),
     ONLY_LOCAL(FindingType.ONLY_LOCAL, Severity.LOSS, Remedy.BY_HAND),
-    /** Offsets between two segments are missing. Consumers skip ahead there, or start over again and again. */
+    /** Offsets between two segments are missing. Consumers skip ahead there, or keep starting over. */
     GAP(FindingType.GAP, Severity.LOSS, Remedy.BY_HAND),
-    /** The records fail their CRC, or do not have the size, offsets or leader epochs of their row. */
+    /** The records fail their CRC, or do not match the size, offsets or leader epochs in their row. */
     DAMAGED_RECORDS(FindingType.DAMAGED_SEGMENT, Severity.LOSS, Remedy.BY_HAND),
     /**
-     * The storage plugin does not find the object. 'shelfmark check' with the bucket tells whether the row can be
-     * retired.
+     * The storage plugin cannot find the object. A check with {@code --bucket} shows whether the row can be retired.
      */
     SEGMENT_NOT_FOUND(FindingType.MISSING_OBJECT, Severity.LOSS, Remedy.BY_HAND),
     SEGMENT_NOT_DECRYPTED(FindingType.SEGMENT_NOT_DECRYPTED, Severity.LOSS, Remedy.BY_HAND),
@@ -84,9 +87,12 @@ public enum FindingCause {
      * intact.
      */
     SEGMENT_NOT_READ(FindingType.NOT_EXAMINED, Severity.WARNING, Remedy.BY_HAND),
-    /** A recovery without brokers cannot read the segment, so a restored cluster would lack its records. */
+    /**
+     * The segment is unreadable during a recovery that runs without brokers, so a restored cluster would lack its
+     * records.
+     */
     UNRECOVERED_SEGMENT(FindingType.DAMAGED_SEGMENT, Severity.LOSS, Remedy.BY_HAND),
-    /** The objects have no live row, and may be the last copy of their records. */
+    /** The objects are unreadable and have no live row, but they may be the last copy of their records. */
     UNREADABLE_SEGMENT(FindingType.DAMAGED_SEGMENT, Severity.WARNING, Remedy.CLEAN_IF_NAMED),
     /** The row and its objects describe different segments, or the objects are a damaged duplicate. */
     CONTRADICTION(FindingType.DAMAGED_ROW, Severity.ERROR, Remedy.REWRITE),
@@ -99,9 +105,12 @@ public enum FindingCause {
     DELETED_TOPIC(FindingType.LEFTOVER_SEGMENT, Severity.WARNING, Remedy.RETIRE),
     /** The topic's tiering was turned off. */
     TIERING_OFF(FindingType.LEFTOVER_SEGMENT, Severity.WARNING, Remedy.RETIRE),
-    /** An upload began long ago, and never ended. */
+    /** An upload began longer ago than {@code --age}, and never finished. */
     DANGLING_COPY(FindingType.INCOMPLETE_ROW, Severity.WARNING, Remedy.REPAIR),
-    /** A deletion began long ago, and never ended. Look for failed deletions in the leader's log. */
+    /**
+     * A deletion began longer ago than {@code --age}, and never finished. Look for failed deletions in the leader's
+     * log.
+     */
     DANGLING_DELETE(FindingType.INCOMPLETE_ROW, Severity.WARNING, Remedy.REPAIR),
     ORPHAN(FindingType.ORPHAN, Severity.WARNING, Remedy.CLEAN),
     UNDELETED_SEGMENT(FindingType.UNDELETED_SEGMENT, Severity.WARNING, Remedy.CLEAN_IF_NAMED),
@@ -112,7 +121,7 @@ public enum FindingCause {
 
     /** How bad a finding is. */
     public enum Severity {
-        /** Records cannot be read, and may be gone. A recovery ends only if an operator accepts the loss. */
+        /** Records cannot be read, and may be gone. A recovery cannot finish until an operator accepts the loss. */
         LOSS,
         /** Brokers do not work as they should. */
         ERROR,
@@ -124,17 +133,24 @@ public enum FindingCause {
     public enum Remedy {
         /** The rows can be changed while the brokers keep working. */
         REPAIR("shelfmark repair"),
-        /** The catalogue has lost something. Rows are changed only while they are locked for repair. */
+        /**
+         * The catalogue has lost changes. Rows are repaired only while the partition is locked or tiered storage is
+         * paused.
+         */
         RECOVER("shelfmark repair"),
-        /** If the operator asks for it, wrong rows are retired in a recovery, which then finds them missing. */
+        /**
+         * On the operator's request, a recovery retires the incorrect rows, and then restores them from their objects.
+         */
         REWRITE("shelfmark repair --rewrite"),
-        /** Finished rows are retired, which gives up their records, but only for topics that the operator names. */
+        /**
+         * Finished rows are retired, so that their records can no longer be read. The operator must name each topic.
+         */
         RETIRE("shelfmark repair --retire TOPIC"),
         /** The objects are deleted, provided that every cluster is ready. */
         CLEAN("shelfmark clean"),
         /** Objects are deleted, but only if the operator names the kind. */
         CLEAN_IF_NAMED("shelfmark clean --include KIND"),
-        /** The advice says what to do. */
+        /** No command repairs the finding, so the operator has to follow its advice. */
         BY_HAND("");
 
         private final String command;

@@ -139,12 +139,12 @@ public enum FindingType {
         this.advice = advice;
     }
 
-    /** What is wrong and what follows from it, in whole sentences. */
+    /** Describes the problem and its consequences, in whole sentences. */
     public String meaning() {
         return meaning;
     }
 
-    /** What the command does about it, or what the operator should do. */
+    /** Tells the operator what to do about the problem. */
     public String advice() {
         return advice;
     }

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prints findings as a table, with one row for each cause in a partition. Below the table, it explains each kind and
- * how to repair it.
+ * Prints findings as a table. Unless {@code --each} is given, a partition's segments share a row if their findings have
+ * the same cause and outcome. Below the table, it explains each kind and how to repair it.
  */
 public final class FindingsTable implements AutoCloseable {
 
@@ -47,8 +47,8 @@ public final class FindingsTable implements AutoCloseable {
             Column.of("cause", row -> row.first.cause(), Form.FOR_SCRIPTS));
 
     /**
-     * The findings of one cause. To save memory while the table buffers its rows, a row keeps only the first finding,
-     * with the offset range and the oldest time of all.
+     * A group of findings with the same cause. To save memory while the table buffers its rows, we keep only the first
+     * finding, with its offset range and start time extended to cover the whole group.
      */
     record Row(Finding first, int count, String result, String command) {
         String detail() {
@@ -121,7 +121,10 @@ public final class FindingsTable implements AutoCloseable {
         return finding.action() instanceof Finding.MoveConsumers;
     }
 
-    /** People paste commands into a shell, and a name from the catalogue can be anything. */
+    /**
+     * Returns the topic's name, or a placeholder if the name has unusual characters. People paste our commands into a
+     * shell, and a name from the catalogue could contain anything.
+     */
     private static String safeTopic(Finding finding) {
         return finding.place().topic().matches("[\\w.-]+") ? finding.place().topic() : "TOPIC";
     }
@@ -142,7 +145,10 @@ public final class FindingsTable implements AutoCloseable {
         return hasCommand(finding) ? finding.cause().command().replace(" TOPIC", " " + topic) : "";
     }
 
-    /** A command that gives up records is not offered for a finding that has no safe action. */
+    /**
+     * Whether to suggest a command. We suggest {@code --retire}, which discards records, only once the row can safely
+     * be retired.
+     */
     private boolean hasCommand(Finding finding) {
         boolean isPremature = finding.cause().remedy() == FindingCause.Remedy.RETIRE && finding.action() == null;
         return !isPremature && !advice.command(finding.cause()).isEmpty();
@@ -153,7 +159,7 @@ public final class FindingsTable implements AutoCloseable {
         return counts;
     }
 
-    /** Marks the table as complete: every finding of these runs was added. */
+    /** Marks the table as complete. Call this after all findings of these runs have been added. */
     public void complete(List<CheckSummary> summaries) {
         summaries.forEach(summary -> warnings.addAll(summary.warnings()));
         if (!text || rows.rows() > 0) {

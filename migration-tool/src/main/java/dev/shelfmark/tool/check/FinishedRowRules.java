@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Decides which finished rows stay in the catalogue, and compares these rows with their objects. */
+/**
+ * Finds the finished rows that should be removed, because their segments have expired, have lost their objects or are
+ * not part of the brokers' log. The remaining finished rows are compared with their objects.
+ */
 final class FinishedRowRules {
 
     private FinishedRowRules() {}
@@ -35,7 +38,7 @@ final class FinishedRowRules {
     /**
      * Finds the rows whose objects all exist but cannot be read.
      *
-     * @param coverage what can be read once the partition is repaired
+     * @param coverage the segments that can be read once the partition is repaired
      */
     static List<Finding> damagedObjects(PartitionSnapshot snapshot, SegmentCoverage coverage) {
         List<SegmentRecord> damaged = new ArrayList<>(coverage.segments());
@@ -108,7 +111,8 @@ final class FinishedRowRules {
     private static Optional<Finding> compareWithObjects(PartitionSnapshot snapshot, SegmentRecord row) {
         BucketIndex.Segment objects = snapshot.objectsOf(row);
         if (snapshot.isLost(row)) {
-            // The row stays, because the bucket may be a replica that lags.
+            // Do not retire such a recent row, because we may be looking at a replica of the bucket that has not caught
+            // up.
             return Optional.of(withoutObjects(
                     snapshot, row, "; the segment is more recent than --age, so it cannot be retired yet"));
         }

@@ -39,8 +39,8 @@ final class GapRules {
     }
 
     /**
-     * Leaves out the gaps that only repeat the findings about lost objects. A repair needs both, because a gap remains
-     * after the rows are retired, but an operator should hear of one loss once.
+     * Removes the gaps that are already explained by findings about missing objects, so that the operator sees each
+     * loss only once. A repair needs both findings, because the gap remains after the rows are retired.
      */
     static List<Finding> withoutRepetitions(List<Finding> findings) {
         RangeSet<Long> lost = TreeRangeSet.create();
@@ -58,8 +58,9 @@ final class GapRules {
     }
 
     /**
-     * Finds gaps within and between leader epochs. An epoch continues where its last segment ended; its first segment
-     * continues where a lower epoch ended. Offsets that a broker is uploading or deleting are not a gap.
+     * Finds gaps within and between leader epochs. Within an epoch, each segment should begin where the previous
+     * segment ended, and the epoch's first segment should begin where the earlier epochs ended. Offsets that a broker
+     * is uploading or deleting are not a gap.
      */
     private static List<Finding> betweenSegments(PartitionSnapshot snapshot, SegmentCoverage coverage) {
         List<SegmentRecord> inFlight = new ArrayList<>(snapshot.rows().all());
@@ -93,7 +94,10 @@ final class GapRules {
         return ofLowerEpochs.isEmpty() ? Long.MAX_VALUE : Collections.max(ofLowerEpochs) + 1;
     }
 
-    /** The first epoch begins inside its segment if records were deleted before the upload. That is not a gap. */
+    /**
+     * Returns where a range begins, treating a segment's first epoch as starting with the segment. That epoch can begin
+     * later if records were deleted before the upload, which is not a gap.
+     */
     private static long actualStart(SegmentRecord segment, EpochRange range) {
         return range.epoch() == segment.leaderEpochs().epoch(0) ? segment.startOffset() : range.start();
     }
@@ -110,7 +114,7 @@ final class GapRules {
         return findings;
     }
 
-    /** Finds gaps between the log start and the last offset that the leader counts as tiered. */
+    /** Finds gaps between the log start and the last offset that the leader considers tiered. */
     private static List<Finding> inTieredRange(PartitionSnapshot snapshot, SegmentCoverage coverage) {
         if (!snapshot.hasLeaderOffsets()) {
             return List.of();
@@ -131,8 +135,8 @@ final class GapRules {
     }
 
     /**
-     * Whether the leader and the bucket were asked, and neither has the records of a gap. Only then may consumers skip
-     * the gap.
+     * Whether we have checked both the leader and the bucket, and neither has the missing records. Only then do we
+     * advise moving consumers past the gap.
      */
     private static boolean isProvedLost(PartitionSnapshot snapshot, SegmentCoverage coverage, Finding gap) {
         return gap.cause() != FindingCause.ONLY_LOCAL

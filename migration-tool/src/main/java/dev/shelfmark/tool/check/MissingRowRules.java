@@ -14,24 +14,28 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the complete segments of the log that are in the bucket but have no finished row. */
+/** Finds segments that are complete in the bucket and belong to the brokers' log, but have no finished row. */
 final class MissingRowRules {
 
-    /** The order in which uploads ended, as far as their objects show it. */
+    /** The order in which the uploads finished, as far as we can tell from their objects. */
     private static final Comparator<SegmentRecord> UPLOAD_ORDER = Comparator.comparingLong(
                     SegmentRecord::eventTimestampMs)
             .thenComparingLong(SegmentRecord::startOffset)
             .thenComparingLong(SegmentRecord::endOffset)
             .thenComparing(SegmentRecord::segmentId);
 
-    /** The segments whose unfinished or retired rows become finished, and the rows that contradict their objects. */
+    /**
+     * The result for segments that already have an unfinished or retired row: the segments to restore, and a finding
+     * for each row that contradicts its objects.
+     */
     private record ExistingRows(List<SegmentRecord> restored, List<Finding> contradictions) {}
 
     private MissingRowRules() {}
 
     /**
-     * Whether a segment may be made readable again, given its row, or null if it has none. We never restore a segment
-     * that a broker has deleted.
+     * Whether a segment may be made readable again. We never restore a segment that a broker has begun to delete.
+     *
+     * @param row the segment's row, or null if it has none
      */
     static boolean isRestorable(@Nullable SegmentRecord row) {
         return row == null
@@ -75,7 +79,10 @@ final class MissingRowRules {
                 .toList();
     }
 
-    /** Selects the segments without a row that should get one, which is all of them except old duplicates. */
+    /**
+     * Selects the segments that have no row and should get one. Segments that have probably expired are left out, as
+     * are old duplicates.
+     */
     private static List<SegmentRecord> selectWithoutRow(
             PartitionSnapshot snapshot, List<SegmentRecord> candidates, SegmentCoverage coverage) {
         long lastKnownUploadMs = coverage.segments().stream()
@@ -89,8 +96,8 @@ final class MissingRowRules {
             if (snapshot.rows().find(segment.segmentId()) != null || segment.endOffset() < firstOffset) {
                 continue;
             }
-            // Even a duplicate may have had a row that was lost. We can rule that out only if the catalogue is in use
-            // and has recorded later uploads.
+            // A duplicate normally gets a row too, because it may have had a row that was lost. We can rule that out
+            // only if the catalogue is in use and has recorded later uploads.
             boolean oldDuplicate = !snapshot.isPaused()
                     && segment.eventTimestampMs() < lastKnownUploadMs
                     && covered.covers(segment, snapshot.log().start());
@@ -104,7 +111,7 @@ final class MissingRowRules {
 
     /**
      * Returns the offset below which segments have probably expired. If we cannot ask the brokers, the first row shows
-     * how far retention has come. That does not work for a paused catalogue, which may have lost its first rows.
+     * how much retention has deleted. That does not work for a paused catalogue, which may have lost its first rows.
      */
     private static long firstOffsetWorthRestoring(PartitionSnapshot snapshot) {
         if (snapshot.isPaused() || snapshot.topic().existence() == TopicExistence.PRESENT) {
@@ -160,7 +167,7 @@ final class MissingRowRules {
         return snapshot.log().start() < 0 && row.finishedVersion() == 0 && highestFinished >= row.endOffset();
     }
 
-    /** A retired row still has the custom metadata that the storage plugin gave it. */
+    /** Prefers the custom metadata in the existing row, because that is the original value from the storage plugin. */
     private static SegmentRecord withCustomMetadataOf(SegmentRecord row, SegmentRecord segment) {
         if (row.customMetadata() == null) {
             return segment;

@@ -34,7 +34,7 @@ public final class OrphanRules {
     /**
      * Returns a finding for each segment whose objects no row needs.
      *
-     * @param coverage what can be read once the partition is repaired
+     * @param coverage the segments that can be read once the partition is repaired
      * @param gaps the offsets that cannot be read even after the repair
      */
     static List<Finding> evaluate(PartitionSnapshot snapshot, SegmentCoverage coverage, List<Finding> gaps) {
@@ -88,7 +88,10 @@ public final class OrphanRules {
         return deletedByBroker && wasEverFinished(row) && objects.complete();
     }
 
-    /** Classifies the objects of a deleted or untiered topic. Only a row proves that this cluster uploaded them. */
+    /**
+     * Classifies the objects of a topic that was deleted or is no longer tiered. Only a row proves that this cluster
+     * uploaded them.
+     */
     private Optional<Finding> classifyLeftover(BucketIndex.Segment objects, @Nullable SegmentRecord row, String why) {
         if (row == null) {
             return possibleLastCopy(
@@ -99,7 +102,9 @@ public final class OrphanRules {
         return orphan(objects, why);
     }
 
-    /** The first rule that applies decides. */
+    /**
+     * Classifies the objects of an existing topic. The order of the conditions matters, because the first match wins.
+     */
     private Optional<Finding> classifyInExistingTopic(BucketIndex.Segment objects, @Nullable SegmentRecord row) {
         Optional<SegmentRecord> described = objects.row(snapshot.now());
         Optional<SegmentRecord> segment = described.or(() -> withKnownOffsets(row));
@@ -128,9 +133,9 @@ public final class OrphanRules {
     }
 
     /**
-     * Classifies objects that cannot be read. With brokers, lost records show as a gap in the log. A recovery without
-     * brokers has only the objects to go by: a segment with all its objects was uploaded, so it is a loss, whereas a
-     * segment that lacks some objects may be an interrupted upload.
+     * Classifies objects that cannot be read. If we can ask the brokers, any lost records show up separately as a gap.
+     * A recovery without brokers has only the objects to go by: if all of them exist, the upload was completed and its
+     * records are now lost, whereas an incomplete set may just be left over from an interrupted upload.
      */
     private Optional<Finding> classifyUnreadable(BucketIndex.Segment objects) {
         if (objects.complete() && snapshot.isPaused() && snapshot.topic().existence() == TopicExistence.ASSUMED) {
@@ -140,8 +145,8 @@ public final class OrphanRules {
     }
 
     /**
-     * An upgraded catalogue may hold rows without a size, as placeholders for unreadable rows. Their offsets mean
-     * nothing.
+     * Returns the row unless its size is 0. A catalogue that was upgraded from an earlier release may contain such rows
+     * as placeholders for unreadable rows, and their offsets are meaningless.
      */
     private static Optional<SegmentRecord> withKnownOffsets(@Nullable SegmentRecord row) {
         return Optional.ofNullable(row).filter(known -> known.sizeInBytes() > 0);
@@ -151,7 +156,10 @@ public final class OrphanRules {
         return row != null && row.finishedVersion() != 0;
     }
 
-    /** Whether the partition misses no records, so that a fragment with unknown offsets cannot be their last copy. */
+    /**
+     * Whether we know that no records are missing from the partition. If so, an incomplete segment cannot be the last
+     * copy of any record, even if its offsets are unknown.
+     */
     private boolean isLogProvedComplete() {
         return gaps.isEmpty()
                 && coverage.isIntact()
@@ -159,7 +167,7 @@ public final class OrphanRules {
                 && !TieredOffsets.UNKNOWN.equals(snapshot.tiered());
     }
 
-    /** Recent orphans are neither deleted nor reported. */
+    /** Reports objects as an orphan, unless they were written within {@code --age}. */
     private Optional<Finding> orphan(BucketIndex.Segment objects, String why) {
         if (isRecent(objects)) {
             return Optional.empty();

@@ -17,12 +17,12 @@ public enum Outcome {
         this.label = label;
     }
 
-    /** The value in a table. */
+    /** The text shown in a table. */
     public String label() {
         return label;
     }
 
-    /** The value in JSON and CSV. Scripts read it, so it stays as it was released. */
+    /** The value in JSON and CSV. It keeps the wording of earlier releases, because scripts depend on it. */
     String releasedLabel() {
         return switch (this) {
             case WOULD_REPAIR -> "would mend";

@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  * @param summaryError why the summary cannot be read or does not match its last commit, or null. After such an error,
  *     {@code summary} has only a version
  * @param byId the live rows by start offset, then the deleted rows
- * @param byState the same rows in the same order, by their states
- * @param unreadable why rows cannot be read, by the ids of their segments. An unreadable summary has the empty id
+ * @param byState the same rows in the same order, grouped by state
+ * @param unreadable the error for each unreadable row, by segment id. An unreadable summary is listed under the empty
+ *     string
  * @param excerpt what a quick check has read; null if these are all rows of the partition
  */
 public record PartitionRows(
@@ -68,10 +69,11 @@ public record PartitionRows(
     }
 
     /**
-     * Reads a partition through the listings, because unlike a broker's read they also return rows whose summary is
-     * lost.
+     * Reads a partition with the store's listing API. Unlike the reads that brokers use, a listing returns the rows
+     * even if their summary is lost.
      *
-     * @param listedVersion its version in the list of partitions, or 0
+     * @param listedVersion the partition's version when it was listed, or 0. It is used only if the summary cannot be
+     *     read
      */
     public static PartitionRows read(PartitionScan.Partition partition, long listedVersion, Runnable beforeEachPage) {
         Map<UUID, SegmentRecord> rows = new LinkedHashMap<>();
@@ -92,8 +94,8 @@ public record PartitionRows(
                 return new PartitionRows(summary, null, rows, unreadable);
             } catch (StoreException.Corrupt | StoreException.PartialCommit e) {
                 summaryError = String.valueOf(e.getMessage());
-                // A store may read the segments of the last commit with the summary, and fail because one of those
-                // segments is unreadable.
+                // Blame the summary only if all rows were readable. A store may read the last commit's segments
+                // together with the summary, so the error can also come from one of those segments.
                 if (e instanceof StoreException.Corrupt && unreadable.isEmpty()) {
                     unreadable.put("", summaryError);
                 }
@@ -138,7 +140,7 @@ public record PartitionRows(
         return byId.get(segmentId);
     }
 
-    /** The highest version of the summary and the rows. */
+    /** The highest version found in the summary or in any row. */
     long newestVersion() {
         long newest = summary.version();
         for (SegmentRecord row : all()) {

@@ -26,10 +26,11 @@ import org.jspecify.annotations.Nullable;
  * easy to test.
  *
  * @param log where the brokers' log begins and ends; {@link LogRange#UNKNOWN} if no leader has answered
- * @param tiered what the leader counts as tiered, asked before the rows were read; {@link TieredOffsets#UNKNOWN} if
- *     the brokers did not answer, null if they were not asked or do not tier the partition
+ * @param tiered the offsets that the leader considers tiered, fetched before the rows were read;
+ *     {@link TieredOffsets#UNKNOWN} if the brokers did not answer, null if they were not asked or do not tier the
+ *     partition
  * @param onDisk the leader's local log; null unless a finding may depend on its size
- * @param objects the segments in the bucket, listed before the rows were read; null if no bucket was named
+ * @param objects the segments in the bucket, listed before the rows were read; null if no bucket is configured
  * @param mode whether brokers may be writing to the partition
  */
 record PartitionSnapshot(
@@ -57,7 +58,8 @@ record PartitionSnapshot(
     }
 
     /**
-     * Returns the log's range, without any offsets at its beginning that are missing only because they have expired.
+     * Returns the range of offsets that should still be readable. It starts after the log start offset if the first
+     * segments are missing only because they have expired.
      */
     LogRange retainedLog(SegmentCoverage coverage) {
         TopicInfo info = topic.info();
@@ -97,7 +99,10 @@ record PartitionSnapshot(
         return row.endOffset() < log.start();
     }
 
-    /** Says why brokers would delete a segment, or mistake its records for later ones; empty if they would not. */
+    /**
+     * Returns why a segment cannot be part of the brokers' current log; empty if it can. Brokers would either delete
+     * such a segment, or confuse its records with newer records at the same offsets.
+     */
     Optional<String> whyOutsideLog(SegmentRecord segment) {
         int lastEpoch = segment.leaderEpochs().lastEpoch();
         if (!isBelowLogStart(segment) && lastEpoch < log.leaderEpoch()) {
@@ -112,8 +117,8 @@ record PartitionSnapshot(
     }
 
     /**
-     * Returns the segments in the bucket that may get a row or be deleted. There are none if another cluster may own
-     * them, or if a fact that the decision needs is missing.
+     * Returns the segments in the bucket for which we can safely decide whether to restore their rows or delete their
+     * objects. The list is empty if another cluster may own them, or if we lack information that the decision needs.
      */
     List<BucketIndex.Segment> decidableObjects() {
         return objects != null && areObjectsDecidable() ? List.copyOf(objects.values()) : List.of();
@@ -133,14 +138,14 @@ record PartitionSnapshot(
         return Finding.of(cause, place(), row, detail);
     }
 
-    /** A finding about a row whose objects {@code clean} deletes once the row is retired. */
+    /** Creates a finding about a row whose objects {@code clean} deletes once the row is retired. */
     Finding leftover(FindingCause cause, SegmentRecord row, String detail) {
         BucketIndex.Segment found = objectsOf(row);
         return finding(cause, row, found == null ? detail : detail + ": " + found.firstKey())
                 .withDeletableBytes(storedBytes(row));
     }
 
-    /** The size of a row's objects; 0 if no bucket was named. */
+    /** The size of a row's objects; 0 if no bucket is configured. */
     long storedBytes(SegmentRecord row) {
         BucketIndex.Segment found = objectsOf(row);
         return found == null ? 0 : found.stored().size();
@@ -174,12 +179,15 @@ record PartitionSnapshot(
         return rows.all().stream().filter(this::isLost).toList();
     }
 
-    /** Whether the leader has said where its log begins, what it has on disk, and what it counts as tiered. */
+    /** Whether the leader has reported its log start offset, its first local offset and its tiered offsets. */
     boolean hasLeaderOffsets() {
         return tiered != null && tiered.localStart() >= 0 && log.start() >= 0;
     }
 
-    /** Whether the topic exists and is not tiered. Kafka turns tiering off only together with deleting all segments. */
+    /**
+     * Whether the topic exists and is not tiered. Kafka allows tiering to be turned off only if all remote segments are
+     * deleted too.
+     */
     boolean isTieringOff() {
         return topic.info() != null && topic.info().isTieringOff();
     }
@@ -193,7 +201,10 @@ record PartitionSnapshot(
         return transitionOf(row, DELETE_SEGMENT_FINISHED);
     }
 
-    /** The action that brings a row to another state, in the name of {@code repair}. */
+    /**
+     * The action that changes a row's state, and records {@code repair} instead of a broker as the author of the
+     * change.
+     */
     Finding.PutRow transitionOf(SegmentRecord row, SegmentState to) {
         SegmentRecord after = row.toBuilder()
                 .state(to)

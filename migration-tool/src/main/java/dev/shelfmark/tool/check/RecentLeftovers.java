@@ -6,7 +6,7 @@ import java.util.LongSummaryStatistics;
 /**
  * The unfinished uploads and deletions that are not findings yet, because they are younger than {@code --age}.
  *
- * @param bytes the size of their objects; 0 if no bucket is compared
+ * @param bytes the size of their objects; 0 if no bucket is configured
  */
 public record RecentLeftovers(long segments, long bytes) {
     /** Counts the recent leftovers in all partitions that a checker selects. */

@@ -36,7 +36,10 @@ final class RecordSet {
         return byEpoch.computeIfAbsent(range.epoch(), unused -> TreeRangeSet.create());
     }
 
-    /** In the canonical form, neighbouring ranges become one. */
+    /**
+     * Returns the offsets in Guava's canonical form, so that a {@link RangeSet} merges adjacent ranges such as 0-9 and
+     * 10-19.
+     */
     private static Range<Long> offsets(EpochRange range, long from) {
         return Range.closed(Math.max(from, range.start()), range.end()).canonical(DiscreteDomain.longs());
     }

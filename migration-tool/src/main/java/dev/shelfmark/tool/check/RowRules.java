@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
 
-/** Finds the problems that a partition's rows show by themselves, without the brokers or the bucket. */
+/** Finds the problems that can be detected from a partition's rows alone, without the brokers or the bucket. */
 final class RowRules {
 
     private RowRules() {}
@@ -31,7 +31,8 @@ final class RowRules {
         for (SegmentRecord row : rows.live()) {
             Optional<String> error = epochError(row);
             if (error.isPresent()) {
-                // No action here: the row also contradicts its objects, and that finding has the action.
+                // This finding needs no action. Such a row also contradicts its objects, so ContradictionRule supplies
+                // the repair.
                 findings.add(Finding.of(FindingCause.EPOCHS_OUTSIDE_SEGMENT, place, row, error.get()));
             }
         }
@@ -41,7 +42,7 @@ final class RowRules {
 
     /**
      * Describes what is wrong with a row's leader epochs, if anything. The first epoch may begin inside the segment, if
-     * records were deleted. An epoch that begins right after the end is empty.
+     * records were deleted. An epoch may also begin right after the segment's last offset, in which case it is empty.
      */
     static Optional<String> epochError(SegmentRecord row) {
         LeaderEpochs epochs = row.leaderEpochs();

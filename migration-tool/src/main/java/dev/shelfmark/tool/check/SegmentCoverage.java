@@ -24,7 +24,7 @@ final class SegmentCoverage {
     private final Supplier<Set<UUID>> ids;
 
     /**
-     * @param readable the segments that brokers send consumers to
+     * @param readable the segments that a lookup can return
      * @param intact the readable segments whose objects have no known fault
      */
     SegmentCoverage(List<SegmentRecord> readable, List<SegmentRecord> intact) {
@@ -36,7 +36,7 @@ final class SegmentCoverage {
                 () -> sorted.stream().map(SegmentRecord::segmentId).collect(Collectors.toSet()));
     }
 
-    /** Returns a coverage that also has these intact segments. */
+    /** Returns a copy that also includes these segments, which are assumed to be intact. */
     SegmentCoverage with(List<SegmentRecord> restored) {
         return new SegmentCoverage(
                 Stream.concat(readable.stream(), restored.stream()).toList(),
@@ -57,7 +57,10 @@ final class SegmentCoverage {
         return ids.get().contains(segmentId);
     }
 
-    /** Returns a new set with the records of the intact segments. Only these make another segment a duplicate. */
+    /**
+     * Returns a new set with the records of the intact segments. A segment counts as a duplicate only if all its
+     * records are in this set.
+     */
     RecordSet intactRecords() {
         RecordSet records = new RecordSet();
         intact.forEach(records::add);

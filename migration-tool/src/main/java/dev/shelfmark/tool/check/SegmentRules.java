@@ -47,7 +47,8 @@ final class SegmentRules {
         List<Finding> findings = new ArrayList<>();
         List.of(finishedRows.findings(), missingRows.findings(), damaged, gaps, dangling, orphans)
                 .forEach(findings::addAll);
-        // An expired row without objects is left to retention, which also moves the log start past it.
+        // Do not report missing objects if the segment has expired anyway. Kafka's retention will remove the row, and
+        // move the log start offset past it.
         findings.removeIf(finding -> finding.cause() == FindingCause.ROW_WITHOUT_OBJECT
                 && Objects.requireNonNull(finding.endOffset()) < retained.start());
         return findings;

@@ -50,7 +50,7 @@ public final class SessionOptions {
             description = "Send up to N requests to the bucket at once. The default is ${DEFAULT-VALUE}.")
     public int requests = 32;
 
-    /** Rejects values that make no sense, before any work. */
+    /** Rejects invalid values. Call this before the command does any work. */
     public void validate() {
         if (requests < 1 || requests > S3Bucket.MOST_CONNECTIONS) {
             throw CommandException.usage("--requests must be from 1 to " + S3Bucket.MOST_CONNECTIONS);

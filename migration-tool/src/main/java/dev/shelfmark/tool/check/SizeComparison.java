@@ -9,14 +9,17 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * How the listed sizes of a segment's objects compare with its row. A difference is only a hint, so we read the
- * segment's description before we report any damage.
+ * The result of comparing the object sizes in the bucket's listing with the segment's row. A difference is only a hint,
+ * so we read the metadata in the objects before we report any damage.
  */
 enum SizeComparison {
     FITS,
-    /** An object is empty, or together they do not have the stored size in the row's custom metadata. */
+    /**
+     * The objects' total size differs from the size in the row's custom metadata or, if no size is recorded there, an
+     * object is empty.
+     */
     DIFFERS,
-    /** No object has the size of the log, which is normal if the storage plugin compresses or encrypts. */
+    /** No object has the segment's size, which is normal if the storage plugin compresses or encrypts. */
     DIFFERS_UNLESS_COMPRESSED;
 
     static SizeComparison of(SegmentRecord row, StoredSegment objects) {

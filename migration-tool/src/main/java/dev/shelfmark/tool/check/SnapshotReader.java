@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the snapshots of the selected partitions for one run. At most one large partition and one set of small
- * partitions are in memory at a time. For a quick check, a snapshot has only an {@link Excerpt} of the rows wherever
- * the store gives one.
+ * partitions are in memory at a time. In a quick check, a snapshot contains only an {@link Excerpt} of the rows, if the
+ * store can provide one.
  */
 final class SnapshotReader {
 
@@ -68,7 +68,7 @@ final class SnapshotReader {
      * Calls the action with a snapshot of each selected partition that is known to the catalogue, the brokers or the
      * bucket.
      *
-     * @param tiered gives {@link PartitionSnapshot#tiered}
+     * @param tiered supplies each partition's value for {@link PartitionSnapshot#tiered}
      */
     void forEach(Function<PartitionKey, @Nullable TieredOffsets> tiered, Consumer<PartitionSnapshot> action) {
         Set<PartitionKey> keys = new LinkedHashSet<>(topics.selected());
@@ -124,7 +124,10 @@ final class SnapshotReader {
         return List.copyOf(unread);
     }
 
-    /** If a topic was deleted or is no longer tiered, each of its rows is a finding. */
+    /**
+     * An excerpt is not enough for a topic that was deleted or is no longer tiered, because every live row is then a
+     * finding.
+     */
     private boolean isExcerptEnough(PartitionKey key) {
         Topics.Topic topic = topics.all().get(key.topicId());
         return topic != null
@@ -133,8 +136,8 @@ final class SnapshotReader {
     }
 
     /**
-     * Asks for the segments that retention should have deleted, and for those that are still on the leader's disk. Without
-     * the latter, tiered records would count as waiting for their upload.
+     * Asks for the segments that retention should have deleted, and for those that are still on the leader's disk.
+     * Without the latter, records that are already tiered would seem to be waiting for their upload.
      */
     private Excerpt.Request excerptRequest(PartitionKey key, @Nullable LogRange log, @Nullable TieredOffsets tiered) {
         long localStart = LongStream.of(earlierLocalStarts.applyAsLong(key), tiered == null ? -1 : tiered.localStart())
@@ -175,7 +178,8 @@ final class SnapshotReader {
     private PartitionRows readRows(PartitionScan.Partition partition) {
         PartitionRows rows = PartitionRows.read(partition, topics.version(partition.key()), pageCounter);
         if (index != null && modeOf(partition.key()) == CatalogueMode.PAUSED) {
-            // Restored rows get the same fields of custom metadata as the surviving rows.
+            // Learn from the surviving rows which fields the custom metadata has, so that restored rows get the same
+            // fields.
             for (SegmentRecord row : rows.in(COPY_SEGMENT_FINISHED)) {
                 index.bucket().inferFieldsFrom(row.customMetadata());
             }

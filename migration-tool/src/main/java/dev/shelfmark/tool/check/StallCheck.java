@@ -21,7 +21,10 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
-/** Finds partitions whose uploads or deletions make no progress. It may ask the leaders for timestamps, and read a history. */
+/**
+ * Finds partitions whose uploads or deletions make no progress. To find out, it may ask the leaders for record
+ * timestamps, and read a partition's history.
+ */
 final class StallCheck {
 
     private final CatalogueListing listing;
@@ -47,13 +50,19 @@ final class StallCheck {
         this.logs = logs;
     }
 
-    /** Returns the first offset on the leader's disk from which this check counts the waiting records, or -1. */
+    /**
+     * Returns the first offset on the leader's disk when this check was created, or -1. Records that are waiting for
+     * their upload are counted from this offset.
+     */
     long localStart(TopicIdPartition partition) {
         PartitionLog log = logs.get(partition);
         return log == null ? -1 : log.localStart();
     }
 
-    /** Returns a partition's findings. The finding for a stall replaces the findings for its unfinished attempts. */
+    /**
+     * Returns a partition's findings with any stalls added. A stall replaces the findings about the unfinished uploads
+     * or deletions that are part of it.
+     */
     List<Finding> withStalls(PartitionSnapshot snapshot, List<Finding> findings) {
         if (!snapshot.topic().existence().exists() || findings.stream().anyMatch(Finding::needsRecovery)) {
             return findings;
@@ -119,10 +128,12 @@ final class StallCheck {
     }
 
     /**
-     * Returns the stalls of the partitions that have never begun an upload. Call it after the last partition. When tiering is
-     * turned on for a large topic, most partitions wait for hours while their leader uploads the backlog of a few.
+     * Returns the stalls of the partitions that have never begun an upload. Call this after all partitions have been
+     * checked. When tiering is turned on for a large topic, most partitions wait for hours while their leader uploads
+     * the backlog of a few.
      *
-     * @param queued true for the partitions that wait in this way, and are healthy; false for the others
+     * @param queued true to get the partitions that are merely waiting for their turn; false to get those that are
+     *     really stalled
      */
     List<Finding> neverStarted(boolean queued) {
         return neverStarted.entries().stream()
@@ -131,7 +142,7 @@ final class StallCheck {
                 .toList();
     }
 
-    /** Returns why uploads that never begin may have been missed; empty if they were looked for. */
+    /** Returns why we could not look for uploads that never begin; empty if we could. */
     Optional<String> whyNotExamined() {
         return lackedSizes
                 ? Optional.of(

@@ -13,12 +13,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Checks a partition summary against its rows. A highest offset above all
- * segments is normal, because it is kept after the segments are deleted.
+ * Checks a partition summary against its rows. It is normal for a highest offset to lie beyond all segments, because
+ * the summary keeps that offset after the segments have been deleted.
  */
 final class SummaryRules {
 
-    /** A recounted summary skips this many versions, so that its version is above that of any lost commit. */
+    /**
+     * When we rebuild a summary, we raise its version by this much, so that it exceeds the version of any lost commit.
+     */
     private static final long VERSION_JUMP = 1_000_000;
 
     /** The totals that the summary should have, computed from the rows. */
@@ -83,7 +85,7 @@ final class SummaryRules {
         return Optional.empty();
     }
 
-    /** The last finished offset of each leader epoch for which the summary keeps a lower offset, or no offset. */
+    /** Returns the correct highest offset for each leader epoch whose value in the summary is missing or too low. */
     private static NavigableMap<Integer, Long> offsetsToRaise(PartitionRows rows) {
         NavigableMap<Integer, Long> highestOffsets = rows.summary().highestOffsets();
         NavigableMap<Integer, Long> ends = new TreeMap<>();

@@ -8,11 +8,17 @@ import java.time.Instant;
 enum TopicExistence {
     /** The brokers have the topic. */
     PRESENT,
-    /** No broker was asked. The catalogue has the topic, or the operator has confirmed it. */
+    /**
+     * The brokers have not confirmed the topic, but it is in the catalogue, or the operator has said that it belongs to
+     * this cluster.
+     */
     ASSUMED,
-    /** The catalogue has the topic, the brokers do not, and no broker has changed its rows lately. */
+    /** The catalogue has the topic, the brokers do not, and no broker has changed its rows within {@code --age}. */
     DELETED,
-    /** The brokers do not have the topic, but its deletion may be in progress, or a copy of the cluster may have it. */
+    /**
+     * The brokers do not have the topic, but its rows have changed recently. Its deletion may still be in progress, or
+     * a copy of the cluster may be using it.
+     */
     RECENTLY_DELETED,
     /** Like {@link #RECENTLY_DELETED}, but the deletion has made no progress for {@code --stalled-after}. */
     DELETION_ABANDONED,

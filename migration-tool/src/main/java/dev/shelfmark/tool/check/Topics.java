@@ -48,12 +48,12 @@ import org.jspecify.annotations.Nullable;
 public final class Topics {
 
     /**
-     * A topic.
+     * What the catalogue and the brokers know about one topic.
      *
-     * @param name the topic's id if the name is not known
+     * @param name the topic's name, or its id if the name is unknown
      * @param info null unless the brokers have the topic
      * @param leaders the leader of each partition that is known to have one
-     * @param shared whether another cluster of the catalogue has the topic
+     * @param shared whether the catalogue also lists this topic id under another cluster
      */
     record Topic(
             String name,
@@ -87,7 +87,7 @@ public final class Topics {
      * Reads the topics from the catalogue, and then asks the brokers about them. The order matters: if we asked the
      * brokers first, a topic that was created in between would look as if it had been deleted.
      *
-     * @param inBucket the partitions that have objects; none if no bucket is compared
+     * @param inBucket the partitions that have objects; empty if no bucket is configured
      */
     static Topics read(
             ConsistencyChecker.Sources sources, CheckOptions options, Set<PartitionKey> inBucket, Instant now) {
@@ -141,7 +141,7 @@ public final class Topics {
         unreadable.add(Finding.of(FindingCause.UNREADABLE_ROW, place, "cluster " + clusterId + ": " + row.reason()));
     }
 
-    /** The partitions of all clusters whose summaries are missing or cannot be read. */
+    /** Returns a finding for each partition, in any cluster, whose summary is missing or unreadable. */
     public List<Finding> unreadable() {
         return unreadable;
     }
@@ -187,7 +187,7 @@ public final class Topics {
         return Objects.requireNonNull(topics.get(key.topicId())).existence() == TopicExistence.DELETED;
     }
 
-    /** Returns the deleted topics of which no partition has a live segment, an object or a quarantine. */
+    /** Returns the deleted topics that have no live segments, objects or quarantines left. */
     private Set<UUID> findCompletelyDeleted(Set<PartitionKey> inBucket) {
         Set<UUID> ids = partitions.keySet().stream()
                 .filter(this::isOfDeletedTopic)
@@ -209,7 +209,10 @@ public final class Topics {
         return deletedCompletely.contains(key.topicId());
     }
 
-    /** A recent change in any partition means that the deletion is in progress, or that a copy of the cluster has the topic. */
+    /**
+     * Marks a deleted topic as recently deleted if a broker has recently changed this partition. Such a change means
+     * that the deletion is in progress, or that a copy of the cluster has the topic.
+     */
     private void markRecentIfChanged(PartitionScan.Partition partition, CheckOptions options, Instant now) {
         List<SegmentRecord> rows = new ArrayList<>();
         ListedPartition summary = Objects.requireNonNull(partitions.get(partition.key()));
@@ -228,7 +231,7 @@ public final class Topics {
 
     /**
      * Returns a topic. If only the bucket knows the topic, we ask the brokers for it by the name in its objects,
-     * because a query by id cannot distinguish a hidden topic from a foreign one.
+     * because a query by id cannot distinguish a topic that an ACL hides from a topic of another cluster.
      */
     Topic topic(UUID id, Supplier<Optional<String>> nameInBucket) {
         if (topics.containsKey(id)) {
@@ -255,12 +258,12 @@ public final class Topics {
         return topics;
     }
 
-    /** Whether a topic counts as this cluster's. */
+    /** Whether a topic is considered to belong to this cluster. */
     boolean isOurs(UUID id) {
         return topics.containsKey(id) || (ownsAllTopics && !ofOtherClusters.contains(id));
     }
 
-    /** The version at which the catalogue lists a partition, or 0. */
+    /** The version that a partition had when it was listed, or 0 if it was not listed. */
     long version(PartitionKey key) {
         return partitions.containsKey(key) ? partitions.get(key).version() : 0;
     }
@@ -270,12 +273,12 @@ public final class Topics {
         return quarantineStatus;
     }
 
-    /** The quarantines of a partition at its listed version. */
+    /** The quarantines that applied to a partition when it was listed. */
     public List<Quarantine> quarantinesOf(PartitionKey key) {
         return quarantinesAt(key, version(key));
     }
 
-    /** The quarantines of a partition at this version. */
+    /** The quarantines that apply to a partition when it has the given version. */
     List<Quarantine> quarantinesAt(PartitionKey key, long version) {
         return quarantineStatus.quarantinesAt(key, version);
     }
@@ -286,7 +289,10 @@ public final class Topics {
         return topic != null && topic.existence().isDeleted();
     }
 
-    /** The partitions that the catalogue lists, perhaps {@linkplain CheckOptions#listSelectedTopicsOnly only of some topics}. */
+    /**
+     * The partitions listed in the catalogue. After {@link CheckOptions#listSelectedTopicsOnly}, only those of the
+     * selected topics.
+     */
     public Map<PartitionKey, ListedPartition> listed() {
         return partitions;
     }
@@ -301,18 +307,18 @@ public final class Topics {
         return new TopicIdPartition(KafkaMapping.uuid(key.topicId()), key.partition(), name(key));
     }
 
-    /** Whether the operator has selected a partition, and it is not another cluster's. */
+    /** Whether the operator has selected a partition, and the partition does not belong to another cluster. */
     public boolean isSelected(PartitionKey key) {
         boolean foreign = ofOtherClusters.contains(key.topicId()) && !topics.containsKey(key.topicId());
         return !foreign && sources.filter().selects(key, name(key));
     }
 
     /**
-     * The selected partitions that the catalogue lists, and the tiered or quarantined partitions, which the catalogue
-     * may have lost.
+     * Returns the selected partitions. Besides those in the catalogue, this includes partitions that the brokers tier
+     * or have quarantined, because the catalogue may have lost them.
      */
     List<PartitionKey> selected() {
-        // The catalogue's order first, because it is nearly the order that a run needs.
+        // Keep the catalogue's order, because the partitions are then almost sorted already when a run sorts them.
         Set<PartitionKey> keys = new LinkedHashSet<>(partitions.keySet());
         keys.addAll(tieredWithLeader());
         quarantineStatus.namedPartitions().stream()
@@ -342,7 +348,7 @@ public final class Topics {
                 .collect(Collectors.toSet());
     }
 
-    /** Whether this login may not describe a topic. */
+    /** Whether an ACL hides a topic from this login. */
     boolean isHidden(UUID id) {
         return hidden.contains(id);
     }

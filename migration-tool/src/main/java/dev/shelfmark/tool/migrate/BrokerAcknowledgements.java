@@ -29,10 +29,17 @@ import org.jspecify.annotations.Nullable;
  * <p>We learn from the controller which brokers are registered and active, and from each broker's heartbeat which
  * revision it follows. Clocks of different machines are never compared. If we have to wait for a broker's lease to
  * expire, we measure that time on our own clock.
+ *
+ * <p>A <em>lease</em> is the time for which a broker may rely on the cluster's state after reading it. A cluster is
+ * <em>draining</em> while its brokers finish their metadata writes and hold back new ones, just before the source of
+ * truth changes.
  */
 final class BrokerAcknowledgements {
 
-    /** A broker of a migrating cluster writes several heartbeats in this time. One that writes none has stopped. */
+    /**
+     * During a migration, a broker writes several heartbeats within this time, so we assume that it has stopped if it
+     * writes none.
+     */
     private static final Duration NO_CHANCE = Duration.ofSeconds(5);
 
     /** Brokers usually answer within this time, so we mention only longer waits to the operator. */
@@ -76,8 +83,8 @@ final class BrokerAcknowledgements {
     }
 
     /**
-     * Returns the reasons against draining the cluster now, by broker id. Call {@link #poll} a few seconds earlier, so
-     * that every broker can write a heartbeat in between.
+     * Returns the brokers that are not ready for the cluster to drain, with the reason for each. Call {@link #poll} a
+     * few seconds earlier, so that every broker can write a heartbeat in between.
      */
     Map<Integer, String> objections(ClusterRecord record) {
         Map<Integer, BrokerHeartbeat> beats = beats();
@@ -106,7 +113,9 @@ final class BrokerAcknowledgements {
         return objections;
     }
 
-    /** Returns the known brokers that were not running when the brokers were last awaited. */
+    /**
+     * Returns the known brokers that were not running during the last call of {@link #await} or {@link #awaitServing}.
+     */
     Set<Integer> notRunning() {
         Set<Integer> brokers = run.knownBrokers();
         brokers.removeAll(running);
@@ -114,8 +123,9 @@ final class BrokerAcknowledgements {
     }
 
     /**
-     * Returns a sentence to append to a failure, or an empty string. It names the brokers with the short lease whose heartbeats
-     * have stopped. Kafka's client does not say which broker fails to answer.
+     * Returns a sentence for an error message that names the brokers on the short lease whose heartbeats have stopped,
+     * or an empty string if there are none. We add this hint because Kafka's client does not say which broker failed to
+     * answer.
      */
     String silentBrokers() {
         try {
@@ -170,8 +180,9 @@ final class BrokerAcknowledgements {
     }
 
     /**
-     * During a rollback's export, a broker may start waiting for something, such as a replay of its journal. We must
-     * not drain then, because that would stop the very commits that it is waiting for.
+     * Returns an objection if a rollback is exporting the catalogue and the broker is waiting for something, such as a
+     * replay of its journal. We must not drain then, because that would block the commits that the broker is waiting
+     * for.
      */
     private String objectionAfterAcknowledging(BrokerHeartbeat beat, ClusterRecord record) {
         boolean precedesDrain = record.preparingRollback() && route.to() == ClusterState.BRIDGED;
@@ -214,8 +225,9 @@ final class BrokerAcknowledgements {
      * Waits until every active broker has acknowledged the record, and until the leases of all other brokers have
      * certainly expired, so that none of them can act on an earlier revision.
      *
-     * <p>Only heartbeats that are written during this call count. An earlier one may have been left behind by a broker
-     * that was restarted without the plugin, or may be about a revision of the same number that a failover has lost.
+     * <p>Only heartbeats that are written during this call count. An earlier heartbeat may have been left behind by a
+     * broker that was then restarted without the plugin. It may also acknowledge a different revision with the same
+     * number, which was lost in a failover.
      *
      * @throws CommandException if the deadline passes; the message names the missing brokers and the reasons
      */
@@ -227,15 +239,18 @@ final class BrokerAcknowledgements {
         await(record, deadline, Question.ACKNOWLEDGED);
     }
 
-    /** What is required of the brokers. */
+    /**
+     * What we wait for. Both values require the active brokers to acknowledge the record, but only {@code ACKNOWLEDGED}
+     * also waits for inactive brokers that might still write.
+     */
     private enum Question {
         ACKNOWLEDGED,
         OF_THOSE_THAT_SERVE;
 
         /**
          * Whether each broker must have written a new heartbeat since the last poll. We do not require that after a
-         * rollback, when brokers are free to drop the plugin. After a cutover, however, a broker without the plugin may
-         * be using the topic, and must be reported.
+         * rollback, when brokers may be restarted without the plugin. After a cutover, however, a broker without the
+         * plugin may be using the topic, and must be reported.
          */
         boolean needsFreshHeartbeat(ClusterRecord record) {
             return this == ACKNOWLEDGED || record.state().sourceOfTruth() == SourceOfTruth.CATALOGUE;
@@ -243,8 +258,8 @@ final class BrokerAcknowledgements {
     }
 
     /**
-     * Waits until every active broker follows the record. Brokers that are down no longer matter at this point. Fails
-     * at once if the missing brokers would have to be restarted.
+     * Waits until every active broker has acknowledged the record. Brokers that are down no longer matter at this
+     * point. Fails at once if the remaining brokers cannot acknowledge it without a restart.
      */
     void awaitServing(ClusterRecord record, Deadline deadline) {
         await(record, deadline, Question.OF_THOSE_THAT_SERVE);
@@ -294,8 +309,8 @@ final class BrokerAcknowledgements {
     /**
      * A reason to wait.
      *
-     * @param mayCome whether waiting can help, without a restart of the broker with other settings
-     * @param unasked the failure, if the store or the brokers could not be asked
+     * @param mayCome whether waiting can help; false if the broker first has to be restarted with different settings
+     * @param unasked the exception, if the request to the store or the brokers failed
      */
     private record Missing(
             String line, boolean mayCome, @Nullable Exception unasked) {

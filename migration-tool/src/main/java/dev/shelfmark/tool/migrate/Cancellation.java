@@ -33,7 +33,7 @@ final class Cancellation {
         return context.stopped().getAsBoolean() || Thread.currentThread().isInterrupted();
     }
 
-    /** Fails if the command was asked to stop, or the cluster has drained for too long. */
+    /** Fails if the command was asked to stop, or if the deadline set by {@link #endIn} has passed. */
     void check() {
         if (stopped() || (deadline != null && deadline.passed())) {
             throw CommandException.refused(
@@ -44,7 +44,7 @@ final class Cancellation {
         }
     }
 
-    /** Sleeps, and fails as soon as {@link #check} does. */
+    /** Sleeps for the given time, but wakes up early and fails if the command is stopped or the deadline passes. */
     void pause(Duration length) {
         Deadline.in(deadline == null ? length : deadline.left(length)).await(this::stopped);
         check();

@@ -29,7 +29,7 @@ final class EventDecoder {
         this(skip, (record, event) -> {});
     }
 
-    /** Creates a decoder that also shows each readable event to an observer. */
+    /** Creates a decoder that also passes each readable event to an observer. */
     EventDecoder(Predicate<MetadataRecord> skip, BiConsumer<MetadataRecord, RemoteLogMetadata> observer) {
         this.skip = skip;
         this.observer = observer;
@@ -41,8 +41,9 @@ final class EventDecoder {
     /**
      * Decodes a record, or returns empty if the record describes no change.
      *
-     * @param ignored receives the reason if the record can be read, but names no partition
-     * @throws CommandException if the record cannot be read; the message names it
+     * @param ignored receives the reason if the record is a tombstone or a snapshot, neither of which belongs to a
+     *     partition
+     * @throws CommandException if the record cannot be read and may not be skipped
      */
     Optional<Decoded> decode(MetadataRecord record, Consumer<SkippedEvents.Reason> ignored) {
         Optional<Decoded> decoded = deserialize(record, ignored);

@@ -29,7 +29,10 @@ final class HiddenTopics {
         this.run = run;
     }
 
-    /** Reads the whole metadata topic for a dry run, which has no import to observe. */
+    /**
+     * Reads the whole metadata topic to find hidden topics. Only a dry run needs this, because a real run sees the
+     * events during its import.
+     */
     static Optional<Obstacle> search(Migration run) {
         if (hasNoAuthorizer(run)) {
             return Optional.empty();

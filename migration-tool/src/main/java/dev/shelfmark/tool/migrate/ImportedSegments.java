@@ -21,8 +21,9 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Provides the state to which an import applies its next events. This is what the store will contain once the step that
- * is currently being written has finished.
+ * Provides the state to which an import applies its next events. An import writes in <em>steps</em>, each with at most
+ * one <em>load</em> (a batch of changes) per partition. The last step may still be in progress, so this class returns
+ * what the store will contain once that step has been written.
  *
  * <p>Most events add a new segment, so we try not to look these up. If a partition was empty when we first saw it, it
  * can contain only what we have loaded since, and we remember those ids in a Bloom filter with a single hash function.
@@ -32,7 +33,9 @@ import java.util.stream.Collectors;
  */
 final class ImportedSegments {
 
-    /** Two megabytes. With a million segments, one in 17 new ones is a false positive. */
+    /**
+     * The filter has 2^24 bits, or two megabytes. After a million segments, about one new id in 17 is a false positive.
+     */
     private static final int HASH_BITS = 24;
 
     /** 2^64 divided by the golden ratio (Fibonacci hashing), which spreads even non-random ids over the bitmap. */
@@ -41,7 +44,10 @@ final class ImportedSegments {
     private final CatalogueStore store;
     private final BitSet loadedIds = new BitSet();
 
-    /** The current summaries of the partitions that {@link #loadedIds} covers completely. */
+    /**
+     * The current summaries of the partitions that started out empty, so that all their segments are in
+     * {@link #loadedIds}.
+     */
     private final Map<PartitionKey, PartitionSummary> summaries = new HashMap<>();
 
     /** The loads of the last step, each of which the store may or may not have yet. */
@@ -52,7 +58,7 @@ final class ImportedSegments {
     }
 
     /**
-     * Finds out with a few requests which of these partitions are empty, so that they need no read of their own. Does
+     * Finds out with a few requests which of these partitions are empty, so that we need not read them one by one. Does
      * nothing if the store cannot check many partitions at once.
      */
     void findEmpty(String clusterId, Collection<PartitionKey> partitions) {
@@ -105,8 +111,8 @@ final class ImportedSegments {
     }
 
     /**
-     * Records a step that may not be written yet. A step contains each partition at most once. All earlier steps must
-     * be in the store before the next call of {@link #findEmpty} or {@link #read}.
+     * Records a step that may not be written yet. All earlier steps must be in the store before the next call of
+     * {@link #findEmpty} or {@link #read}.
      */
     void record(List<PartitionLoad> step) {
         lastStep.clear();

@@ -26,12 +26,13 @@ import java.util.stream.Stream;
 
 /**
  * The operating system user that runs a broker, for checking whether the broker can read its files. The command often
- * runs as root, who can read every file, so its own success says nothing about the broker's.
+ * runs as root, who can read every file, so the fact that the command can read a file does not mean that the broker
+ * can.
  */
 record KafkaUser(UserPrincipal user, GroupPrincipal group) {
 
     /**
-     * A file or directory that keeps the user from reading.
+     * A file or directory whose permissions keep the user from reading a file.
      *
      * @param isCertain false if a supplementary group or an access control list might let the user in
      */
@@ -87,7 +88,8 @@ record KafkaUser(UserPrincipal user, GroupPrincipal group) {
         if (attributes.group().equals(group) ? groupMay : othersMay) {
             return Optional.empty();
         }
-        // The group's permissions are also the upper limit of every entry in an access control list.
+        // The group permissions also act as the mask of a POSIX access control list, so if they deny access, no entry
+        // in the list can grant it.
         return Optional.of(new Barrier(path, attributes, !groupMay));
     }
 

@@ -152,7 +152,10 @@ public final class MigrateCommand extends ToolCommand {
         }
     }
 
-    /** Opens the store, and then waits for the brokers to name their cluster. */
+    /**
+     * Creates the run. It opens the store before it asks for the cluster id, so that Kafka's client has time to
+     * connect.
+     */
     private Migration newRun(Brokers kafka) {
         StoreAdministration administration = target().schemaAdministration();
         CatalogueStore store = target().store();
@@ -197,8 +200,8 @@ public final class MigrateCommand extends ToolCommand {
             }
             case READY -> {
                 run.state.restoreLongLease("shelfmark migrate: a rollback was abandoned");
-                // Check the brokers first. If they are using the topic, our record is outdated, and a marker would stop
-                // them.
+                // Check the brokers first. If they are still using the topic, the cluster's record is outdated, and
+                // writing a cutover marker would break their tiered storage.
                 switchover.confirmAgain();
                 checkMarker(run);
                 return;
@@ -216,7 +219,8 @@ public final class MigrateCommand extends ToolCommand {
             target().warnOfRefusals();
         }
         if (stored.equals(Optional.of(ClusterState.DRAINING_TO_READY))) {
-            // Uploads are paused, and only finishing or giving up that cutover ends the pause.
+            // An earlier cutover was interrupted, and uploads stay paused until we finish or abandon it. So we skip the
+            // other checks, which could only prolong the pause.
             Preflight.requireUsableStore(run);
             return;
         }
@@ -231,7 +235,8 @@ public final class MigrateCommand extends ToolCommand {
         } else if (run.state.record().state() == ClusterState.BRIDGED) {
             run.state.move(ClusterState.IMPORTING, "shelfmark migrate");
         }
-        // An operator who gives a broker's new file has added these lines already, and kafka.yaml has its own.
+        // Print the broker settings only if the operator still needs them. With --broker-config they are already in the
+        // broker's file, and with --strimzi they come from kafka.yaml.
         if (run.state.record().state() == ClusterState.IMPORTING
                 && brokerConfigs.isEmpty()
                 && options.strimzi == null

@@ -49,8 +49,8 @@ final class MissingEvents {
     private final List<RemoteLogMetadata> events = new ArrayList<>();
 
     /**
-     * @param partition the partition, with the topic's name in Kafka
-     * @param kafka Kafka's cache of the topic's current content. The missing events are applied to it
+     * @param partition the partition, with the topic name that Kafka uses
+     * @param kafka Kafka's cache of this partition, built from the metadata topic. The missing events are applied to it
      */
     MissingEvents(TopicIdPartition partition, KafkaCache kafka) {
         this.partition = partition;
@@ -117,8 +117,8 @@ final class MissingEvents {
     }
 
     /**
-     * Whether the highest offsets include a segment. A deletion mark withdraws them while the segments are still live,
-     * and our events must not raise them again.
+     * Whether the summary's highest offsets cover a segment. A deletion mark withdraws the highest offsets while the
+     * segments are still live, and reporting such a segment as finished would raise them again in Kafka's cache.
      */
     private static boolean isCountedBy(PartitionSummary summary, SegmentRecord segment) {
         return segment.epochRanges().stream()
@@ -132,7 +132,9 @@ final class MissingEvents {
         add(update(segment, RemoteLogSegmentState.DELETE_SEGMENT_FINISHED));
     }
 
-    /** An update to a state, with all other fields that an update can change taken from this segment. */
+    /**
+     * Creates an update to the given state. The timestamp, custom metadata and broker id are copied from {@code like}.
+     */
     private static RemoteLogSegmentMetadataUpdate update(RemoteLogSegmentMetadata like, RemoteLogSegmentState state) {
         return new RemoteLogSegmentMetadataUpdate(
                 like.remoteLogSegmentId(), like.eventTimestampMs(), like.customMetadata(), state, like.brokerId());

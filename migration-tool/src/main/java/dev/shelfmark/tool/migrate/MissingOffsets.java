@@ -30,7 +30,10 @@ final class MissingOffsets {
         missing.ifPresent(accepted -> run.progress.line("warning  " + accepted.text()));
     }
 
-    /** Returns an error if too many offsets are missing, or a warning if the operator has accepted them. */
+    /**
+     * Returns an error if too many offsets are missing, a warning if the operator has accepted them, or empty if none
+     * are missing.
+     */
     static Optional<Obstacle> find(Migration run, Runnable catchUp) {
         Map<TopicIdPartition, Long> lastMissing = new HashMap<>();
         Coverage.gaps(run.kafka, run.store).forEach(gap -> lastMissing.merge(gap.partition(), gap.end(), Math::max));

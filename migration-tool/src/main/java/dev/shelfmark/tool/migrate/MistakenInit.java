@@ -14,8 +14,9 @@ import java.util.stream.Collectors;
 /**
  * Undoes an {@code init} that should have been a {@code migrate}, by setting the cluster to {@code importing}.
  *
- * <p>We have to pause the cluster first. A broker that has started with the catalogue holds the long lease, and could
- * otherwise still commit to the catalogue after the topic has become the source of truth.
+ * <p>We have to pause the cluster first. A broker that has started with the catalogue may rely on the cluster's old
+ * state until its long lease expires, so it could otherwise still commit to the catalogue after the topic has become
+ * the source of truth.
  */
 final class MistakenInit {
 

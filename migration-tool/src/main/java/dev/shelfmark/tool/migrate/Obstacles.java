@@ -21,7 +21,7 @@ public final class Obstacles {
 
     private Obstacles() {}
 
-    /** Prints obstacles for people, errors first. */
+    /** Prints obstacles as text, errors first. */
     public static void print(List<Obstacle> obstacles, PrintWriter out) {
         for (Obstacle obstacle : errorsFirst(obstacles)) {
             Formats.wrap(out, obstacle.blocks() ? "error    " : "warning  ", 9, " ", obstacle.text() + ".");

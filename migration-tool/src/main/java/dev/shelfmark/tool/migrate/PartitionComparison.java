@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PartitionComparison {
 
-    /** The first difference, if there is any. */
+    /** The first difference found, or null. */
     @Nullable
     String difference;
 
@@ -82,7 +82,10 @@ final class PartitionComparison {
         }
     }
 
-    /** The catalogue may list more, because Kafka's cache can lose a segment from an epoch's list. */
+    /**
+     * Compares the segment lists of an epoch. The catalogue may list more segments, because Kafka's cache can lose a
+     * segment from an epoch's list.
+     */
     private void compareLists(int epoch) {
         questions++;
         String question = "list of epoch " + epoch;
@@ -96,7 +99,8 @@ final class PartitionComparison {
             listed.add(id(ours));
         }
         for (RemoteLogSegmentMetadata theirs : kafka.list(epoch)) {
-            // Kafka's cache keeps a segment under the epochs of its first record, even if a repeated one names others.
+            // If a segment is added twice with different epochs, Kafka's cache still lists it under the original
+            // epochs. Such stale entries are not a difference.
             if (!listed.contains(id(theirs)) && theirs.segmentLeaderEpochs().containsKey(epoch)) {
                 recordDifference(question, id(theirs), "lacks it");
             }

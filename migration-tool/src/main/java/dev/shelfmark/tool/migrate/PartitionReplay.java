@@ -31,13 +31,13 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns one partition's events from the metadata topic into a load, using the catalogue's rules. Like Kafka's cache, it
- * drops a segment as soon as its deletion has finished, and keeps the highest offsets. So the result does not depend on
- * how the events are divided into loads.
+ * Turns one partition's events from the metadata topic into a load (a batch of changes that the store writes together),
+ * using the catalogue's rules. Like Kafka's cache, it drops a segment as soon as its deletion has finished, and keeps
+ * the highest offsets. So the result does not depend on how the events are divided into loads.
  */
 final class PartitionReplay {
 
-    /** A change of a user partition, with the record that reports it. */
+    /** A change to a tiered partition, together with the metadata topic's record that it came from. */
     record Event(MetadataRecord record, TopicIdPartition partition, MetadataEvent change) {
 
         /** Whether it reports that a segment has reached this state. */
@@ -51,10 +51,10 @@ final class PartitionReplay {
     private final PartitionSummary base;
     private final PartitionUpdate update;
 
-    /** The store's records of the segments that the events name, except those in {@link #deleted}. */
+    /** The stored rows of the segments that the events refer to, except those in {@link #deleted}. */
     private final Map<UUID, SegmentRecord> stored = new HashMap<>();
 
-    /** The segments that the store has, and whose deletion the events have finished. */
+    /** The stored segments that these events have finished deleting. */
     private final Set<UUID> deleted = new HashSet<>();
 
     /** Takes as many of the pending events as fit into one load, and reads the state to which they apply. */
@@ -126,7 +126,7 @@ final class PartitionReplay {
         }
     }
 
-    /** Makes a deleted segment unknown to the events that follow, and returns its last record. */
+    /** Forgets a deleted segment, so that later events treat it as unknown, and returns its final row. */
     private SegmentRecord drop(UUID segmentId) {
         if (stored.remove(segmentId) != null) {
             deleted.add(segmentId);
@@ -138,8 +138,8 @@ final class PartitionReplay {
         List<SegmentRecord> added = new ArrayList<>();
         List<SegmentRecord> replaced = new ArrayList<>();
         Set<UUID> removed = new HashSet<>(deleted);
-        // Keep the order of the events. It is close to the order of offsets and versions, so most inserts append to the
-        // indexes.
+        // Keep the order of the events. It is close to the order of offsets and versions, so most inserts go to the end
+        // of the database's indexes.
         for (SegmentRecord segment : update.segments()) {
             boolean addedAgain = removed.remove(segment.segmentId());
             if (addedAgain || stored.containsKey(segment.segmentId())) {

@@ -18,9 +18,9 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Reads many partitions of the catalogue in sets, using the same requests as a broker, so that the comparison sees what
- * a broker would. A store leaves a damaged partition out of a set, so we then read that partition separately to get its
- * error.
+ * Reads many partitions from the catalogue in batches, called <em>sets</em>, using the same requests as a broker, so
+ * that the comparison sees what a broker would. A store leaves a damaged partition out of a set, so we then read that
+ * partition separately to get its error.
  */
 final class PartitionSets {
 

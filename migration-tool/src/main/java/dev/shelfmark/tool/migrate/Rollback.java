@@ -36,16 +36,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The work of a rollback: exports the catalogue to the metadata topic.
  *
- * <p>We append a new cutover marker, write the whole catalogue after it, and only at the very end delete everything up
- * to and including that marker. Kafka's own manager cannot read past a marker, so it never sees a partial export, or
- * the remains of an earlier one.
+ * <p>We append a new cutover marker to each metadata partition, write the whole catalogue after it, and only at the
+ * very end delete everything up to and including that marker. Kafka's own manager cannot read past a marker, so it
+ * never sees a partial export, or the remains of an earlier one.
  */
 final class Rollback implements Switchover.Work {
     private static final int MOST_EXPORTS = 4;
 
     /**
-     * How long we keep writing before we check the cluster's record again, so that a suspended process notices that it
-     * was replaced.
+     * How long we keep writing before we check the cluster's record again, so that a process that was suspended notices
+     * if another run has taken over.
      */
     private static final Duration PERMISSION = Duration.ofMillis(200);
 
@@ -55,7 +55,7 @@ final class Rollback implements Switchover.Work {
     private Map<Integer, Long> compared = Map.of();
     private Deadline permitted = Deadline.in(Duration.ZERO);
 
-    /** The partitions that the latest export had to write, or that changed during it. They are compared the next time. */
+    /** The partitions that the latest export had to write, or that changed during it. The next export compares them. */
     private final Set<TopicIdPartition> uncompared = new HashSet<>();
 
     private boolean lifted;
@@ -82,7 +82,10 @@ final class Rollback implements Switchover.Work {
         exportAndCompare(verification());
     }
 
-    /** Appends another marker, because commands look for one at the end of each partition, where the export now is. */
+    /**
+     * Appends another cutover marker. Commands look for the marker at the end of each partition, and the export has
+     * added records after the previous marker.
+     */
     @Override
     public void postpone() {
         run.topic.putMarkers();
@@ -130,8 +133,8 @@ final class Rollback implements Switchover.Work {
 
     /**
      * Replays what follows the cutover marker into Kafka's own cache, and writes the events that are missing. If a
-     * partition needs no events, we compare the answers of both sides instead. Only the caches of one metadata
-     * partition are in memory at a time.
+     * partition needs no events, we check that the cache and the catalogue give the same answers. Only the caches of
+     * one metadata partition are in memory at a time.
      *
      * @return whether nothing was missing, and no partition changed meanwhile
      */
@@ -171,8 +174,9 @@ final class Rollback implements Switchover.Work {
     }
 
     /**
-     * Writes a deletion mark into the rows. The topic has no equivalent of the mark, and brokers cannot lift it during
-     * a drain.
+     * Replaces a partition's deletion mark by setting each live row to {@code DELETE_SEGMENT_STARTED}. We have to do
+     * this here, because the topic has no equivalent of the mark, and brokers cannot write while the cluster is
+     * draining.
      */
     private void liftDeletionMark(ListedPartition partition) {
         try {
@@ -181,16 +185,18 @@ final class Rollback implements Switchover.Work {
             if (run.state.record().state() == ClusterState.DRAINING_TO_BRIDGED) {
                 throw e;
             }
-            // Until the drain, a broker may be writing the same rows. No export is complete while the mark is there.
+            // Before the drain, a broker may be writing the same rows. It is safe to try again later, because an export
+            // does not count as complete while the mark remains.
             run.progress.line(
                     "partition " + partition.key() + " is being deleted, and will be handled later: " + e.getMessage());
         }
     }
 
     /**
-     * Returns the events of a partition that the metadata topic lacks. If there are none, compares the two.
+     * Returns a partition's events that the metadata topic lacks. If there are none, compares Kafka's cache with the
+     * catalogue.
      *
-     * @param cache null if the topic has no event of the partition
+     * @param cache null if the topic has no events for the partition
      */
     private List<RemoteLogMetadata> missing(
             TopicIdPartition partition,
@@ -200,7 +206,7 @@ final class Rollback implements Switchover.Work {
             Verification verification) {
         PartitionSummary summary = catalogue.summary();
         if (DeletionMark.isOn(summary)) {
-            // The next export lifts the mark.
+            // The next export will replace the mark; see liftDeletionMark().
             uncompared.add(partition);
             return List.of();
         }
@@ -221,8 +227,8 @@ final class Rollback implements Switchover.Work {
     private void write(BiConsumer<Integer, byte[]> writer, int target, List<RemoteLogMetadata> events) {
         for (int i = 0; i < events.size(); i++) {
             RemoteLogMetadata event = events.get(i);
-            // Never stop between a segment's first event and its next, because the first alone would turn a finished
-            // segment into an unfinished one.
+            // Never stop between a segment's first event and its update, because a finished segment would then look
+            // unfinished in the topic.
             if (permitted.passed() && (i == 0 || event instanceof RemoteLogSegmentMetadata)) {
                 permitted = Deadline.in(PERMISSION);
                 run.cancellation.check();
@@ -232,7 +238,10 @@ final class Rollback implements Switchover.Work {
         }
     }
 
-    /** On a busy cluster, every partition may have changed since the first export. {@link #finish} compares them all. */
+    /**
+     * Reports the comparison made while brokers are still writing. On a busy cluster it may have covered nothing,
+     * because every partition has changed since the first export. {@link #finish} compares all partitions later.
+     */
     private void reportEarlyComparison(Verification verification) {
         if (verification.hasCompared() || uncompared.isEmpty()) {
             report("compared while brokers are still writing: ", verification);

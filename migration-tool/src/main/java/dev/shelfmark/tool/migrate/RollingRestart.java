@@ -40,9 +40,11 @@ final class RollingRestart {
         TROUBLE
     }
 
-    /** A broker's condition.
+    /**
+     * A broker's condition, with an explanation.
      *
-     * @param detail a sentence about the broker; empty if the condition says it all */
+     * @param detail a sentence about the broker; empty if the condition needs no explanation
+     */
     private record Status(Condition condition, String detail) {
         Status worse(Status other) {
             return other.condition.compareTo(condition) > 0 ? other : this;
@@ -50,8 +52,8 @@ final class RollingRestart {
     }
 
     /**
-     * How many times we tolerate a connection failure. The plugin starts before the broker's listener, and retries only
-     * every few seconds.
+     * For how many consecutive checks Kafka's own manager may fail to connect before we report trouble. The plugin
+     * starts before the broker's listener, and retries only every few seconds.
      */
     private static final int LOOKS_WHILE_CONNECTING = 3;
 

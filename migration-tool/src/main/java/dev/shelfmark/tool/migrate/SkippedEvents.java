@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes skipped events to a file for review, one line of JSON each. The file is created with the first event. A
- * resumed import appends to it, and may repeat events after a kill. Not thread-safe.
+ * resumed import appends to it, and may repeat events if the earlier import was killed. Not thread-safe.
  */
 final class SkippedEvents {
 
@@ -32,7 +32,7 @@ final class SkippedEvents {
         FINISHED_WITHOUT_START("finishes a segment whose first event is not in the topic"),
         ILLEGAL_TRANSITION("is a state transition that Kafka also ignores"),
         TOMBSTONE("has no value"),
-        /** Kafka itself never writes one. */
+        /** Kafka itself never writes snapshot records to the topic. */
         SNAPSHOT("is a snapshot record, which does not belong to a partition");
 
         /** Completes the sentence "The event ...". */
@@ -73,7 +73,10 @@ final class SkippedEvents {
         unwritten.add(Json.line(line));
     }
 
-    /** Call this before loading what follows the skipped events, so that a kill cannot lose them. */
+    /**
+     * Appends the pending events to the file. Call this before the import moves past them, so that they are not lost if
+     * the process is killed.
+     */
     void flush() {
         if (file == null || unwritten.isEmpty()) {
             return;
@@ -98,7 +101,7 @@ final class SkippedEvents {
         return counts.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    /** Says what this run has skipped, one line per reason. */
+    /** Describes what this run has skipped, one line per reason. */
     List<String> summary() {
         return counts.entrySet().stream()
                 .map(count -> count.getValue() + " skipped events are in " + file + "; each " + count.getKey().meaning)

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Changes the cluster's state on behalf of one run of {@code migrate} or {@code rollback}.
  *
  * <p>This is optimistic locking: the run remembers the cluster's record as it last saw it, and each write succeeds only
- * if that record is still there. So if two operators migrate at once, the first change by one of them stops the other
- * at its next write.
+ * if that record is unchanged. So if two operators migrate at once, the first change by one of them stops the other at
+ * its next write.
  */
 final class StateChanges {
 
@@ -35,7 +35,7 @@ final class StateChanges {
     }
 
     /**
-     * Fails unless this login may change clusters' records. We try to write an impossible revision, which tests the
+     * Fails unless this login may change a cluster's record. We try to write an impossible revision, which tests the
      * privilege without changing anything.
      */
     void tryOwnersPrivileges() {
@@ -43,7 +43,9 @@ final class StateChanges {
                 records.put(clusterId, ClusterState.IMPORTING, CatalogueCondition.ORDINARY, Long.MAX_VALUE, "");
     }
 
-    /** Returns the cluster's state; empty if the store, which must have a schema, has no record of the cluster. */
+    /**
+     * Reads the cluster's state from the store; empty if the cluster is not registered. The schema must already exist.
+     */
     Optional<ClusterState> stored() {
         return records.find(clusterId).map(ClusterRecord::state);
     }
@@ -62,12 +64,14 @@ final class StateChanges {
         return record;
     }
 
-    /** Writes the record's next revision, unless someone else has. */
+    /**
+     * Changes the cluster's state by writing the record's next revision. Fails if someone else has changed the record.
+     */
     void move(ClusterState to, String note) {
         move(to, record().condition().afterOtherChange(), note);
     }
 
-    /** Same as {@link #move(ClusterState, String)}, with a condition of the caller's choice. */
+    /** Same as {@link #move(ClusterState, String)}, but also sets the catalogue's condition. */
     void move(ClusterState to, CatalogueCondition condition, String note) {
         requireUnchangedRecord();
         record = records.put(clusterId, to, condition, record().revision() + 1, note)
@@ -93,7 +97,10 @@ final class StateChanges {
         return CommandException.refused(what + describe(stored) + ". Run 'shelfmark state' to see the next step");
     }
 
-    /** Gives the brokers the long lease again if the record says that a rollback is being prepared. That ends the rollback. */
+    /**
+     * If a rollback is being prepared, cancels it. Brokers then return to the long lease, so that they can again work
+     * through a database outage.
+     */
     void restoreLongLease(String note) {
         if (record().preparingRollback()) {
             move(ClusterState.READY, note);
@@ -112,7 +119,7 @@ final class StateChanges {
                 + Formats.time(record.changedAt()) + ", by " + record.changedBy();
     }
 
-    /** Claims the right to import in the present state. */
+    /** Takes the claim, which is the lock that allows only one import at a time, for the cluster's current state. */
     BulkLoader claim() {
         return records.claim(clusterId, record().state(), progress::line, cancellation::check);
     }

@@ -15,12 +15,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Moves the brokers from one source of truth to the other, in four steps. The cluster drains, the new side is completed
- * while writes wait, the cutover marker is written or deleted, and finally the state changes.
+ * Moves the brokers from one source of truth to the other, in four steps. First the cluster <em>drains</em>, which
+ * means that brokers finish their metadata writes and hold back new ones. We then copy the last changes to the new
+ * source of truth, write or delete the cutover marker, and finally change the cluster's state.
  *
  * <p>If a step fails before the marker has changed, the cluster returns to its previous state. After that point, it
- * keeps draining until the command is run again, so that brokers never write to one side while the marker indicates the
- * other.
+ * keeps draining until the command is run again, so that brokers never write to the topic while it is marked as
+ * outdated, or to the catalogue once the marker is gone.
  */
 final class Switchover {
     private static final Duration FOR_HEARTBEATS = Duration.ofSeconds(5);
@@ -32,7 +33,7 @@ final class Switchover {
     private final BrokerAcknowledgements brokers;
     private final RollingRestart restart;
 
-    /** The states that the cluster passes through, the command that takes it there, and the verb for that. */
+    /** The direction of a switchover: the three states in order, and the command and verb to use in messages. */
     record Route(ClusterState from, ClusterState draining, ClusterState to, String command, String step) {
         static final Route TO_THE_CATALOGUE = new Route(
                 ClusterState.IMPORTING,
@@ -50,13 +51,16 @@ final class Switchover {
 
     /** The part of a switchover that differs between a migration and a rollback. */
     interface Work {
-        /** Adds the latest changes of the old side to the new one while brokers still write, so that few are left. */
+        /**
+         * Copies the latest changes to the new source of truth while brokers are still writing, to keep the pause
+         * short.
+         */
         void catchUp();
 
-        /** Called if the operator does not take the last step now, to leave both sides in a safe state. */
+        /** Leaves the topic and the catalogue in a safe state when the operator decides not to switch yet. */
         void postpone();
 
-        /** Adds the last changes of the old side to the new one, and checks it. */
+        /** Copies the remaining changes once brokers have stopped writing, and verifies the result. */
         void finish();
 
         /** Writes or deletes the cutover marker. */
@@ -74,8 +78,9 @@ final class Switchover {
     }
 
     /**
-     * Waits until every broker has acknowledged the cluster's record, and so holds the short lease. Waiting for a lease
-     * to expire is no substitute for that. Returns whether we had to wait for any broker.
+     * Waits until every broker has acknowledged the cluster's record, and so holds the short lease, which makes it
+     * notice a drain within seconds. Every broker has to acknowledge, because here it is not enough to wait for its
+     * lease to expire. Returns whether we had to wait for any broker.
      *
      * @throws CommandException before a rollback, as soon as a broker cannot start Kafka's own manager
      */
@@ -101,7 +106,7 @@ final class Switchover {
 
     /**
      * Returns lines that describe what the command is waiting for, after giving each broker a few seconds to write a
-     * new heartbeat. An outage is just another reason to wait, because brokers are being restarted.
+     * new heartbeat. A temporary failure is treated as one more reason to wait, because brokers are being restarted.
      */
     private List<String> objections() {
         Deadline deadline = Deadline.in(FOR_HEARTBEATS);
@@ -127,7 +132,10 @@ final class Switchover {
         }
     }
 
-    /** Lets the operator choose the moment, and moves the cluster then. Returns false if the operator only prepares. */
+    /**
+     * Performs the switchover once the operator has confirmed it. Returns false, without switching, if the operator has
+     * asked only for the preparation.
+     */
     boolean moveWhenAllowed(Work work) {
         String notYet = "the cluster is still " + StateMeaning.name(route.from()) + "; to " + route.step() + ", run '"
                 + route.command() + " --yes'";
@@ -148,7 +156,7 @@ final class Switchover {
                 work.postpone();
                 throw CommandException.refused("not confirmed, so " + notYet);
             }
-            // The answer may have taken hours.
+            // The operator may have taken hours to answer, so check the brokers and catch up again.
             awaitBrokers();
             work.catchUp();
         }
@@ -188,7 +196,10 @@ final class Switchover {
                 (System.nanoTime() - began) / 1e9));
     }
 
-    /** Same as {@link #confirm} for a move of an earlier run: only heartbeats that are written from now on count. */
+    /**
+     * Like {@link #confirm}, but for a switchover that an earlier run performed. Only heartbeats written from now on
+     * count.
+     */
     void confirmAgain() {
         brokers.poll();
         confirm();
@@ -199,7 +210,8 @@ final class Switchover {
         String state = StateChanges.describe(run.state.record());
         String source = route.to() == ClusterState.READY ? "the catalogue" : "Kafka's own manager";
         try {
-            // In a ready cluster a broker writes a heartbeat once a minute, which is the default deadline.
+            // Allow twice the deadline, because its default is one minute, and in a ready cluster a broker writes only
+            // one heartbeat a minute.
             brokers.awaitServing(
                     run.state.record(),
                     run.cancellation.endIn(run.options.deadline().multipliedBy(2)));

@@ -60,7 +60,7 @@ final class TopicAccess {
         return CutoverMarker.count(kafka, describe());
     }
 
-    /** Appends a cutover marker to each partition, and returns the offset after it by partition. */
+    /** Appends a cutover marker to each partition, and returns each partition's end offset afterwards. */
     Map<Integer, Long> putMarkers() {
         CutoverMarker.put(kafka, describe(), state::requireUnchangedRecord);
         return describe().ends();

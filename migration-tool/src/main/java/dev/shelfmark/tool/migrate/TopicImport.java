@@ -33,9 +33,9 @@ import org.apache.kafka.common.TopicIdPartition;
  * checkpoints.
  *
  * <p>Reading and writing overlap. The calling thread reads a batch of records, called a <em>window</em>, and computes
- * its loads. A {@link WriteQueue} writes the loads in <em>steps</em>, one after the other, so the loader is never used
- * by two threads at once. While one step is being written, the next can be waiting, and the window after that is
- * already being read.
+ * its <em>loads</em>, each of which is a batch of changes to one partition. A {@link WriteQueue} writes the loads in
+ * <em>steps</em>, one after the other, so the loader is never used by two threads at once. While one step is being
+ * written, the next can be waiting, and the window after that is already being read.
  */
 final class TopicImport {
 
@@ -130,8 +130,8 @@ final class TopicImport {
     }
 
     /**
-     * Returns or throws only when no write is in flight. The failure of a write takes precedence over a failure to read
-     * what follows it.
+     * Returns or throws only when no write is in flight. If both a write and a later read fail, the write's exception
+     * is thrown.
      */
     private void attempt(MetadataReader reader) {
         ImportedSegments imported = new ImportedSegments(run.store);
@@ -157,8 +157,9 @@ final class TopicImport {
     }
 
     /**
-     * Imports the rest of one metadata partition. Each load records how far its partition has come, so no event is
-     * applied twice, even if the process is killed in the middle of a window.
+     * Imports the rest of one metadata partition. Each load records the offset in the metadata topic up to which its
+     * partition has been imported, so no event is applied twice, even if the process is killed in the middle of a
+     * window.
      */
     private final class SourceImport {
         private final Offsets offsets;
@@ -168,7 +169,10 @@ final class TopicImport {
         private final long windowSize;
         private long windowBegins;
 
-        /** @param applied how far earlier attempts have brought partitions beyond the checkpoint */
+        /**
+         * @param applied the next offset to apply, for each partition that an earlier attempt has imported beyond the
+         *     checkpoint
+         */
         SourceImport(Offsets offsets, Map<PartitionKey, Long> applied, ImportedSegments imported) {
             this.offsets = offsets;
             this.applied = applied;
@@ -272,7 +276,7 @@ final class TopicImport {
         }
     }
 
-    /** Fails unless a change was applied. */
+    /** Fails with an explanation unless the store has applied the write. */
     static void require(LoadResult result) {
         switch (result) {
             case LOADED -> {}

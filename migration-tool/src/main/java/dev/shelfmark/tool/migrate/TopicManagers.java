@@ -18,10 +18,10 @@ import java.util.function.Predicate;
 /** Reads what the brokers of a migrating cluster report about Kafka's own metadata manager. */
 final class TopicManagers {
 
-    /** In this time, a migrating broker writes several heartbeats, and repeats a failed probe. */
+    /** Long enough for a migrating broker to write several heartbeats, and to repeat a failed probe. */
     private static final Duration FOR_NEW_HEARTBEATS = Duration.ofSeconds(5);
 
-    /** A probe ends within this time. */
+    /** The longest that a probe takes. A probe is a broker's test of whether Kafka's own manager could start. */
     private static final Duration FOR_A_PROBE = Duration.ofSeconds(15);
 
     private static final String SETTINGS = "rlmm.config.remote.log.metadata.";
@@ -77,12 +77,12 @@ final class TopicManagers {
         return Obstacle.error(Obstacle.Kind.MANAGER_CANNOT_START, describe(beat), cure(beat.topicManager()));
     }
 
-    /** Describes a status together with its cure. */
+    /** Describes a broker's status, and what to do about it. */
     String explain(BrokerHeartbeat beat) {
         return obstacle(beat).text();
     }
 
-    /** Returns the brokers that have lately written a heartbeat under the short lease. */
+    /** Returns the brokers whose recent heartbeat shows that they are on the short lease of a migration or rollback. */
     List<Integer> withShortLease() {
         Instant since =
                 Heartbeats.storeTime(run.administration, run.context.now()).minus(Heartbeats.SILENT);
@@ -92,14 +92,14 @@ final class TopicManagers {
                 .toList();
     }
 
-    /** Returns the heartbeats of the running brokers that have found that the manager cannot start. */
+    /** Returns the heartbeats of the running brokers that report that Kafka's own manager cannot start. */
     List<BrokerHeartbeat> failing() {
         return lasting(TopicManagerStatus::isFailure);
     }
 
     /**
-     * Fails if a running broker has found that the manager cannot start, and names every such broker. One that is still
-     * starting does not count, because its own listener may not be up yet.
+     * Fails if any running broker reports that Kafka's own manager cannot start, and names all such brokers. A broker
+     * that is still starting does not count, because its own listener may not be up yet.
      */
     void requireStartable() {
         if (reporting(TopicManagerStatus::isFailure).isEmpty()) {
@@ -123,7 +123,7 @@ final class TopicManagers {
     /**
      * Waits until the manager has read the topic on every broker that still runs the plugin.
      *
-     * @throws CommandException if one cannot start it, or the deadline passes
+     * @throws CommandException if a broker cannot start the manager, or the deadline passes
      */
     void awaitRunning(Deadline deadline) {
         while (true) {
@@ -143,8 +143,8 @@ final class TopicManagers {
     }
 
     /**
-     * Returns the heartbeats that still have such a status after a few seconds. A heartbeat that is not renewed in that
-     * time is ignored, because its broker has either stopped or restarted without the plugin.
+     * Returns the heartbeats whose status still matches the predicate after a few seconds. A heartbeat that is not
+     * renewed in that time is ignored, because its broker has either stopped or restarted without the plugin.
      */
     private List<BrokerHeartbeat> lasting(Predicate<TopicManagerStatus> such) {
         Map<Integer, BrokerHeartbeat> first = new HashMap<>();

@@ -41,7 +41,7 @@ final class Verification {
     /** The first unexpected difference of each partition. */
     private final Map<PartitionKey, String> different = new LinkedHashMap<>();
 
-    /** Partitions with events in a metadata partition where Kafka does not read them. */
+    /** Partitions that have events in the wrong metadata partition, where Kafka does not look for them. */
     private final Set<PartitionKey> misplaced = new HashSet<>();
 
     private long partitions;
@@ -61,14 +61,18 @@ final class Verification {
         this.checkCancelled = checkCancelled;
     }
 
-    /** Compares every partition of either side. The catalogue must be imported exactly up to the topic's end offsets. */
+    /**
+     * Compares every partition that is in the topic or in the catalogue. The topic must have been imported exactly up
+     * to its end offsets.
+     */
     void compareAll(MetadataTopic topic) {
         Set<Uuid> topics = run.kafka.topics().keySet();
         Set<PartitionKey> seen = new HashSet<>();
         replay(topic, (caches, source) -> {
             List<TopicIdPartition> readByKafka = new ArrayList<>();
             for (TopicIdPartition partition : caches.keySet()) {
-                // An old topic may have millions of deleted partitions, so only those that matter below are remembered.
+                // An old topic may have millions of deleted partitions, so we remember a partition only if its topic
+                // still exists or it has segments.
                 if (topics.contains(partition.topicId())
                         || !Objects.requireNonNull(caches.get(partition))
                                 .segments()
@@ -94,7 +98,10 @@ final class Verification {
         findPartitionsWithoutEvents(seen, topics);
     }
 
-    /** A partition without events differs if it has segments, or highest offsets that a broker may ask for. */
+    /**
+     * Finds partitions that are in the catalogue but have no events in the topic. That counts as a difference if the
+     * partition has segments, or highest offsets that a broker may ask for.
+     */
     private void findPartitionsWithoutEvents(Set<PartitionKey> withEvents, Set<Uuid> topics) {
         List<PartitionKey> empty = new ArrayList<>();
         for (ListedPartition partition :
@@ -184,7 +191,7 @@ final class Verification {
     /**
      * Returns a summary of a successful comparison.
      *
-     * @throws CommandException with the next step, if there was an unexpected difference
+     * @throws CommandException if there was an unexpected difference; the message ends with {@code nextStep}
      */
     String result(String nextStep) {
         if (!different.isEmpty()) {
@@ -205,7 +212,7 @@ final class Verification {
         return partitions > 0;
     }
 
-    /** Describes the lookups that only the catalogue answers, if there are any. */
+    /** Describes the lookups for which the catalogue finds a segment but Kafka's cache does not, if there are any. */
     Optional<String> readHoles() {
         return Optional.ofNullable(lastHole).map(hole -> Formats.count(holes, "lookup") + ", for example " + hole);
     }

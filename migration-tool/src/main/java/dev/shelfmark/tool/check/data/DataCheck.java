@@ -36,7 +36,10 @@ public final class DataCheck implements AutoCloseable {
      */
     private static final int MOST_FAILURES_IN_A_ROW = 25;
 
-    /** Keeps the other readers busy while the oldest one has a large segment. */
+    /**
+     * How many reads may be queued. Results are delivered in order, so a long queue keeps the other readers busy while
+     * one of them works on a large segment.
+     */
     private static final int BACKLOG = 1_000;
 
     /** How much of a segment is read. */
@@ -46,7 +49,7 @@ public final class DataCheck implements AutoCloseable {
         EVERYTHING
     }
 
-    /** A segment that is not known to be intact. */
+    /** A segment that is damaged, or that could not be read. */
     public record Problem(ListedPartition partition, SegmentRecord row, SegmentFault fault) {}
 
     private final RemoteStorage storage;
@@ -81,7 +84,7 @@ public final class DataCheck implements AutoCloseable {
     /**
      * Reads the selected segments of a cluster. Unreadable rows are left out, because other checks report them.
      *
-     * @param found receives the problems of one partition after another
+     * @param found is called once for each partition, with that partition's problems
      * @throws CommandException if the storage seems to be down, or the command is stopped
      */
     public void run(CatalogueListing listing, String clusterId, PartitionFilter filter, Consumer<List<Problem>> found) {
@@ -158,7 +161,7 @@ public final class DataCheck implements AutoCloseable {
         }
     }
 
-    /** Retention may have deleted the segment since it was listed. */
+    /** Reads the row again, because retention may have deleted the segment since it was listed. */
     private static boolean isStillFinished(CatalogueListing listing, PartitionKey key, SegmentRecord row) {
         List<SegmentRecord> current = new ArrayList<>();
         PartitionSummary summary = listing.read(key, new Selection.ById(Set.of(row.segmentId())), current::add);

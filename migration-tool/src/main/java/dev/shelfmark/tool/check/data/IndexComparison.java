@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares a segment's indexes with its batches while the batches are read. The offset and time indexes are sparse, and
- * Kafka's versions choose their entries differently. We therefore check that every entry is correct, but do not require
+ * different Kafka versions index different batches. We therefore check that every entry is correct, but do not require
  * any particular entry.
  */
 final class IndexComparison {
@@ -49,7 +49,7 @@ final class IndexComparison {
 
     /** The first offset in this segment of each open transaction, by producer id. */
     private final Map<Long, Long> openSince = new HashMap<>();
-    /** The offset of each producer's last marker. */
+    /** The offset of each producer's last commit or abort marker. */
     private final Map<Long, Long> lastMarker = new HashMap<>();
 
     private long highestTimestamp = RecordBatch.NO_TIMESTAMP;
@@ -75,7 +75,10 @@ final class IndexComparison {
         }
     }
 
-    /** A follower appends several batches at once, and may index the last offset of them all. */
+    /**
+     * Checks the offset index. An entry's offset may lie beyond the batch at its position, because a follower appends
+     * several batches at once, and may index them with the last batch's offset.
+     */
     private void compareOffsets(RecordBatch batch, int position) {
         while (offsets.hasNext() && offsets.peek().position() <= position) {
             SegmentIndexes.OffsetEntry entry = offsets.next();
@@ -98,7 +101,10 @@ final class IndexComparison {
         }
     }
 
-    /** The marker of a transaction without records has no entry. */
+    /**
+     * Checks an abort marker against the transaction index. An aborted transaction without records need not have an
+     * entry.
+     */
     private void compareMarker(RecordBatch marker) {
         Long firstSeen = openSince.remove(marker.producerId());
         Long previousMarker = lastMarker.put(marker.producerId(), marker.lastOffset());
@@ -121,7 +127,7 @@ final class IndexComparison {
         }
     }
 
-    /** Returns the first mismatch, once all batches were added. */
+    /** Returns the first mismatch, if there is one. Call this after all batches have been added. */
     Optional<String> finish() {
         if (offsets.hasNext()) {
             report("its OFFSET index points to byte " + offsets.peek().position() + ", where no batch begins");

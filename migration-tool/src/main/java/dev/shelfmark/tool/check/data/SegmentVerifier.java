@@ -16,7 +16,10 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 /** Reads a whole segment, and compares its records with its row and its indexes. */
 final class SegmentVerifier {
 
-    /** The indexes that have no checksum, so that only the records and the row can show their damage. */
+    /**
+     * The indexes that have no checksum. We can detect damage to them only by comparing them with the records and the
+     * row.
+     */
     record Indexes(
             List<SegmentIndexes.OffsetEntry> offsets,
             List<SegmentIndexes.TimeEntry> times,

@@ -8,12 +8,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What {@code assess} has found. The names of the components are the fields of its JSON, which docs/guides/assess.md explains.
+ * What {@code assess} has found. The component names are also the field names in the JSON output, which
+ * docs/guides/assess.md explains.
  *
  * @param bucketCompared whether the findings include the bucket's objects
- * @param notExamined the parts that could not be examined, each described by a clause
- * @param topicsWithRetentionBytes how many tiered topics have {@code retention.bytes}, with which Kafka can delete too
- *     much
+ * @param notExamined the parts that could not be examined, each with the reason
+ * @param topicsWithRetentionBytes how many tiered topics set {@code retention.bytes}, which can make Kafka delete too
+ *     much if remote deletions fail
  */
 record Assessment(
         String clusterId,
@@ -33,7 +34,8 @@ record Assessment(
      * What the metadata topic holds.
      *
      * @param liveSegments the segments that are not deleted
-     * @param finishedSegments those whose upload has finished, as {@code topics} counts them
+     * @param finishedSegments the live segments whose upload has finished, which is what {@code shelfmark topics}
+     *     counts
      * @param expiredSegments the finished segments that lie below the log start offset, and so cannot be read
      * @param deadSegments the segments that are deleted, but whose events brokers still replay
      */

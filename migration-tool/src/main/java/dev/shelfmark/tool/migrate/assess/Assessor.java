@@ -29,7 +29,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Assesses a cluster by importing its metadata topic into a store in memory, and examining that copy. */
+/** Assesses a cluster by importing its metadata topic into an in-memory store, and examining that copy. */
 final class Assessor {
 
     private static final int LARGEST_TOPICS = 5;

@@ -9,16 +9,19 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** Estimates heap, disk and cost. The factors are those of docs/design/performance.md, docs/guides/capacity.md and docs/guides/dynamodb.md. */
+/**
+ * Estimates heap usage, disk space and cost. The constants come from docs/design/performance.md,
+ * docs/guides/capacity.md and docs/guides/dynamodb.md.
+ */
 final class Estimates {
 
     private static final long DEFAULT_HEAP_PER_SEGMENT = 583;
     private static final long SHELFMARK_HEAP_PER_SEGMENT = 81;
 
-    /** The three objects that hold a segment's custom metadata in Kafka's cache, without its bytes. */
+    /** The overhead of the three objects that wrap a segment's custom metadata in Kafka's cache. */
     private static final long HEAP_PER_CUSTOM_METADATA = 48;
 
-    /** Below this heap size, and the number of events that follows, a database is hard to justify. */
+    /** Up to this heap usage and {@link #HARMLESS_EVENTS} events, a database is hard to justify. */
     private static final long HARMLESS_HEAP = 128L << 20;
 
     private static final long HARMLESS_EVENTS = 1_000_000;
@@ -38,7 +41,10 @@ final class Estimates {
     private static final long MINUTES_PER_MONTH = 43_200;
     private static final long COMMITS_PER_SEGMENT = 4;
 
-    /** The monthly cost if each of a broker's polls consumes one read unit. Every eight brokers' records add a unit. */
+    /**
+     * The monthly cost if each of a broker's polls consumes one read unit. A poll reads all brokers' records, so it
+     * needs one more unit for every eight brokers.
+     */
     private static final double DOLLARS_PER_POLLED_UNIT_AND_MONTH = POLLS_PER_MONTH * 0.125 / 1e6;
 
     private static final double DOLLARS_PER_BROKER_RECORD = 2 * 0.625 / 1e6;
@@ -48,8 +54,8 @@ final class Estimates {
     private Estimates() {}
 
     /**
-     * Estimates each broker's heap. Kafka's own manager caches all of a broker's replicas, but Shelfmark only those
-     * that it leads.
+     * Estimates each broker's heap. Kafka's own manager caches the segments of every replica on the broker, whereas
+     * Shelfmark caches only the partitions that the broker leads.
      */
     static List<Assessment.BrokerHeap> heaps(String clusterId, ClusterLayout layout, List<PartitionTotals> partitions) {
         Map<PartitionKey, PartitionTotals> byKey = new HashMap<>();
@@ -86,7 +92,10 @@ final class Estimates {
         return events <= HARMLESS_EVENTS && heaps.stream().allMatch(heap -> heap.defaultHeapBytes() <= HARMLESS_HEAP);
     }
 
-    /** Assumes that segments are deleted as fast as they are uploaded, and so errs on the large side. */
+    /**
+     * Estimates the catalogue's size and cost. We assume that segments are deleted as fast as they are uploaded, so the
+     * estimate tends to be high.
+     */
     static Assessment.CatalogueNeeds catalogue(ClusterLayout layout, long liveSegments, double uploadsPerDay) {
         long recent = Math.round(uploadsPerDay * EventCounter.RECENT.toDays());
         long rows = liveSegments + recent;

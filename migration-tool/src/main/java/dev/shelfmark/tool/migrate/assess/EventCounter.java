@@ -25,12 +25,15 @@ final class EventCounter {
     private final Map<TopicIdPartition, History> histories = new HashMap<>();
     private boolean lacksBeginning;
 
-    /** The combined history of the forgotten partitions. {@link #forgottenRate} is the sum of their rates. */
+    /**
+     * The combined history of the partitions passed to {@link #forget}. {@link #forgottenRate} is the sum of their
+     * rates.
+     */
     private History forgotten = new History(Long.MAX_VALUE, 0);
 
     private double forgottenRate;
 
-    /** The time of the first upload, and the number of recent ones. */
+    /** The time of the first upload, and the number of uploads within {@link #RECENT}. */
     private record History(long firstMs, long recentUploads) {
         History plus(History other) {
             return new History(Math.min(firstMs, other.firstMs), recentUploads + other.recentUploads);
@@ -78,8 +81,9 @@ final class EventCounter {
     }
 
     /**
-     * Returns the rate of the last seven days, or of the whole history if that is shorter. A rollback leaves only the live
-     * segments in the topic, so each partition's history is then as long as its own retention.
+     * Returns the upload rate over the last seven days, or over the whole history if that is shorter. If the topic's
+     * beginning is missing, as it is after a rollback, each partition's history goes back only as far as its retention.
+     * We then compute a rate for each partition, and add up the rates.
      */
     double uploadsPerDay() {
         if (lacksBeginning) {

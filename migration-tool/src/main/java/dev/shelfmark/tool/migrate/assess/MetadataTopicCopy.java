@@ -96,7 +96,8 @@ public final class MetadataTopicCopy implements TopicCopy {
     }
 
     /**
-     * Checks that the topic can be read, without reading it yet. The caller closes the brokers after the copy.
+     * Checks that the topic can be read, without reading it yet. The caller must keep {@code kafka} open until the copy
+     * has been closed.
      *
      * @throws CommandException if the topic cannot be read, is out of date, or is missing although topics are tiered
      */

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The live segments of one partition, added up.
+ * The counts and sizes of one partition's live segments.
  *
- * @param readable how many of the finished segments reach the log start offset
- * @param withCustomMetadata how many of them have the storage plugin's custom metadata
+ * @param readable how many of the finished segments end at or after the log start offset
+ * @param withCustomMetadata how many of the live segments have the storage plugin's custom metadata
  */
 record PartitionTotals(
         PartitionKey key,

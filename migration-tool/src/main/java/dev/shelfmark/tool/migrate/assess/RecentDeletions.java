@@ -16,8 +16,9 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>Failed uploads, which Kafka deletes at once, and which show that a partition's uploads are stalled.
- *   <li>The segments that expired last. After a kill, a broker's log may start at offsets that retention has deleted,
- *       and only these segments distinguish that from a loss (see {@code Expiry}). One record stands for all of them.
+ *   <li>The segments that expired last. After a broker is killed, its log start offset may fall back to offsets that
+ *       retention has already deleted, and only these segments distinguish that from a loss (see {@code Expiry}). One
+ *       record stands for all of them.
  *   <li>Segments that are deleted while the command runs. The bucket's listing may still have their objects.
  * </ul>
  */
@@ -39,7 +40,7 @@ final class RecentDeletions {
         this.oldestMs = now.minus(EventCounter.RECENT).toEpochMilli();
     }
 
-    /** Call this when the topic's history has been read. */
+    /** Keeps every deleted segment from now on. Call this once the initial import of the topic has finished. */
     void keepAllFromNow() {
         keepsAll = true;
     }
@@ -56,7 +57,7 @@ final class RecentDeletions {
     }
 
     /**
-     * Returns one record for the unbroken range of offsets that has expired last. For example, segments with the
+     * Returns one record for the most recently expired range of consecutive offsets. For example, segments with the
      * offsets 0-99, 200-299 and 300-399 become 200-399. The record gets their newest timestamp, and its other values
      * from the last segment.
      */

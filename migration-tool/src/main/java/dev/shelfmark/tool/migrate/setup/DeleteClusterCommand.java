@@ -75,7 +75,8 @@ public final class DeleteClusterCommand extends ToolCommand {
                     + " may still be running, because brokers that have refused the catalogue do not write"
                     + " heartbeats. Follow docs/guides/restore.md, or add --brokers-are-gone");
         }
-        // We require a day of silence, so that maintenance or an outage is not mistaken for the cluster's end.
+        // We require a day of silence, so that maintenance or an outage is not mistaken for a cluster that is gone. If
+        // the cluster is already restoring, a few minutes are enough.
         Duration silence = cluster.state() == ClusterState.RESTORING ? Heartbeats.SILENT : Duration.ofDays(1);
         administration.heartbeats(clusterId).stream()
                 .max(Comparator.comparing(BrokerHeartbeat::at))

@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code shelfmark state forget-broker}: forgets a broker that has left its cluster. */
+/** {@code shelfmark state forget-broker}: removes the records of a broker that has permanently left its cluster. */
 @Command(
         name = "forget-broker",
         description = {
@@ -76,7 +76,10 @@ public final class ForgetBrokerCommand extends ToolCommand {
         }
     }
 
-    /** Whether the broker has a record, which it can have without a heartbeat if it was killed early. */
+    /**
+     * Whether the broker appears in the coordination state. It can appear there without a heartbeat if it was killed
+     * soon after it started.
+     */
     private boolean hasProgress(StoreAdministration administration) {
         return administration.coordination(clusterId).stream()
                 .flatMap(progress -> progress.brokers().stream())

@@ -52,10 +52,11 @@ record PasswordFiles(Path directory, String user) {
         }
     }
 
-    /** Refuses a file that another user could have read, or put there in order to know a role's password. */
+    /** Refuses a file that another user could have read, or could have planted in order to choose a role's password. */
     private void requirePrivate(Path file) throws IOException {
         String owner = Files.getOwner(file).getName();
-        // A user without an account has no name to compare. Unlike root, it can only read private files that it owns.
+        // Skip the comparison for a user id without a name, as is common in containers. Such a user is not root, so it
+        // can read a private file only if it owns the file.
         if (!owner.equals(user) && !user.equals(OperatingSystemUser.NAMELESS)) {
             throw failure(
                     file + " belongs to " + owner + " instead of " + user + "; remove it, or name another directory");

@@ -96,8 +96,8 @@ public final class StateCommand extends ToolCommand {
             String state = id + " is " + StateMeaning.name(cluster.state());
             Refusals refusals = Refusals.read(administration, id, context().now());
             if (refusals.isCatalogueRefused()) {
-                // A refused catalogue's record may be out of date, so we must not suggest the usual next step for its
-                // state.
+                // If brokers refuse the catalogue, the stored state may be outdated, so the usual next step for that
+                // state could be wrong.
                 err().println("next     " + id + ": " + Refusals.NEXT_STEP);
             } else {
                 StateMeaning.nextStep(cluster).ifPresent(step -> err().println("next     " + state + ": " + step));
@@ -150,7 +150,10 @@ public final class StateCommand extends ToolCommand {
         }
     }
 
-    /** People run this command when things are broken, so brokers that do not answer cost only a short wait and a warning. */
+    /**
+     * Checks the cutover markers. People run this command when things are broken, so if the brokers do not answer, we
+     * wait only briefly and print a warning.
+     */
     private void printMarkers(StoreAdministration administration, List<ClusterRecord> clusters) {
         if (clusters.isEmpty()) {
             return;
