@@ -128,15 +128,22 @@ final class FleetBroker implements AutoCloseable {
 
     private void expire(TopicIdPartition partition) throws RemoteStorageException {
         int original = 0;
+        boolean hasLeftovers = false;
         for (Iterator<RemoteLogSegmentMetadata> all = plugin.listRemoteLogSegments(partition); all.hasNext(); ) {
-            if (all.next().endOffset() <= lastOffset()) {
+            RemoteLogSegmentMetadata segment = all.next();
+            if (segment.endOffset() <= lastOffset()) {
                 original++;
             }
+            hasLeftovers |= segment.state() == RemoteLogSegmentState.DELETE_SEGMENT_STARTED;
         }
         if (original != layout.live()) {
             throw new AssertionError(partition + " has " + original + " of its " + layout.live() + " segments");
         }
-        layout.checkListed(plugin.listRemoteLogSegments(partition, Layout.EPOCH).next(), partition, 0);
+        Iterator<RemoteLogSegmentMetadata> ofEpoch = plugin.listRemoteLogSegments(partition, Layout.EPOCH);
+        // A cycle that meets one of this broker's deletions sees nothing else.
+        if (!hasLeftovers) {
+            layout.checkListed(ofEpoch.next(), partition, 0);
+        }
         unanswered.remove(partition);
     }
 
