@@ -6,6 +6,7 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.LogRange;
+import dev.shelfmark.tool.support.kafka.TopicStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,6 +21,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 
 /**
  * Finds offsets that exist only in the segments of an abandoned leader epoch.
@@ -38,7 +40,11 @@ final class AbandonedEpochCheck {
      * @param end the offset after the epoch's last tiered record, or the first offset in a later epoch's segment or on
      *     the leader's disk, whichever is lowest
      */
-    private record UnprovedEnd(Finding.Place place, TopicPartition partition, int epoch, long end) {}
+    private record UnprovedEnd(Finding.Place place, TopicPartition partition, int epoch, long end) {
+        Uuid topicId() {
+            return Uuid.fromString(place.topicId());
+        }
+    }
 
     private final Brokers brokers;
 
@@ -88,10 +94,7 @@ final class AbandonedEpochCheck {
     /** Asks the leaders where the epochs really ended, and reports each gap to the consumer. */
     void finish(Consumer<List<Finding>> found) {
         for (List<UnprovedEnd> round : rounds) {
-            Map<TopicPartition, Long> realEnds = brokers.earlierEpochEnds(round.stream()
-                    .collect(Collectors.toMap(
-                            UnprovedEnd::partition,
-                            doubt -> new OffsetAndMetadata(doubt.end(), Optional.of(doubt.epoch()), ""))));
+            Map<TopicPartition, Long> realEnds = askLeaders(withoutDeletedTopics(round));
             for (UnprovedEnd doubt : round) {
                 Long realEnd = realEnds.get(doubt.partition());
                 if (realEnd != null) {
@@ -99,6 +102,35 @@ final class AbandonedEpochCheck {
                 }
             }
         }
+    }
+
+    /** A topic that is deleted meanwhile makes the whole request fail, so we then ask again about the other topics. */
+    private Map<TopicPartition, Long> askLeaders(List<UnprovedEnd> doubts) {
+        if (doubts.isEmpty()) {
+            return Map.of();
+        }
+        try {
+            return brokers.earlierEpochEnds(doubts.stream()
+                    .collect(Collectors.toMap(
+                            UnprovedEnd::partition,
+                            doubt -> new OffsetAndMetadata(doubt.end(), Optional.of(doubt.epoch()), ""))));
+        } catch (CommandException e) {
+            List<UnprovedEnd> remaining = withoutDeletedTopics(doubts);
+            if (remaining.size() == doubts.size()) {
+                throw e;
+            }
+            return askLeaders(remaining);
+        }
+    }
+
+    private List<UnprovedEnd> withoutDeletedTopics(List<UnprovedEnd> doubts) {
+        Map<Uuid, String> names = new HashMap<>();
+        doubts.forEach(doubt -> names.put(doubt.topicId(), doubt.partition().topic()));
+        Map<Uuid, TopicStatus> statuses = brokers.topicStatuses(names);
+        return doubts.stream()
+                .filter(doubt ->
+                        Objects.requireNonNull(statuses.get(doubt.topicId())).presence() != TopicStatus.Presence.GONE)
+                .toList();
     }
 
     private Optional<Finding> gap(UnprovedEnd doubt, long realEnd) {

@@ -220,6 +220,18 @@ final class AccidentsTest extends TieredCluster {
         assertThat(kinds()).isEmpty();
     }
 
+    @Test
+    void aTopicMayBeDeletedWhileItsLeaderIsAskedAboutEpochs() {
+        tier(0);
+        logStartsAt(0);
+        localStart(100);
+        shell.brokers.onEpochEnds = () -> shell.brokers.topics.remove(partition.topicId());
+
+        shell.run("check" + BROKERS).exits(0);
+
+        assertThat(shell.brokers.topics).doesNotContainKey(partition.topicId());
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aTopicThatEndsDuringTheCheckHasLostNothing(boolean deleted) {

@@ -280,7 +280,7 @@ public final class KafkaBrokers implements Brokers {
                 awaitValidation(consumer, partition, expected.size(), ends);
             }
         } catch (KafkaException e) {
-            throw BrokerErrors.translate(connection, "ask where leader epochs end", e);
+            throw BrokerErrors.translate(connection, "report where leader epochs end", e);
         }
         return ends;
     }

@@ -87,6 +87,8 @@ public final class MemoryBrokers implements Brokers {
     /** Runs before each answer about where logs begin and end. */
     public Runnable onLogRanges = () -> {};
 
+    public Runnable onEpochEnds = () -> {};
+
     /** Runs whenever the leaders are asked which offsets are tiered. */
     public Runnable onTieredOffsets = () -> {};
     /** Done whenever somebody has asked for the topic, before he has the answer. */
@@ -325,6 +327,12 @@ public final class MemoryBrokers implements Brokers {
 
     @Override
     public Map<TopicPartition, Long> earlierEpochEnds(Map<TopicPartition, OffsetAndMetadata> expected) {
+        onEpochEnds.run();
+        if (!expected.keySet().stream()
+                .allMatch(partition ->
+                        topics.values().stream().anyMatch(topic -> topic.name().equals(partition.topic())))) {
+            throw CommandException.kafka("no leader has answered", null);
+        }
         Map<TopicPartition, Long> earlier = new HashMap<>();
         expected.forEach((partition, position) -> {
             long end = epochEnds.getOrDefault(position.leaderEpoch().orElseThrow(), Long.MAX_VALUE);
