@@ -31,9 +31,9 @@ import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -57,6 +57,9 @@ public final class Shell {
     static final String PASSWORD = "hunter2-is-secret";
     public static final String CLUSTER = "MkU3OEVBNTcwNTJENDM2Qg";
     public static final Instant NOW = Instant.parse("2026-05-03T10:15:30Z");
+
+    /** The commands' time, which stands still unless a test moves it. */
+    public volatile Instant now = NOW;
 
     public final MemoryStoreProvider provider = new MemoryStoreProvider(PASSWORD);
     public final List<StoreProvider> providers = new ArrayList<>(List.of(provider));
@@ -220,7 +223,7 @@ public final class Shell {
                     connections.add(connection);
                     return brokers;
                 },
-                Clock.fixed(NOW, ZoneOffset.UTC),
+                ((InstantSource) () -> now).withZone(ZoneOffset.UTC),
                 environment,
                 "ada",
                 onTerminal,

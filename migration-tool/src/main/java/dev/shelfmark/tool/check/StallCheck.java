@@ -10,6 +10,7 @@ import dev.shelfmark.tool.support.cluster.UploadProgress;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -31,6 +32,9 @@ final class StallCheck {
     private final @Nullable Brokers brokers;
     private final Map<TopicIdPartition, PartitionLog> logs;
 
+    /** A time before the logs and the rows were read. With a later time, a slow check would mistake its own delay for a stall. */
+    private final Instant now;
+
     /** The stalls of partitions that have never begun an upload, by leader. They may just be waiting for their turn. */
     private final ListMultimap<Integer, Finding> neverStarted = ArrayListMultimap.create();
 
@@ -38,16 +42,21 @@ final class StallCheck {
     private boolean lackedSizes;
 
     /** Asks the brokers, if there are any, for the logs of the selected topics. */
-    static StallCheck of(ConsistencyChecker.Sources sources, Topics topics) {
+    static StallCheck of(ConsistencyChecker.Sources sources, Topics topics, Instant now) {
         Brokers brokers = sources.brokers();
         return new StallCheck(
-                sources.listing(), brokers, brokers == null ? Map.of() : brokers.logs(topics.selectedNames()));
+                sources.listing(), brokers, brokers == null ? Map.of() : brokers.logs(topics.selectedNames()), now);
     }
 
-    StallCheck(CatalogueListing listing, @Nullable Brokers brokers, Map<TopicIdPartition, PartitionLog> logs) {
+    StallCheck(
+            CatalogueListing listing,
+            @Nullable Brokers brokers,
+            Map<TopicIdPartition, PartitionLog> logs,
+            Instant now) {
         this.listing = listing;
         this.brokers = brokers;
         this.logs = logs;
+        this.now = now;
     }
 
     /**
@@ -76,7 +85,7 @@ final class StallCheck {
         }
         DeletionProgress.Stall stall = new DeletionProgress(
                         listing, snapshot.key(), snapshot.rows().all(), logs.get(snapshot.partition()))
-                .stall(snapshot.now(), snapshot.options().stalledAfter)
+                .stall(now, snapshot.options().stalledAfter)
                 .orElse(null);
         if (stall == null) {
             return findings;
@@ -95,12 +104,12 @@ final class StallCheck {
                 new UploadProgress(snapshot.rows().summary(), snapshot.rows().all(), logs.get(snapshot.partition()));
 
         lackedSizes |= uploads.lacksSize();
-        if (uploads.isCatchingUp(snapshot.now(), snapshot.options().stalledAfter)) {
+        if (uploads.isCatchingUp(now, snapshot.options().stalledAfter)) {
             leadersCatchingUp.add(
                     Objects.requireNonNull(logs.get(snapshot.partition())).leader());
         }
-        UploadProgress.Stall stall = uploads.stall(snapshot.now(), snapshot.options().stalledAfter, brokers)
-                .orElse(null);
+        UploadProgress.Stall stall =
+                uploads.stall(now, snapshot.options().stalledAfter, brokers).orElse(null);
         if (stall == null) {
             return findings;
         }

@@ -66,7 +66,7 @@ public final class TopicCheck {
         Map<TopicIdPartition, PartitionLog> byId = new HashMap<>();
         logs.forEach(
                 (key, log) -> byId.put(new TopicIdPartition(KafkaMapping.uuid(key.topicId()), log.partition()), log));
-        this.stalls = new StallCheck(listing, brokers, byId);
+        this.stalls = new StallCheck(listing, brokers, byId, now);
         this.epochs = brokers == null ? null : new AbandonedEpochCheck(brokers);
         this.ranges = askForRanges(logs.values());
     }

@@ -147,6 +147,17 @@ final class AccidentsTest extends TieredCluster {
     }
 
     @Test
+    void theTimeThatACheckWaitsDoesNotCountTowardsAStall() {
+        report(tier(0), 540, DELETE_SEGMENT_STARTED);
+        tier(100);
+        logStartsAt(100);
+        shell.brokers.onLogRanges = () -> shell.now = Shell.NOW.plusSeconds(120);
+
+        shell.run("check" + BROKERS).exits(0);
+        shell.run("check" + BROKERS).exits(1);
+    }
+
+    @Test
     void aDeletionThatHangsIsStalled() throws IOException {
         report(tier(0), 601, DELETE_SEGMENT_STARTED);
         tier(100);
