@@ -94,7 +94,7 @@ class ManifestsTest {
     void aJobCanBeCreatedButNotApplied(String job) throws IOException {
         kubernetes.run("kubectl create --dry-run=server -f " + job + ".yaml");
 
-        assertFails("kubectl apply -f " + job + ".yaml", "cannot use generate name with apply");
+        assertFails("kubectl apply -f " + job + ".yaml", 1, "cannot use generate name with apply");
     }
 
     /** Strimzi leaves the condition Ready in place while it rolls the brokers. */
@@ -105,17 +105,31 @@ class ManifestsTest {
         kubernetes.reportReady(kubernetes.get("kafka my-cluster"), "id");
         kubernetes.run(await + "; kubectl patch kafka my-cluster --type merge --patch-file kafka.yaml");
 
-        assertFails(await, "condition not met");
+        assertFails(await, 1, "condition not met");
 
         kubernetes.reportReady(kubernetes.get("kafka my-cluster"), "id");
         kubernetes.run(await);
     }
 
-    private void assertFails(String command, String message) throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"shelfmark-plugins:", "secretName: shelfmark-broker"})
+    void theImportDoesNotStartUnlessItMountsWhatTheBrokersWill(String original) throws IOException {
+        Path patch = release.manifests().resolve("kafka.yaml");
+        String correct = Files.readString(patch);
+        Files.writeString(patch, correct.replace(original, original + "-typo"));
+        try {
+            assertFails("./run-job import", 2, "-typo");
+        } finally {
+            Files.writeString(patch, correct);
+        }
+        assertThat(kubernetes.get("jobs").get("items")).isEmpty();
+    }
+
+    private void assertFails(String command, int exitCode, String message) throws IOException {
         ChildProcess process = kubernetes.start(command);
         assertThat(process.awaitExit(Duration.ofMinutes(1)))
                 .as(process.output())
-                .isEqualTo(1);
+                .isEqualTo(exitCode);
         assertThat(process.output()).contains(message);
     }
 
