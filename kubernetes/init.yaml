@@ -1,4 +1,5 @@
-# Creates the schema and registers a new cluster. For a cluster that has tiered data, use import.yaml instead.
+# Creates the schema, registers a new cluster and writes its cutover marker. For a cluster that has tiered data, use
+# import.yaml instead.
 #   ./run-job init
 apiVersion: batch/v1
 kind: Job
@@ -18,14 +19,13 @@ spec:
     spec:
       restartPolicy: Never
       serviceAccountName: shelfmark
-      automountServiceAccountToken: false
       securityContext:
         runAsNonRoot: true
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: shelfmark
           image: registry.example.com/shelfmark:VERSION
-          args: [init]
+          args: [init, --strimzi]
           env:
             - {name: SHELFMARK_CONFIG, value: /etc/shelfmark/shelfmark.properties}
           resources:

@@ -1,4 +1,4 @@
-# The command's login, for a cluster with SCRAM and ACLs. Only a migration and a rollback need Write, Delete and Create.
+# The command's login, for a cluster with SCRAM and ACLs. Only the Jobs need Write, Delete and Create.
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaUser
 metadata:

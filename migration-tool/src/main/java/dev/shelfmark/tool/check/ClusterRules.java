@@ -136,7 +136,7 @@ final class ClusterRules {
         switch (marker.kind()) {
             case MISSING -> found.accept(FindingCause.MISSING_CUTOVER_MARKER, marker.text());
             case UNREADABLE -> found.accept(FindingCause.NOT_EXAMINED, marker.text());
-            case NOT_CONFIGURED -> notes.accept(marker.text());
+            case NEVER_WRITTEN, NOT_CONFIGURED -> notes.accept(marker.text());
             case FINE -> {}
         }
     }

@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.migrate;
 
 import dev.shelfmark.config.RlmmConfig;
+import dev.shelfmark.tool.migrate.setup.KafkaResource;
 import dev.shelfmark.tool.support.cli.ConfigFile;
 import java.io.File;
 import java.nio.file.Files;
@@ -24,9 +25,6 @@ record BrokerFile(
         Path path, Map<String, String> settings, @Nullable KafkaPatch patch) {
 
     static final String CLASS_PATH = "remote.log.metadata.manager.class.path";
-    static final String TIERING = "remote.log.storage.system.enable";
-    static final String PARTITIONS = "remote.log.metadata.topic.num.partitions";
-    static final String DEFAULT_PARTITIONS = "50";
 
     static BrokerFile read(Path path) {
         return new BrokerFile(path, Utils.propsToStringMap(ConfigFile.properties(path)), null);

@@ -1,9 +1,9 @@
 package dev.shelfmark.tool.migrate;
 
 import static dev.shelfmark.tool.migrate.BrokerFile.CLASS_PATH;
-import static dev.shelfmark.tool.migrate.BrokerFile.DEFAULT_PARTITIONS;
-import static dev.shelfmark.tool.migrate.BrokerFile.PARTITIONS;
-import static dev.shelfmark.tool.migrate.BrokerFile.TIERING;
+import static dev.shelfmark.tool.migrate.setup.BrokerInstructions.TIERING;
+import static dev.shelfmark.tool.support.kafka.MetadataTopic.DEFAULT_PARTITIONS;
+import static dev.shelfmark.tool.support.kafka.MetadataTopic.PARTITIONS_SETTING;
 
 import dev.shelfmark.config.DuplicateJarCheck;
 import dev.shelfmark.config.RlmmConfig;
@@ -110,8 +110,8 @@ final class BrokerFileCheck {
     }
 
     private void checkPartitions(ClusterLayout layout) {
-        String partitions = file.get(file.prefix() + PARTITIONS);
-        String expected = partitions.isEmpty() ? DEFAULT_PARTITIONS : partitions;
+        String partitions = file.get(file.prefix() + PARTITIONS_SETTING);
+        String expected = partitions.isEmpty() ? Integer.toString(DEFAULT_PARTITIONS) : partitions;
         layout.metadataTopic()
                 .map(topic -> Integer.toString(topic.partitions().size()))
                 .filter(actual -> !actual.equals(expected))
@@ -119,7 +119,7 @@ final class BrokerFileCheck {
                         "Kafka's own manager expects " + expected
                                 + (expected.equals("1") ? " partition in " : " partitions in ") + MetadataTopic.NAME
                                 + ", which has " + actual,
-                        "Set " + file.prefix() + PARTITIONS + "=" + actual));
+                        "Set " + file.prefix() + PARTITIONS_SETTING + "=" + actual));
     }
 
     private void checkKafkasManager(ClusterLayout layout) {

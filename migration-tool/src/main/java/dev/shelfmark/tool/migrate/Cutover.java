@@ -105,7 +105,7 @@ final class Cutover implements Switchover.Work {
     public void commit() {
         if (reversible()) {
             // The resource may have been reverted since this run began, and this is the last chance to give up.
-            run.readKafkaResource().flatMap(KafkaResource::obstacleToCutover).ifPresent(obstacle -> {
+            run.readKafkaResource().flatMap(KafkaRules::unfinishedRoll).ifPresent(obstacle -> {
                 throw CommandException.refused(obstacle.text());
             });
         }

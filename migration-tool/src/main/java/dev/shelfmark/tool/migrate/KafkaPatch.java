@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.tool.migrate.Obstacle.Kind;
+import dev.shelfmark.tool.migrate.setup.KafkaResource;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.FileErrors;
 import java.io.IOException;
@@ -28,8 +29,9 @@ import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 
 /**
- * A merge patch that adds the plugin to a {@link KafkaResource}, tried on a copy of that resource. Nobody can stop Strimzi's
- * roll, so this class finds beforehand what the pods would lack. {@link BrokerFileCheck} tests the resulting settings.
+ * Tries out the patch that adds the plugin to a {@link KafkaResource}, by applying it to a copy of the resource. Strimzi's
+ * roll cannot be stopped once it has begun, so we look in advance for anything that the new pods would lack, such as a
+ * volume. The resulting broker settings are tested by {@link BrokerFileCheck}.
  */
 final class KafkaPatch {
 
@@ -62,7 +64,7 @@ final class KafkaPatch {
         } catch (IOException e) {
             throw CommandException.usage("the file " + file + " cannot be read: " + FileErrors.reason(e), e);
         } catch (YAMLException e) {
-            // The parser's message quotes the file, which may contain secrets.
+            // We report only the line number, because the parser's message quotes the file, which may contain secrets.
             String line = e instanceof MarkedYAMLException marked && marked.getProblemMark() != null
                     ? " (line " + (marked.getProblemMark().getLine() + 1) + ")"
                     : "";
@@ -91,11 +93,12 @@ final class KafkaPatch {
         return after.settings();
     }
 
-    /** Whether a path belongs to a new Kafka image, into which the command cannot look. */
+    /** Whether a path is inside a Kafka image that the patch introduces. The command cannot see that image's files. */
     boolean isInNewImage(String path) {
         return patch.at("/spec/kafka").has("image") && !path.startsWith(MOUNTS);
     }
 
+    /** Returns what the patch would remove from the resource by accident, and what it would leave wrong in each node pool. */
     List<Obstacle> obstacles() {
         List<Obstacle> found = new ArrayList<>();
         dropped("the volume", names(before, "/pod/volumes"), names(after, "/pod/volumes"))
@@ -146,6 +149,7 @@ final class KafkaPatch {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
+    /** Finds paths in the plugin's settings for which the brokers of a pool would have no volume. */
     private Optional<Obstacle> missingMounts(JsonNode pool) {
         List<String> missing = settings().entrySet().stream()
                 .filter(setting -> setting.getKey().startsWith(RlmmConfig.BROKER_PREFIX)
@@ -169,7 +173,10 @@ final class KafkaPatch {
                         : "Correct the paths, or the volumes and mounts in the patch"));
     }
 
-    /** Kubernetes rejects such a pod, and by then the roll has deleted the old one. */
+    /**
+     * Finds controllers that would inherit our mounts, but not our volumes. Kubernetes rejects such a pod, and by that time
+     * Strimzi has already deleted the old pod.
+     */
     private Optional<Obstacle> mountsWithoutVolumes(JsonNode pool) {
         Set<String> mounts = names(template(pool, "kafkaContainer").path("volumeMounts"));
         mounts.retainAll(names(after, "/pod/volumes"));
@@ -206,7 +213,10 @@ final class KafkaPatch {
                         Path.of(path).startsWith(mount.path("mountPath").asText()));
     }
 
-    /** A part of a pool's template replaces the same part of the resource's template, instead of adding to it. */
+    /**
+     * Returns the part of the template that applies to a pool, such as {@code pod}. If the pool defines that part itself,
+     * Strimzi ignores the resource's version instead of merging the two.
+     */
     private JsonNode template(JsonNode pool, String part) {
         JsonNode own = pool.at("/spec/template/" + part);
         return own.isObject() ? own : after.json().at("/spec/kafka/template/" + part);

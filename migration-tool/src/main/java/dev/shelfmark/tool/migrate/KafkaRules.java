@@ -1,6 +1,8 @@
 package dev.shelfmark.tool.migrate;
 
 import dev.shelfmark.tool.migrate.Obstacle.Kind;
+import dev.shelfmark.tool.migrate.setup.BrokerInstructions;
+import dev.shelfmark.tool.migrate.setup.KafkaResource;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.ClusterLayout.Partition;
@@ -41,6 +43,7 @@ final class KafkaRules {
         } else {
             found.addAll(acls(topic));
             found.addAll(leaders(topic));
+            singleReplica(topic).ifPresent(found::add);
             if (topic.settings() != null) {
                 found.addAll(settings(topic.settings()));
             }
@@ -82,6 +85,27 @@ final class KafkaRules {
         return kafka.whyTooOldFor("a migration", layout)
                 .map(why -> Obstacle.error(
                         Kind.OLD_KAFKA, why, "Upgrade Kafka before you install the plugin on any broker"));
+    }
+
+    /** Returns an obstacle unless Strimzi's resource asks for the plugin, and the operator has nothing left to do. */
+    static Optional<Obstacle> unfinishedRoll(KafkaResource resource) {
+        if (!resource.hasPlugin()) {
+            return Optional.of(Obstacle.error(
+                    Kind.ROLL_INCOMPLETE,
+                    resource + " does not set " + BrokerInstructions.CLASS_NAME
+                            + " to the plugin, so Strimzi runs the brokers without it, or is about to",
+                    "Add the plugin to the resource (kafka.yaml), and wait until the resource is ready"));
+        }
+        if (resource.isRolledOut() && resource.isReady()) {
+            return Optional.empty();
+        }
+        return Optional.of(Obstacle.error(
+                Kind.ROLL_INCOMPLETE,
+                resource.isRolledOut()
+                        ? resource + " is not ready"
+                        : "Strimzi has not finished applying the latest change of " + resource,
+                "Wait until the resource is ready. If that does not happen, 'kubectl describe kafka " + resource.name()
+                        + "' shows why"));
     }
 
     /** Returns the obstacle for a login that should create the metadata topic, but lacks the permission. */
@@ -134,6 +158,20 @@ final class KafkaRules {
                 Kind.TOPIC_UNDER_MIN_ISR,
                 "fewer than min.insync.replicas=" + minimum + " replicas are in sync for " + Obstacles.some(tooFew),
                 "Start the missing brokers, and wait until they are in the ISR")));
+    }
+
+    /** The topic may have been created for the cutover marker, at a time when only one broker was running. */
+    private Optional<Obstacle> singleReplica(Topic topic) {
+        List<String> single =
+                partitions(topic, partition -> partition.replicas().size() == 1);
+        if (goal != Goal.ROLLBACK || single.isEmpty() || layout.knownBrokers().size() == 1) {
+            return Optional.empty();
+        }
+        return Optional.of(Obstacle.warning(
+                Kind.TOPIC_NOT_REPLICATED,
+                "there is only one replica of " + Obstacles.some(single)
+                        + ", so after the rollback the loss of a disk would lose metadata",
+                "Add replicas with kafka-reassign-partitions.sh"));
     }
 
     private static List<String> partitions(Topic topic, Predicate<Partition> such) {

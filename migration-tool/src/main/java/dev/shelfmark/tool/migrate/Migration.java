@@ -5,8 +5,10 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.tool.migrate.setup.KafkaResource;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
+import dev.shelfmark.tool.support.cluster.CutoverMarker;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
@@ -85,14 +87,14 @@ final class Migration {
     /** Whether {@code init} was run instead of {@code migrate}, and no broker has used the catalogue yet. */
     boolean registeredByMistake() {
         return state.record().registeredAsNew()
-                && kafka.metadataTopic().filter(topic -> topic.records() > 0).isPresent()
-                && !store.listing().partitions(clusterId).iterator().hasNext();
+                && !store.listing().partitions(clusterId).iterator().hasNext()
+                && CutoverMarker.topicMayBeInUse(kafka);
     }
 
     /** Reads Strimzi's resource as it is now; empty without {@code --strimzi}. */
     Optional<KafkaResource> readKafkaResource() {
         return Optional.ofNullable(options.strimzi)
-                .map(account -> KafkaResource.read(new KubernetesApi(account, context.environment()), clusterId));
+                .map(account -> KafkaResource.read(account, context.environment(), clusterId));
     }
 
     PartitionKey key(TopicIdPartition partition) {

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.migrate;
 
+import dev.shelfmark.tool.migrate.setup.KafkaResource;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.console.OutputOption;
@@ -81,7 +82,7 @@ final class MigrationOptions {
             names = "--strimzi",
             paramLabel = "DIRECTORY",
             arity = "0..1",
-            fallbackValue = KubernetesApi.SERVICE_ACCOUNT,
+            fallbackValue = KafkaResource.SERVICE_ACCOUNT,
             description = "In a pod, also read the cluster's Kafka resource. A cutover then requires that Strimzi has"
                     + " finished rolling out the plugin, --broker-config takes a patch for the resource, and a"
                     + " rollback creates a missing topic as the brokers expect it. Give DIRECTORY only if the"

@@ -31,6 +31,7 @@ public record Obstacle(Kind kind, Severity severity, String problem, String cure
         TOPIC_RETENTION,
         TOPIC_MESSAGE_SIZE,
         TOPIC_UNCLEAN_ELECTION,
+        TOPIC_NOT_REPLICATED,
         TOPIC_WITHOUT_LEADER,
         TOPIC_UNDER_MIN_ISR,
         TOPIC_FENCED,

@@ -164,7 +164,7 @@ final class Preflight {
             checkContents(record);
         }
         if (goal == Goal.CUTOVER || goal == Goal.MARKER) {
-            run.readKafkaResource().flatMap(KafkaResource::obstacleToCutover).ifPresent(found::add);
+            run.readKafkaResource().flatMap(KafkaRules::unfinishedRoll).ifPresent(found::add);
         }
         if (goal == Goal.CUTOVER) {
             checkRestartedBrokers(layout, record);

@@ -7,10 +7,12 @@ import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.migrate.setup.ExpectedPartitions;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.cluster.StateMeaning;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -46,8 +48,9 @@ public final class RollbackCommand extends ToolCommand {
         try (Brokers kafka = context().brokers().connect(options.brokers.required())) {
             kafka.requireReleaseFor("'shelfmark rollback'");
             Migration run = new Migration(kafka, store, administration, options, progress(), context());
-            if (options.strimzi != null && !kafka.hasMetadataTopic()) {
-                run.readKafkaResource().ifPresent(this::createTopicAsExpectedBy);
+            if ((options.strimzi != null || options.createTopic != null) && !kafka.hasMetadataTopic()) {
+                ExpectedPartitions.of(kafka, run.readKafkaResource().orElse(null))
+                        .ifPresent(this::createTopicWith);
             }
             if (options.check) {
                 exitWith(CheckResult.print(Preflight.check(run, Goal.ROLLBACK), run, out()));
@@ -66,12 +69,11 @@ public final class RollbackCommand extends ToolCommand {
         }
     }
 
-    /** Brokers do not reveal this setting, and would report a wrong number only once the topic exists. */
-    private void createTopicAsExpectedBy(KafkaResource resource) {
-        int expected = resource.metadataPartitions();
+    /** Refuses a wrong number of partitions now, because the brokers would only report it once the topic exists. */
+    private void createTopicWith(int expected) {
         if (options.createTopic != null && options.createTopic != expected) {
-            throw CommandException.usage("--create-topic is " + options.createTopic + ", but the brokers of " + resource
-                    + " expect " + expected + ". Leave the option out");
+            throw CommandException.usage("--create-topic is " + options.createTopic + ", but the brokers expect "
+                    + expected + " (" + MetadataTopic.PARTITIONS_SETTING + "). Give that number instead");
         }
         options.createTopic = expected;
     }

@@ -87,10 +87,10 @@ public final class TrialImport implements AutoCloseable {
     }
 
     private CommandException alreadyMigrated() {
-        return CommandException.refused(
-                "cluster " + run.clusterId + " has already been migrated, so " + MetadataTopic.NAME
-                        + " is out of date. To read the catalogue instead, run 'shelfmark explain', 'shelfmark topics' or"
-                        + " 'shelfmark check' with --config");
+        return CommandException.refused("cluster " + run.clusterId
+                + " has already been migrated, or began with Shelfmark, so " + MetadataTopic.NAME
+                + " is out of date. To read the catalogue instead, run 'shelfmark explain', 'shelfmark topics' or"
+                + " 'shelfmark check' with --config");
     }
 
     /**

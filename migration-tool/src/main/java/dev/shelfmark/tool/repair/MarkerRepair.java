@@ -58,8 +58,11 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
     }
 
     private void print(MarkerStatus status) {
-        if (status.kind() != MarkerStatus.Kind.FINE) {
-            session.print((status.kind() == MarkerStatus.Kind.NOT_CONFIGURED ? "note: " : "warning: ") + status.text());
+        switch (status.kind()) {
+            case MISSING, UNREADABLE -> session.print("warning: " + status.text());
+            case NOT_CONFIGURED -> session.print("note: " + status.text());
+            // The advice to run 'init' must not reach somebody whose catalogue has yet to be recovered.
+            case FINE, NEVER_WRITTEN -> {}
         }
     }
 
@@ -85,8 +88,8 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
     /** After an {@code init} by mistake the topic still has the only metadata, and a marker would prevent its import. */
     private void requireImported(ClusterRecord cluster, Brokers brokers) {
         if (cluster.registeredAsNew()
-                && brokers.metadataTopic().filter(topic -> topic.records() > 0).isPresent()
-                && checker.topics().listed().isEmpty()) {
+                && checker.topics().listed().isEmpty()
+                && CutoverMarker.topicMayBeInUse(brokers)) {
             throw CommandException.refused(
                     "the cutover marker was not written, because cluster " + clusterId() + " was registered as new and "
                             + MetadataTopic.NAME + " was never imported. Run 'shelfmark migrate'");

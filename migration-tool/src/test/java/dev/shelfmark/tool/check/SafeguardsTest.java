@@ -286,16 +286,16 @@ final class SafeguardsTest extends TieredCluster {
         assertThat(repair(" --yes").exits(1).err()).contains("could not be examined");
     }
 
-    /** The next change of the record, such as a new marker, makes a reconciled catalogue an ordinary one. */
+    /** A cluster that began with the catalogue, or whose catalogue was recovered, has no checkpoints of an import. */
     @ParameterizedTest
-    @CsvSource({"RECONCILED, NOT_CONFIGURED", "ORDINARY, NOT_CONFIGURED", "REGISTERED_AS_NEW, FINE"})
-    void aCatalogueThatMayHaveForgottenItsImportGetsANote(CatalogueCondition condition, MarkerStatus.Kind expected) {
+    @CsvSource({"RECONCILED", "ORDINARY", "REGISTERED_AS_NEW"})
+    void aClusterThatMayNeverHaveHadTheMarkerGetsANote(CatalogueCondition condition) {
         String other = "recovered";
         shell.cluster(new ClusterRecord(other, ClusterState.READY, 1, MONTH_AGO, "bob", "", condition));
         shell.brokers.deleteMetadataTopic();
 
         assertThat(MarkerStatus.readInAnyState(shell.provider.administration(), other, shell.brokers))
-                .returns(expected, MarkerStatus::kind);
+                .returns(MarkerStatus.Kind.NEVER_WRITTEN, MarkerStatus::kind);
     }
 
     /** After a rollback a restarted broker does not register, so its registration still says that it has shut down. */

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.shelfmark.tool.migrate.setup.BrokerInstructions;
+import dev.shelfmark.tool.migrate.setup.KafkaResource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,7 +86,7 @@ final class KafkaPatchTest {
                         .settings())
                 .containsOnlyKeys(
                         "rlmm.config.remote.log.metadata.x",
-                        BrokerFile.TIERING,
+                        BrokerInstructions.TIERING,
                         "config.providers",
                         "config.providers.shelfmark.class");
     }

@@ -336,6 +336,22 @@ class RollbackCommandTest extends MigratingCluster {
         assertRolledBack();
     }
 
+    @Test
+    void noTopicIsCreatedWithAnotherNumberThanTheBrokersDefault() {
+        shell.brokers = new MemoryBrokers(Shell.CLUSTER, 5);
+        shell.brokers.settings.put(1, Map.of("log.dirs", "/data"));
+
+        assertThat(rollback("--create-topic", "5").exits(2).err()).contains("expect 50");
+
+        assertThat(shell.brokers.hasMetadataTopic()).isFalse();
+    }
+
+    /** The topic may have been created for the cutover marker, while the cluster had a single broker. */
+    @Test
+    void warnsOfATopicWithASingleReplica() {
+        assertThat(rollback("--dry-run", "--output=json").exits(0).out()).contains("TOPIC_NOT_REPLICATED");
+    }
+
     /** Its lease of five minutes would outlast the deadline. */
     @Test
     void aBrokerThatIsDownIsNamedBeforeWritesWait() {

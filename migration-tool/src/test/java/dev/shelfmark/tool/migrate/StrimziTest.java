@@ -235,6 +235,24 @@ final class StrimziTest extends MigratingCluster {
     }
 
     @Test
+    void aNewClusterIsMarkedAsTheBrokersExpectAndIsNoMistakeToUndo() {
+        MemoryBrokers before = shell.brokers;
+        shell.brokers = new MemoryBrokers(Shell.CLUSTER, 5);
+        shell.brokers.registered = before.registered;
+        kafka.withObject("/spec/kafka/config").put(PARTITIONS, 5);
+
+        shell.runConfigured(List.of("init --bootstrap-server broker:9092"), strimzi)
+                .exits(0);
+        assertThat(fenced()).hasSize(5);
+
+        assertThat(migrate(strimzi).exits(1).err()).contains("was registered as new");
+        assertThat(now().revision()).isEqualTo(1);
+
+        rollback(strimzi).exits(0);
+        assertThat(fenced()).isEmpty();
+    }
+
+    @Test
     void aRollbackCreatesTheTopicThatTheBrokersExpect() {
         migrate().exits(0);
         MemoryBrokers before = shell.brokers;

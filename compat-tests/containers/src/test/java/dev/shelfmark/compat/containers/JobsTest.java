@@ -120,7 +120,7 @@ class JobsTest {
     }
 
     @Test
-    void aNewClusterWithASingleLoginTiersAndRollsBack() throws IOException {
+    void aNewClusterWithASingleLoginSurvivesTheRemovalOfThePluginAndRollsBack() throws IOException {
         edit("kustomization.yaml", "username=shelfmark_broker", "username=app");
         edit("kustomization.yaml", "=broker.password", "=owner.password");
         applySecrets();
@@ -141,6 +141,8 @@ class JobsTest {
                 String exec = "podman exec " + kubelet.newestContainer();
                 Release.shell(directory, "until " + exec + " true; do sleep 1; done");
                 assertThat(Release.shell(directory, exec + " shelfmark state")).contains(cluster.clusterId(), "ready");
+
+                removeThePluginAndPutItBack(topic, ledger);
 
                 assertThat(runJob("rollback", 0)).contains("bridged");
                 kubernetes.run(REVERT);
@@ -219,15 +221,49 @@ class JobsTest {
                 ledger.write(150);
                 topic.awaitTiered(0);
 
-                // The operator removes the plugin without a rollback, and then takes the guide's way back.
-                kubernetes.run(REVERT);
-                roll(topic, kubernetes.get("kafka my-cluster"));
-                assertThat(runJob("cutover", 1)).contains(WITHOUT_PLUGIN);
+                removeThePluginAndPutItBack(topic, ledger);
+            }
+        }
+    }
+
+    @Test
+    void aPatchBeforeTheImportOnlyPausesTieredStorage() throws IOException {
+        kubernetes.createKafka(TestCluster.KAFKAS_CATALOGUE);
+        try (TestCluster cluster =
+                TestCluster.builder().brokerConfig(TestCluster.KAFKAS_CATALOGUE).start()) {
+            connectTo(cluster);
+            TieredTopic topic = cluster.create(TopicSpec.named("orders", 1));
+            try (Ledger ledger = new Ledger(topic, 0)) {
+                ledger.write(150);
+                topic.awaitTiered(0);
+
                 kubernetes.run(PATCH);
                 roll(topic, kubernetes.get("kafka my-cluster"));
+                ledger.write(150);
+                assertThat(runJob("init", 1)).contains("is not new");
+
+                runJob("import", 0);
+                topic.awaitTiered(0);
                 ledger.verify();
             }
         }
+    }
+
+    /** The operator removes the plugin without a rollback, and then takes the guide's way back. */
+    private void removeThePluginAndPutItBack(TieredTopic topic, Ledger ledger) throws IOException {
+        kubernetes.run(REVERT);
+        roll(topic, kubernetes.get("kafka my-cluster"));
+        Awaitility.await("Kafka's own manager to stop at the cutover marker")
+                .atMost(PATIENCE)
+                .until(() -> !topic.cluster()
+                        .broker(1)
+                        .logLines("unknown frame version 83")
+                        .isEmpty());
+        assertThat(runJob("cutover", 1)).contains(WITHOUT_PLUGIN);
+
+        kubernetes.run(PATCH);
+        roll(topic, kubernetes.get("kafka my-cluster"));
+        ledger.verify();
     }
 
     private void edit(String file, String pattern, String replacement) throws IOException {

@@ -16,6 +16,9 @@ public final class BrokerInstructions {
     /** The broker's setting that names the class. */
     public static final String CLASS_NAME = "remote.log.metadata.manager.class.name";
 
+    /** The broker's setting that enables tiered storage. */
+    public static final String TIERING = "remote.log.storage.system.enable";
+
     private BrokerInstructions() {}
 
     /** Whether a value of {@link #CLASS_NAME} names the plugin. */
@@ -43,7 +46,7 @@ public final class BrokerInstructions {
         String directory = store.equals("jdbc") ? "/opt/shelfmark" : "/opt/shelfmark-" + store;
         out.println();
         out.println("# Add to the file of every broker, and adapt the paths:");
-        out.println("remote.log.storage.system.enable=true");
+        out.println(TIERING + "=true");
         out.println(CLASS_NAME + "=" + PLUGIN_CLASS);
         out.println("remote.log.metadata.manager.class.path=" + directory + "/*");
         out.println(RlmmConfig.BROKER_PREFIX + RlmmConfig.STORE + "=" + store);

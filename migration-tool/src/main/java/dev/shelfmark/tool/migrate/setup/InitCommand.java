@@ -9,20 +9,24 @@ import dev.shelfmark.tool.storage.bucket.BucketOptions;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.cluster.Coverage;
+import dev.shelfmark.tool.support.cluster.CutoverMarker;
+import dev.shelfmark.tool.support.cluster.MarkerStatus;
 import dev.shelfmark.tool.support.cluster.SchemaUpgrade;
 import dev.shelfmark.tool.support.cluster.StateMeaning;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code shelfmark init}: creates the schema and registers a new cluster. */
+/** {@code shelfmark init}: creates the schema, registers a new cluster, and writes the cluster's cutover marker. */
 @Command(
         name = "init",
         description = {
@@ -31,7 +35,9 @@ import picocli.CommandLine.Option;
             "If the cluster already has tiered data, use 'shelfmark migrate' instead, because that"
                     + " data would be lost. The command refuses if the brokers have tiered records, or if a"
                     + " configured bucket contains segments.",
-            "At the end, it prints the settings to add to each broker. It is safe to run the" + " command again."
+            "The command also creates __remote_log_metadata with the cutover marker, which protects tiered data from"
+                    + " a broker that starts without the plugin. At the end, it prints the settings to add to each"
+                    + " broker. It is safe to run the command again."
         },
         footer = {
             "",
@@ -76,18 +82,56 @@ public final class InitCommand extends ToolCommand {
                     + " delete the data.")
     private @Nullable String loseHistoryOf;
 
+    @Option(
+            names = "--create-topic",
+            paramLabel = "PARTITIONS",
+            description = "The brokers' remote.log.metadata.topic.num.partitions. This is only needed if they set it.")
+    private @Nullable Integer createTopic;
+
+    @Option(
+            names = "--strimzi",
+            paramLabel = "DIRECTORY",
+            arity = "0..1",
+            fallbackValue = KafkaResource.SERVICE_ACCOUNT,
+            description = "In a pod, read that number from the cluster's Kafka resource instead. Give DIRECTORY only"
+                    + " if the service account is not mounted in the usual place.")
+    private @Nullable Path strimzi;
+
     @Override
     protected void run() {
+        if (createTopic != null && createTopic < 1) {
+            throw CommandException.usage("--create-topic must be 1 or more");
+        }
+        if (createTopic != null && strimzi != null) {
+            throw CommandException.usage("give either --create-topic or --strimzi");
+        }
         StoreAdministration administration = target().schemaAdministration();
         if (noBrokerCheck) {
             brokers.ignoreFile();
         }
-        NewCluster cluster;
-        boolean brokersHaveThePlugin;
+        boolean brokersHaveThePlugin = false;
         try (Brokers kafka = brokers.connect(context(), clusterId)) {
-            cluster = kafka == null ? confirmedByOperator() : checkWithBrokers(kafka);
-            brokersHaveThePlugin = kafka != null && BrokerInstructions.areFollowedBy(kafka);
+            if (kafka == null) {
+                register(administration, confirmedByOperator());
+                askForSecondRun("no broker was contacted");
+            } else {
+                NewCluster cluster = checkWithBrokers(kafka);
+                Optional<Integer> newTopic =
+                        kafka.hasMetadataTopic() ? Optional.empty() : Optional.of(partitionsOfNewTopic(kafka));
+                brokersHaveThePlugin = BrokerInstructions.areFollowedBy(kafka);
+                register(administration, cluster);
+                writeMarker(kafka, newTopic, brokersHaveThePlugin);
+            }
         }
+        if (brokersHaveThePlugin) {
+            administration.privileges().forEach(out()::println);
+            out().println("every broker runs the plugin already");
+        } else {
+            BrokerInstructions.print(target(), out());
+        }
+    }
+
+    private void register(StoreAdministration administration, NewCluster cluster) {
         String id = cluster.id();
         boolean known = administration.schema().current() > 0
                 && target().clusters().find(id).isPresent();
@@ -118,12 +162,69 @@ public final class InitCommand extends ToolCommand {
         } else {
             reportRegistered(id);
         }
-        if (brokersHaveThePlugin) {
-            administration.privileges().forEach(out()::println);
-            out().println("every broker runs the plugin already");
-        } else {
-            BrokerInstructions.print(target(), out());
+    }
+
+    private int partitionsOfNewTopic(Brokers kafka) {
+        if (createTopic != null) {
+            return createTopic;
         }
+        KafkaResource resource =
+                strimzi == null ? null : KafkaResource.read(strimzi, context().environment(), kafka.clusterId());
+        return ExpectedPartitions.ofNewCluster(kafka, resource);
+    }
+
+    /**
+     * Writes the cutover marker if that cannot disturb anybody. A topic that holds metadata, or has ever held any, is left
+     * to {@code repair}, which first makes sure that the brokers really use this catalogue.
+     *
+     * @param newTopic the number of partitions, or empty if the topic exists
+     */
+    private void writeMarker(Brokers kafka, Optional<Integer> newTopic, boolean brokersHaveThePlugin) {
+        ClusterRecord cluster = target().clusters().get(kafka.clusterId());
+        if (newTopic.isEmpty()) {
+            MarkerStatus status = MarkerStatus.read(target().schemaAdministration(), cluster, kafka);
+            if (status.kind() != MarkerStatus.Kind.MISSING) {
+                if (status.kind() != MarkerStatus.Kind.FINE) {
+                    err().println("warning  " + status.text());
+                }
+                return;
+            }
+            if (hasHistory(kafka)) {
+                err().println("warning  " + status.text() + ". Run 'shelfmark repair' to see the next step");
+                return;
+            }
+            if (!brokersHaveThePlugin) {
+                askForSecondRun("Kafka's own manager may be using " + MetadataTopic.NAME);
+                return;
+            }
+        }
+        try {
+            newTopic.ifPresent(partitions -> CutoverMarker.createTopic(kafka, partitions, () -> {}));
+            MetadataTopic topic = kafka.metadataTopic()
+                    .orElseThrow(() -> CommandException.kafka("the brokers do not know the new topic yet", null));
+            CutoverMarker.put(kafka, topic, () -> {
+                if (!target().clusters().get(cluster.clusterId()).equals(cluster)) {
+                    throw CommandException.refused("someone else changed the cluster's record meanwhile");
+                }
+            });
+        } catch (CommandException e) {
+            throw CommandException.as(
+                    e,
+                    "cluster " + cluster.clusterId() + " is registered, but has no cutover marker yet: "
+                            + e.getMessage() + ". Run 'shelfmark init' again, with a Kafka login that may create,"
+                            + " read and write " + MetadataTopic.NAME);
+        }
+        out().println("wrote the cutover marker: a broker without the plugin cannot delete tiered data");
+    }
+
+    private static boolean hasHistory(Brokers kafka) {
+        return kafka.metadataTopic().filter(topic -> topic.removed() > 0).isPresent()
+                || CutoverMarker.topicMayBeInUse(kafka);
+    }
+
+    private void askForSecondRun(String why) {
+        err().println("warning  the cutover marker was not written, because " + why
+                + ". Run 'shelfmark init' again once the brokers run the plugin");
     }
 
     /** Accepts a repeated run for a ready cluster, and refuses a cluster in any other state. */
@@ -134,7 +235,7 @@ public final class InitCommand extends ToolCommand {
         if (record.state() != ClusterState.READY) {
             throw CommandException.refused(state + ", so it is not new. Run 'shelfmark state' to see the next step");
         }
-        out().println(state + "; nothing was changed");
+        out().println(state);
     }
 
     /** Refuses a cluster that has tiered before, unless the operator gives its history up. */

@@ -182,7 +182,7 @@ public final class StateCommand extends ToolCommand {
                         + ": run 'shelfmark repair --yes', and do not start any broker with its old settings");
             }
             case UNREADABLE -> err().println("warning  " + clusterId + ": " + marker.text());
-            case NOT_CONFIGURED -> err().println("note     " + clusterId + ": " + marker.text());
+            case NEVER_WRITTEN, NOT_CONFIGURED -> err().println("note     " + clusterId + ": " + marker.text());
             case FINE -> {}
         }
     }

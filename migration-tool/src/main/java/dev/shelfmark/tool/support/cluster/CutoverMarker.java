@@ -2,6 +2,7 @@ package dev.shelfmark.tool.support.cluster;
 
 import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.MetadataReader;
 import dev.shelfmark.tool.support.kafka.MetadataRecord;
@@ -56,6 +57,21 @@ public final class CutoverMarker {
     }
 
     /**
+     * Whether Kafka's own manager may be keeping metadata in the topic, because some partition ends with a record that is
+     * not a cutover marker.
+     */
+    public static boolean topicMayBeInUse(Brokers kafka) {
+        MetadataTopic topic = kafka.metadataTopic().orElse(null);
+        if (topic == null) {
+            return false;
+        }
+        long withRecords = topic.partitions().stream()
+                .filter(offsets -> offsets.end() > offsets.start())
+                .count();
+        return withRecords > 0 && count(kafka, topic) < withRecords;
+    }
+
+    /**
      * Appends a cutover marker to each partition.
      *
      * @param beforeEach throws if the cluster's record has changed, so that a suspended command cannot mark the topic after a
@@ -81,8 +97,18 @@ public final class CutoverMarker {
                 .count();
         kafka.createMetadataTopic(partitions, (short) Math.min(MOST_REPLICAS, running));
         Deadline known = Deadline.in(FOR_A_NEW_TOPIC);
-        while (kafka.metadataTopic().isEmpty() && !known.passed() && Backoff.sleep(POLL)) {
+        while (!isKnown(kafka) && !known.passed() && Backoff.sleep(POLL)) {
             checkCancelled.run();
+        }
+    }
+
+    private static boolean isKnown(Brokers kafka) {
+        try {
+            return kafka.metadataTopic().isPresent();
+        } catch (CommandException e) {
+            // Describing the topic fails while only some brokers know it. The caller's next request reports a lasting
+            // failure.
+            return false;
         }
     }
 }

@@ -15,9 +15,9 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a cluster has the {@link CutoverMarker} that it needs, for {@code check}, {@code state} and {@code repair}. A cluster
- * needs the marker if it has Kafka's metadata topic, or if its catalogue was imported from that topic. A cluster that began
- * with the catalogue has neither the topic nor old settings to return to.
+ * Whether a cluster has the {@link CutoverMarker} that it needs, for {@code check}, {@code state} and {@code repair}. Every ready
+ * cluster needs the marker. However, if there is neither a metadata topic nor a trace of an import, the marker may never have
+ * been written, for example because {@code init} ran before the first broker. That case is only a note.
  *
  * @param text a sentence without a full stop; empty if the marker is fine
  */
@@ -31,16 +31,21 @@ public record MarkerStatus(Kind kind, String text) {
         MISSING,
         /** Reading the topic has failed. */
         UNREADABLE,
+        /** There is no metadata topic, and nothing shows that there ever was one. {@code init} writes the marker. */
+        NEVER_WRITTEN,
         /** The command was not given what it needs to tell, such as the brokers or a login that may read the topic. */
         NOT_CONFIGURED
     }
 
     private static final MarkerStatus FINE = new MarkerStatus(Kind.FINE, "");
 
-    private static final MarkerStatus HISTORY_LOST = new MarkerStatus(
-            Kind.NOT_CONFIGURED,
-            "there is no cutover marker, and the catalogue does not say whether the cluster needs one. If the"
-                    + " brokers have ever used Kafka's own manager, see docs/guides/migration.md#the-cutover-marker");
+    private static final MarkerStatus NEVER_WRITTEN = new MarkerStatus(
+            Kind.NEVER_WRITTEN,
+            "there is no cutover marker, so a broker that starts without the plugin could delete tiered data. Run"
+                    + " 'shelfmark init' to write the marker (docs/guides/migration.md#the-cutover-marker)");
+
+    private static final MarkerStatus HISTORY_HIDDEN = notConfigured(
+            "a broker's database login cannot see whether the cluster was migrated; use the auditor's login");
 
     /** Whether the marker has to stand in this state. A rollback writes after the marker, and finally deletes it. */
     public static boolean isExpected(ClusterRecord cluster) {
@@ -71,7 +76,9 @@ public record MarkerStatus(Kind kind, String text) {
     public static MarkerStatus readInAnyState(
             StoreAdministration administration, String clusterId, @Nullable Brokers brokers) {
         if (brokers == null) {
-            return byHistory(administration, clusterId, notConfigured("no brokers of this cluster are named"), FINE);
+            return wasImported(administration, clusterId)
+                    .map(imported -> imported ? notConfigured("no brokers of this cluster are named") : FINE)
+                    .orElse(HISTORY_HIDDEN);
         }
         try {
             ClusterLayout layout = brokers.layout();
@@ -80,31 +87,22 @@ public record MarkerStatus(Kind kind, String text) {
                 return ofTopic(brokers, topic.get());
             }
             if (layout.metadataTopicPresence() != Presence.GONE) {
-                return byHistory(administration, clusterId, lacks("Describe"), FINE);
+                return lacks("Describe");
             }
-            // A catalogue that was rebuilt from the bucket no longer knows that it was once imported.
-            boolean hasAlwaysUsedCatalogue = administration
-                    .cluster(clusterId)
-                    .map(ClusterRecord::registeredAsNew)
-                    .orElse(true);
-            return byHistory(
-                    administration,
-                    clusterId,
-                    missing("the topic " + MetadataTopic.NAME + " was deleted"),
-                    hasAlwaysUsedCatalogue ? FINE : HISTORY_LOST);
+            return wasImported(administration, clusterId).orElse(false)
+                    ? missing("the topic " + MetadataTopic.NAME + " was deleted")
+                    : NEVER_WRITTEN;
         } catch (CommandException e) {
             return unreadable(String.valueOf(e.getMessage()));
         }
     }
 
-    /** Only an import leaves checkpoints, so they tell whether the cluster was migrated. */
-    private static MarkerStatus byHistory(
-            StoreAdministration administration, String clusterId, MarkerStatus ifImported, MarkerStatus otherwise) {
+    /** Only an import leaves checkpoints, so they tell whether the cluster was migrated. Empty if this login cannot see them. */
+    private static Optional<Boolean> wasImported(StoreAdministration administration, String clusterId) {
         try {
-            return administration.checkpoints(clusterId).isEmpty() ? otherwise : ifImported;
+            return Optional.of(!administration.checkpoints(clusterId).isEmpty());
         } catch (StoreException.AccessDenied e) {
-            return notConfigured(
-                    "a broker's database login cannot see whether the cluster was migrated; use the auditor's login");
+            return Optional.empty();
         }
     }
 

@@ -18,6 +18,12 @@ public record MetadataTopic(Uuid id, List<Offsets> partitions, TopicInfo setting
     /** The topic's name, which is fixed in Kafka. */
     public static final String NAME = "__remote_log_metadata";
 
+    /** The setting of Kafka's own manager for the number of partitions, without its prefix. */
+    public static final String PARTITIONS_SETTING = "remote.log.metadata.topic.num.partitions";
+
+    /** Kafka's default for {@link #PARTITIONS_SETTING}. */
+    public static final int DEFAULT_PARTITIONS = 50;
+
     /** The partition in which Kafka keeps the events of a user partition. */
     public int partitionOf(TopicIdPartition partition) {
         return new RemoteLogMetadataTopicPartitioner(partitions.size()).metadataPartition(partition);

@@ -8,6 +8,8 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
+import dev.shelfmark.tool.support.cluster.CutoverMarker;
+import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import dev.shelfmark.tool.support.kafka.MetadataTopic.Offsets;
@@ -20,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -28,10 +31,15 @@ import org.junit.jupiter.api.parallel.Resources;
 @ResourceLock(Resources.SYSTEM_PROPERTIES)
 class InitCommandTest {
 
+    private static final String INIT = "init --bootstrap-server broker:9092";
+    private static final Map<String, String> PLUGIN =
+            Map.of(BrokerInstructions.CLASS_NAME, BrokerInstructions.PLUGIN_CLASS);
+
     private final Shell shell;
 
     InitCommandTest(@TempDir Path directory) throws IOException {
         shell = new Shell(directory);
+        shell.brokers = new MemoryBrokers(Shell.CLUSTER, 50);
     }
 
     @Test
@@ -54,21 +62,111 @@ class InitCommandTest {
 
     @Test
     void theBrokersSettingsArePrintedUntilEveryBrokerHasThePlugin() {
-        Map<String, String> plugin = Map.of(BrokerInstructions.CLASS_NAME, BrokerInstructions.PLUGIN_CLASS);
         shell.brokers.registered = Map.of(1, true, 2, true);
-        shell.brokers.settings.put(1, plugin);
+        shell.brokers.settings.put(1, PLUGIN);
         assertThat(shell.runConfigured("init --bootstrap-server broker:9092")
                         .exits(0)
                         .out())
                 .contains("rlmm.config.store=memory");
 
-        shell.brokers.settings.put(2, plugin);
+        shell.brokers.settings.put(2, PLUGIN);
         assertThat(shell.runConfigured("init --bootstrap-server broker:9092")
                         .exits(0)
                         .out()
                         .lines())
                 .last()
                 .isEqualTo("every broker runs the plugin already");
+    }
+
+    @Test
+    void aNewClusterGetsTheCutoverMarkerOnce() {
+        assertThat(shell.runConfigured(INIT).exits(0).err()).isEmpty();
+        assertMarked(50);
+
+        assertThat(shell.runConfigured(INIT).exits(0).err()).isEmpty();
+        assertMarked(50);
+    }
+
+    /** A cluster that 0.4.0 has registered is in the same situation. */
+    @Test
+    void aClusterThatWasRegisteredWithoutBrokersIsMarkedByASecondRun() {
+        String cure = "'shelfmark init'";
+        assertThat(shell.runConfigured("init --no-broker-check --cluster " + Shell.CLUSTER)
+                        .exits(0)
+                        .err())
+                .contains("cutover marker", cure);
+        assertThat(shell.runConfigured("state --bootstrap-server broker:9092").err())
+                .contains("there is no cutover marker", cure);
+        shell.localStart(UUID.randomUUID(), "orders", 2, 300);
+
+        shell.runConfigured(INIT).exits(0);
+
+        assertMarked(50);
+        assertThat(shell.runConfigured("state --bootstrap-server broker:9092").err())
+                .isEmpty();
+    }
+
+    @Test
+    void theNumberOfPartitionsIsNotGuessedIfABrokerSetsIt() {
+        shell.brokers = new MemoryBrokers(Shell.CLUSTER, 5);
+        shell.brokers.settings.put(1, Map.of("rlmm.config.remote.log.metadata.topic.num.partitions", "hidden"));
+
+        assertThat(shell.runConfigured(INIT).exits(2).err()).contains("--create-topic");
+        shell.runConfigured(INIT + " --create-topic 0").exits(2);
+        assertThat(shell.provider.schemaVersion).isZero();
+
+        shell.runConfigured(INIT + " --create-topic 5").exits(0);
+        assertMarked(5);
+        shell.runConfigured(INIT).exits(0);
+    }
+
+    @Test
+    void aMarkerThatCouldNotBeWrittenFailsTheCommandUntilItIsComplete() {
+        shell.brokers.settings.put(1, PLUGIN);
+        shell.brokers.denied.add(AclOperation.CREATE);
+        assertThat(shell.runConfigured(INIT).exits(1).err()).contains("is registered", "no cutover marker");
+
+        shell.brokers.denied.clear();
+        shell.brokers.onChange = () -> {
+            if (shell.brokers.size() == 20) {
+                throw CommandException.kafka("no answer", null);
+            }
+        };
+        shell.runConfigured(INIT).exits(4);
+
+        shell.brokers.onChange = () -> {};
+        shell.runConfigured(INIT).exits(0);
+        assertThat(CutoverMarker.count(
+                        shell.brokers, shell.brokers.metadataTopic().orElseThrow()))
+                .isEqualTo(50);
+    }
+
+    @Test
+    void anEmptyTopicIsMarkedOnlyWhenNoBrokerRunsKafkasManager() {
+        shell.brokers.createMetadataTopic(50, (short) 1);
+
+        assertThat(shell.runConfigured(INIT).exits(0).err()).contains("cutover marker", "'shelfmark init'");
+        assertThat(shell.brokers.records()).isEmpty();
+
+        shell.brokers.settings.put(1, PLUGIN);
+        shell.runConfigured(INIT).exits(0);
+        assertMarked(50);
+    }
+
+    /** The first run was a mistake, or the database is a copy from before a rollback. */
+    @Test
+    void aSecondRunLeavesATopicWithMetadataAlone() {
+        shell.brokers.settings.put(1, PLUGIN);
+        shell.brokers.write(7, new byte[] {1});
+        shell.registered(Shell.CLUSTER);
+
+        assertThat(shell.runConfigured(INIT).exits(0).err()).contains("cutover marker", "shelfmark repair");
+
+        assertThat(shell.brokers.records()).hasSize(1);
+    }
+
+    private void assertMarked(int partitions) {
+        assertThat(shell.brokers.records()).hasSize(partitions).allMatch(CutoverMarker::is);
     }
 
     @Test
@@ -128,15 +226,8 @@ class InitCommandTest {
     }
 
     @Test
-    void anEmptyMetadataTopicIsNoHistory() {
-        shell.brokers.described = Optional.of(topic(new Offsets(0, 0, 0)));
-
-        shell.runConfigured("init", "--bootstrap-server", "broker:9092").exits(0);
-    }
-
-    @Test
     void discardsHistoryOnlyWhenConfirmed() {
-        shell.brokers.described = Optional.of(topic(new Offsets(0, 0, 1)));
+        shell.brokers.write(0, new byte[] {1});
 
         String[] unconfirmed = {"init", "--bootstrap-server", "broker:9092"};
 

@@ -1,4 +1,4 @@
-package dev.shelfmark.tool.migrate;
+package dev.shelfmark.tool.migrate.setup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -23,11 +23,11 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Lists Strimzi's resources in the namespace of the pod in which the command runs. It never changes anything. */
+/**
+ * A minimal, read-only client for Kubernetes' API, which lists Strimzi's resources in the namespace of the command's pod.
+ * It logs in with the pod's service account.
+ */
 final class KubernetesApi {
-
-    /** Where Kubernetes mounts the token, the CA's certificate and the namespace. */
-    static final String SERVICE_ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 
     private static final int TIMEOUT_MS = 10_000;
 
@@ -47,7 +47,7 @@ final class KubernetesApi {
         return read("namespace");
     }
 
-    /** Returns all resources of a kind, such as {@code kafkas}. */
+    /** Returns all resources of one kind, which is given by its plural name, such as {@code kafkas}. */
     List<JsonNode> list(String kind) {
         URI address =
                 URI.create("https://" + server + "/apis/kafka.strimzi.io/v1/namespaces/" + namespace() + "/" + kind);
@@ -58,7 +58,7 @@ final class KubernetesApi {
             request.setReadTimeout(TIMEOUT_MS);
             request.setInstanceFollowRedirects(false);
             request.setRequestProperty("Accept", "application/json");
-            // Kubernetes replaces the token from time to time, so it is read for each request.
+            // We read the token for each request, because Kubernetes rotates it.
             request.setRequestProperty("Authorization", "Bearer " + read("token"));
             requireSuccess(request.getResponseCode(), address);
             try (InputStream body = request.getInputStream()) {
@@ -74,7 +74,7 @@ final class KubernetesApi {
     }
 
     private static void requireSuccess(int status, URI address) {
-        String answer = "Kubernetes has answered " + address + " with the status " + status;
+        String answer = "Kubernetes returned the status " + status + " for " + address;
         switch (status) {
             case HttpURLConnection.HTTP_OK -> {}
             case HttpURLConnection.HTTP_FORBIDDEN ->
