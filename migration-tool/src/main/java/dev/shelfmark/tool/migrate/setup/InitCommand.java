@@ -223,8 +223,8 @@ public final class InitCommand extends ToolCommand {
     }
 
     private void askForSecondRun(String why) {
-        err().println("warning  the cutover marker was not written, because " + why
-                + ". Run 'shelfmark init' again once the brokers run the plugin");
+        err().println("next     the cutover marker was not written, because " + why
+                + ". Once the brokers run the plugin, run 'shelfmark init' again with their address");
     }
 
     /** Accepts a repeated run for a ready cluster, and refuses a cluster in any other state. */
