@@ -242,9 +242,18 @@ class JobsTest {
                 ledger.write(150);
                 assertThat(runJob("init", 1)).contains("is not new");
 
+                edit("kafka.yaml", "spec:", "# An edit that was not applied.\nspec:");
+                assertThat(kubernetes.start("./run-job import").awaitExit(PATIENCE))
+                        .isEqualTo(2);
+                applySecrets();
                 runJob("import", 0);
                 topic.awaitTiered(0);
                 ledger.verify();
+
+                // Until the cutover, the checks cannot examine the rows, and Prometheus must hear of that.
+                assertThat(metricsOfTheChecks())
+                        .filteredOn(line -> line.matches("shelfmark_findings\\{.*kind=\"NOT_EXAMINED\".*} 1"))
+                        .hasSize(2);
             }
         }
     }
