@@ -7,6 +7,7 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cli.TopicCopy;
+import dev.shelfmark.tool.support.cluster.MarkerStatus;
 import dev.shelfmark.tool.support.cluster.QuarantineStatus;
 import dev.shelfmark.tool.support.cluster.Refusals;
 import dev.shelfmark.tool.support.cluster.StateMeaning;
@@ -161,10 +162,17 @@ public final class ConsistencyChecker {
         boolean topicIsSource = sources.administration()
                 .cluster(sources.clusterId())
                 .map(cluster -> STATES_OF_A_COPY.contains(cluster.state()))
-                .orElseGet(() -> topics.all().values().stream()
-                        .anyMatch(topic -> topic.name().equals(MetadataTopic.NAME)));
+                .orElseGet(this::hasUnmarkedMetadataTopic);
         // If brokers refuse the catalogue, it may be an old backup, so we cannot trust its state.
         return topicIsSource && !refusals().isCatalogueRefused();
+    }
+
+    /** A cutover marker shows that the cluster has had a catalogue, so an unregistered cluster with a marker has lost it. */
+    private boolean hasUnmarkedMetadataTopic() {
+        return topics.all().values().stream().anyMatch(topic -> topic.name().equals(MetadataTopic.NAME))
+                && MarkerStatus.readInAnyState(sources.administration(), sources.clusterId(), sources.brokers())
+                                .kind()
+                        != MarkerStatus.Kind.FINE;
     }
 
     /** Reads which brokers refuse the whole catalogue, and why. */

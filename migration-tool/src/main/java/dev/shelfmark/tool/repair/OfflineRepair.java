@@ -184,7 +184,7 @@ record OfflineRepair(
         if (brokers.hasMetadataTopic()) {
             brokers.requireReleaseFor("'shelfmark repair'");
             throw staysPaused("not every broker uses this database, and some may still write to Kafka's metadata"
-                    + " topic. Restart those brokers with the plugin. If the cluster was never migrated, set its state"
+                    + " topic. Restart those brokers with the plugin. If the cluster has never used a catalogue, set its state"
                     + " to importing and run 'shelfmark migrate'");
         }
         session.print("warning: not every broker has confirmed that it uses this database. If a broker refuses"

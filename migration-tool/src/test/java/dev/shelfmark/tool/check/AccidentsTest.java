@@ -16,8 +16,10 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
+import dev.shelfmark.tool.support.cluster.CutoverMarker;
 import dev.shelfmark.tool.support.console.Json;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
+import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.io.IOException;
@@ -292,6 +294,17 @@ final class AccidentsTest extends TieredCluster {
                         partition.topicPartition(), MemoryBrokers.tiered(TOPIC), 3, 0, 100, 100, 9_000, -1, 0));
 
         assertThat(causes()).containsExactly("NOT_EXAMINED");
+    }
+
+    @Test
+    void aClusterThatHasTheMarkerButIsNotRegisteredHasLostItsCatalogue() {
+        shell.brokers.createMetadataTopic(3, (short) 1);
+        CutoverMarker.put(shell.brokers, shell.brokers.metadataTopic().orElseThrow(), () -> {});
+        shell.topic(UUID.randomUUID(), MetadataTopic.NAME, -1);
+        shell.store().administration().deleteCluster(Shell.CLUSTER, partitions -> {});
+
+        assertThat(shell.runConfigured("check --output json" + BROKERS).values("kind"))
+                .contains("CLOSED");
     }
 
     @Test

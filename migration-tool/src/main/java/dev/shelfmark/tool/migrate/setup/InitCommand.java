@@ -120,7 +120,8 @@ public final class InitCommand extends ToolCommand {
                         kafka.hasMetadataTopic() ? Optional.empty() : Optional.of(partitionsOfNewTopic(kafka));
                 brokersHaveThePlugin = BrokerInstructions.areFollowedBy(kafka);
                 register(administration, cluster);
-                writeMarker(kafka, newTopic, brokersHaveThePlugin);
+                // Kafka's own manager may have created the topic while we were creating the schema.
+                writeMarker(kafka, newTopic.filter(partitions -> !kafka.hasMetadataTopic()), brokersHaveThePlugin);
             }
         }
         if (brokersHaveThePlugin) {
@@ -224,7 +225,8 @@ public final class InitCommand extends ToolCommand {
 
     private void askForSecondRun(String why) {
         err().println("next     the cutover marker was not written, because " + why
-                + ". Once the brokers run the plugin, run 'shelfmark init' again with their address");
+                + ". Once the brokers run the plugin, run 'shelfmark init' again with their address, and a login that has"
+                + " DescribeConfigs on the cluster");
     }
 
     /** Accepts a repeated run for a ready cluster, and refuses a cluster in any other state. */
