@@ -1,14 +1,16 @@
 package dev.shelfmark.tool.restore;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.shelfmark.audit.AuditException;
+import dev.shelfmark.kafka.Placeholders;
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.store.StoreException;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
-import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +20,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The Kafka installation that the new cluster runs. Its classes write the nodes' directories, in a process of their own. */
@@ -108,8 +111,7 @@ final class KafkaHome {
     }
 
     private List<String> command() {
-        URL own = KafkaHome.class.getProtectionDomain().getCodeSource().getLocation();
-        String classPath = libs + File.separator + "*" + File.pathSeparator + Path.of(URI.create(own.toString()));
+        String classPath = libs + File.separator + "*" + File.pathSeparator + ownJars();
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         // The class is named by a string, because only the new process can load the class.
         String main = KafkaHome.class.getPackageName() + ".NodeWriter";
@@ -117,5 +119,13 @@ final class KafkaHome {
         command.addAll(javaOptions);
         command.addAll(List.of("-cp", classPath, main));
         return command;
+    }
+
+    /** Returns Shelfmark's own jars, each found by one of its classes. All libraries come from Kafka's installation. */
+    static String ownJars() {
+        return Stream.of(KafkaHome.class, AuditException.class, Placeholders.class, StoreException.class)
+                .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
+                .map(jar -> Path.of(URI.create(jar.toString())).toString())
+                .collect(Collectors.joining(File.pathSeparator));
     }
 }

@@ -8,6 +8,7 @@ import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.tool.storage.reader.DirectoryPlugin;
 import dev.shelfmark.tool.storage.reader.StoragePlugin;
 import dev.shelfmark.tool.support.failure.CommandException;
+import java.io.File;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +18,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
@@ -85,6 +88,13 @@ class NodeWriterTest {
                 .doesNotContain("host-1", "only-for-controllers");
     }
 
+    /** Of Shelfmark's own code, the process gets only what the command gives it. */
+    private static String classPath() {
+        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .filter(entry -> Path.of(entry).getFileName().toString().matches("test-classes|(?!shelfmark-).*\\.jar"))
+                .collect(Collectors.joining(File.pathSeparator, "", File.pathSeparator + KafkaHome.ownJars()));
+    }
+
     /** Runs the writer's process on a machine whose locale has other digits. */
     private static void writeInArabic(NodeWriter.Job job) throws Exception {
         Path log = Path.of(job.directory(), "log");
@@ -94,7 +104,7 @@ class NodeWriterTest {
                         "-Duser.language=ar",
                         "-Duser.country=EG",
                         "-cp",
-                        System.getProperty("java.class.path"),
+                        classPath(),
                         NodeWriter.class.getName())
                 .redirectInput(input.toFile())
                 .redirectErrorStream(true)
