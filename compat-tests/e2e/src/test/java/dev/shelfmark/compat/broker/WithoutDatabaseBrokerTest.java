@@ -23,6 +23,7 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Tag;
@@ -50,6 +51,11 @@ final class WithoutDatabaseBrokerTest {
             Kafka.answer(
                     cluster.admin()
                             .createAcls(List.of(
+                                    new AclBinding(
+                                            new ResourcePattern(
+                                                    ResourceType.CLUSTER, Resource.CLUSTER_NAME, PatternType.LITERAL),
+                                            new AccessControlEntry(
+                                                    "User:ada", "*", AclOperation.DESCRIBE, AclPermissionType.ALLOW)),
                                     allow("*", AclOperation.DESCRIBE),
                                     allow("*", AclOperation.DESCRIBE_CONFIGS),
                                     allow("__remote_log_metadata", AclOperation.READ)))

@@ -143,7 +143,7 @@ final class AuditAtScaleTest {
         assertThat(topics.exit()).as(topics.err()).isZero();
         assertThat(Files.readAllLines(topics.out())).hasSize(1 + PARTITIONS / 10);
 
-        Result segments = run("segments", "--layout", "aiven", "--output", "csv");
+        Result segments = run("segments", "--layout", "aiven", "--output", "csv", "--columns", "topic,objectKeys");
         assertThat(segments.exit()).as(segments.err()).isZero();
         try (Stream<String> lines = Files.lines(segments.out())) {
             assertThat(lines.count()).isEqualTo(1 + SEGMENTS);
