@@ -57,7 +57,7 @@ public final class BucketComparison implements AutoCloseable {
     }
 
     /** Says why a wrong bucket could also explain the objects that the selected topics lack; empty if it could not. */
-    Optional<String> doubtAboutTopic(ConsistencyChecker checker) {
+    public Optional<String> doubtAboutTopic(ConsistencyChecker checker) {
         BucketIndex listed = checker.bucketIndex();
         if (listed == null
                 || new WrongBucketCheck(checker, listed, CatalogueMode.IN_USE)

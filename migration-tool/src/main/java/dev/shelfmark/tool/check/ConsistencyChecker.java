@@ -238,7 +238,7 @@ public final class ConsistencyChecker {
             // Brokers that do not use the catalogue upload nothing, and do not answer questions about timestamps.
             return checkPartitions(found);
         }
-        StallCheck stalls = StallCheck.of(sources, topics, context.now());
+        StallCheck stalls = StallCheck.of(sources, topics, context.clock());
         return run(new CheckRun(this, CheckScope.all(CatalogueMode.IN_USE), stalls), found);
     }
 

@@ -10,6 +10,7 @@ import dev.shelfmark.tool.support.cluster.UploadProgress;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
+import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -32,7 +33,7 @@ final class StallCheck {
     private final @Nullable Brokers brokers;
     private final Map<TopicIdPartition, PartitionLog> logs;
 
-    /** A time before the logs and the rows were read. With a later time, a slow check would mistake its own delay for a stall. */
+    /** A time before the rows were read. With a later time, a slow check would mistake its own delay for a stall. */
     private final Instant now;
 
     /** The stalls of partitions that have never begun an upload, by leader. They may just be waiting for their turn. */
@@ -42,10 +43,10 @@ final class StallCheck {
     private boolean lackedSizes;
 
     /** Asks the brokers, if there are any, for the logs of the selected topics. */
-    static StallCheck of(ConsistencyChecker.Sources sources, Topics topics, Instant now) {
+    static StallCheck of(ConsistencyChecker.Sources sources, Topics topics, Clock clock) {
         Brokers brokers = sources.brokers();
-        return new StallCheck(
-                sources.listing(), brokers, brokers == null ? Map.of() : brokers.logs(topics.selectedNames()), now);
+        Map<TopicIdPartition, PartitionLog> logs = brokers == null ? Map.of() : brokers.logs(topics.selectedNames());
+        return new StallCheck(sources.listing(), brokers, logs, clock.instant());
     }
 
     StallCheck(

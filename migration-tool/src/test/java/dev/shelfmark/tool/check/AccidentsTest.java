@@ -344,6 +344,9 @@ final class AccidentsTest extends TieredCluster {
         report(first, 0, COPY_SEGMENT_FINISHED);
 
         assertThat(explainedKinds()).containsExactly("MISSING_OBJECT", "NOT_EXAMINED");
+        Path report = directory.resolve("report.html");
+        shell.runConfigured("report --topic orders --file " + report + BROKERS);
+        assertThat(report).content().contains("MISSING_OBJECT", "as a wrong bucket or an old copy would");
     }
 
     @Test

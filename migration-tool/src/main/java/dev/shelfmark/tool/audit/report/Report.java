@@ -6,6 +6,7 @@ import dev.shelfmark.tool.audit.CatalogueReader;
 import dev.shelfmark.tool.audit.TopicPresence;
 import dev.shelfmark.tool.check.Advice;
 import dev.shelfmark.tool.check.Finding;
+import dev.shelfmark.tool.check.FindingType;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.console.Formats;
@@ -39,6 +40,10 @@ public final class Report {
     /** Adds a finding. */
     public void add(Finding finding) {
         findings.add(finding);
+    }
+
+    boolean has(FindingType kind) {
+        return findings.has(kind);
     }
 
     /** Adds whole sentences that the page shows at its top. */

@@ -9,6 +9,7 @@ import dev.shelfmark.tool.check.CheckOptions;
 import dev.shelfmark.tool.check.CheckSummary;
 import dev.shelfmark.tool.check.ConsistencyChecker;
 import dev.shelfmark.tool.check.Finding;
+import dev.shelfmark.tool.check.FindingType;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cluster.SourceOfTruthNotice;
@@ -102,7 +103,11 @@ public final class ReportCommand extends InspectCommand {
                 ConsistencyChecker checker = newChecker.get();
                 bucket.listFor(checker);
                 isListed = true;
-                return checker.check(found);
+                CheckSummary summary = checker.check(found);
+                if (filter().topic() != null && report.has(FindingType.MISSING_OBJECT)) {
+                    bucket.doubtAboutTopic(checker).ifPresent(doubt -> warn(report, doubt));
+                }
+                return summary;
             }
         } catch (CommandException e) {
             if (isListed) {

@@ -53,6 +53,10 @@ final class ReportFindings {
         }
     }
 
+    boolean has(FindingType kind) {
+        return shown.containsKey(kind);
+    }
+
     int count() {
         return causes.size();
     }
