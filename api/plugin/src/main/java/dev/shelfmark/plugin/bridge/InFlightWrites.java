@@ -68,8 +68,8 @@ final class InFlightWrites {
     }
 
     /**
-     * Returns a permit for a write to the catalogue that needs no confirmation, if the cluster is settled. The
-     * catalogue's gate checks the long lease. The caller must release the permit with {@link #end}.
+     * Returns a permit for a write to the catalogue if the cluster is ready and no rollback is being prepared.
+     * Unlike {@link #begin}, this leaves the check of the lease to {@code ClusterGate}. Release the permit with {@link #end}.
      */
     synchronized Optional<Permit> beginIfSettled() {
         return snapshot.settled() ? Optional.of(count()) : Optional.empty();

@@ -20,7 +20,7 @@ public final class Safeguards {
      *
      * @param whyOff returns the cause and what to do while the safeguard is off, without a full stop, for example "the
      *     journal /data/j cannot be written: No space left on device. Free or replace the disk". It runs on the polling
-     *     thread, so it must not block. Operators read the text, and each change of the text costs a heartbeat
+     *     thread, so it must not block. Keep the text stable, because every change causes an extra heartbeat
      */
     public void watch(Safeguard safeguard, Supplier<Optional<String>> whyOff) {
         watched.put(safeguard, whyOff);

@@ -2,8 +2,8 @@ package dev.shelfmark.store.cluster;
 
 /**
  * What a broker of a migrating cluster reports about Kafka's own metadata manager. That manager shuts the broker down
- * if it cannot start, so the plugin first tests the access to the metadata topic with the manager's settings. The names
- * are stored, so they must not change.
+ * if it cannot start, so the plugin first checks that it can access the metadata topic with the manager's settings. The
+ * constants' names are stored in the database, so they must not change.
  */
 public enum TopicManagerStatus {
     /** The cluster is not migrating, so the broker leaves the manager and its settings alone. */
@@ -12,7 +12,7 @@ public enum TopicManagerStatus {
     CHECKING,
     /** The manager is not running, but could start. */
     STARTABLE,
-    /** The manager is started, and has not read all of the broker's partitions yet. */
+    /** The manager has started, but has not yet read all of the broker's partitions. */
     LOADING,
     /** The manager has read the broker's partitions, and is answering calls. */
     RUNNING,

@@ -10,7 +10,7 @@ import java.util.Set;
 /** Prints the settings and privileges that brokers need in order to use a catalogue. */
 public final class BrokerInstructions {
 
-    /** The class that a broker's file names. */
+    /** The plugin's class name, as it appears in a broker's configuration file. */
     public static final String PLUGIN_CLASS = "dev.shelfmark.CatalogueRemoteLogMetadataManager";
 
     /** The broker's setting that names the class. */
@@ -37,7 +37,10 @@ public final class BrokerInstructions {
         return withPlugin > 0 && withPlugin == brokers.size();
     }
 
-    /** Prints the privileges that are granted outside the store, and the block for the brokers' file. Needs the schema. */
+    /**
+     * Prints any privileges that must be granted outside the store, and the settings to add to each broker's configuration
+     * file. The schema must already exist.
+     */
     public static void print(StoreHandle target, PrintWriter out) {
         StoreAdministration administration = target.schemaAdministration();
         administration.privileges().forEach(out::println);
