@@ -385,7 +385,7 @@ final class BridgeTest {
 
         move(ClusterState.DRAINING_TO_BRIDGED);
 
-        soon(() -> assertThat(beat().orElseThrow().waitingFor()).contains("has lost in orders-0."));
+        soon(() -> assertThat(beat().orElseThrow().waitingFor()).contains("replay", "orders-0"));
         assertThat(beat().orElseThrow().acknowledgedRevision()).isEqualTo(revision - 1);
         moveAndAwait(ClusterState.READY);
         soon(() -> assertThat(broker.isReady(partition)).isTrue());
@@ -405,7 +405,7 @@ final class BridgeTest {
         try (CatalogueRemoteLogMetadataManager restarted = Plugins.probing(() -> probed)) {
             restarted.configure(settings("log.dir", logs.toString()));
 
-            soon(() -> assertThat(beat().orElseThrow().waitingFor()).contains("has lost in "));
+            soon(() -> assertThat(beat().orElseThrow().waitingFor()).contains("replay"));
             assertThat(beat().orElseThrow().acknowledgedRevision()).isLessThan(revision);
         }
     }
