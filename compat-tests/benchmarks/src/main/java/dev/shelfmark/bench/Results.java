@@ -8,6 +8,7 @@ import java.math.MathContext;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /** The measurements, by row. Repeated measurements are reported as their median. */
@@ -34,12 +35,18 @@ final class Results {
 
     /** Adds a value of Kafka's default. */
     void kafka(String row, double value) {
-        kafka.computeIfAbsent(prefix + row, unused -> new ArrayList<>()).add(value);
+        add(kafka, "Kafka", row, value);
     }
 
     /** Adds a value of Shelfmark. */
     void shelfmark(String row, double value) {
-        shelfmark.computeIfAbsent(prefix + row, unused -> new ArrayList<>()).add(value);
+        add(shelfmark, "Shelfmark", row, value);
+    }
+
+    /** Shows the value at once, so that it is not lost if a run of several hours fails later. */
+    private void add(Map<String, List<Double>> side, String sideName, String row, double value) {
+        side.computeIfAbsent(prefix + row, unused -> new ArrayList<>()).add(value);
+        Bench.step(String.format(Locale.ROOT, "%s, %s%s: %.3f", sideName, prefix, row, value));
     }
 
     void print(OutputOption output, PrintWriter out) {
