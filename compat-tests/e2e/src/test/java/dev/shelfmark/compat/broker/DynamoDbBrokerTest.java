@@ -5,7 +5,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Real brokers with a catalogue in DynamoDB. The audit scenarios run on PostgreSQL only. */
+/** Real brokers with a catalogue in DynamoDB. */
 @Tag("long")
 class DynamoDbBrokerTest {
 
@@ -34,6 +34,13 @@ class DynamoDbBrokerTest {
     @Nested
     class Registration extends RegistrationScenarios {
         Registration() {
+            super(DynamoDbCatalogue::start);
+        }
+    }
+
+    @Nested
+    class Audit extends AuditScenarios {
+        Audit() {
             super(DynamoDbCatalogue::start);
         }
     }
