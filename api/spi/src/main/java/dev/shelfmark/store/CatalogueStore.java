@@ -119,7 +119,8 @@ public interface CatalogueStore extends AutoCloseable {
      * @throws StoreException.Unavailable if the change was not applied and never will be
      * @throws StoreException.OutcomeUnknown if the change may have been applied, or may be applied shortly, but never
      *     in part
-     * @throws StoreException.Unsupported if a record exceeds the store's limits; nothing was applied
+     * @throws StoreException.Unsupported if a record, or the change as a whole, exceeds the store's limits. Nothing was
+     *     applied, and the caller may send the segments one by one
      */
     CommitResult commit(PartitionKey key, PartitionCommit commit);
 

@@ -88,6 +88,8 @@ public final class ItemKeys {
     public static final String CHECKPOINT_PREFIX = "CHECKPOINT#";
     public static final String SUMMARY = "HEAD";
     static final String HIGHEST_PREFIX = "HIGHEST#";
+    /** The prefix of the {@linkplain HighestItem extra items} of highest offsets. */
+    public static final String HIGHEST_AT_PREFIX = HIGHEST_PREFIX + "at-";
     /**
      * The sort key of the item that records the version at which an import last removed segments. It sorts among the
      * highest offsets, so every read of the highest offsets or of the changes also returns this item.
@@ -210,7 +212,7 @@ public final class ItemKeys {
 
     /** Returns the sort key of the extra item for a commit that raises very many epochs. See {@link HighestItem}. */
     public static String highestAt(long version) {
-        return HIGHEST_PREFIX + "at-" + version;
+        return HIGHEST_AT_PREFIX + version;
     }
 
     /** Returns a segment's position, which is a string that sorts in the order of {@link Selection.WithTxnIndex}. */

@@ -7,6 +7,7 @@ import dev.shelfmark.dynamodb.items.HighestItem;
 import dev.shelfmark.dynamodb.items.HistoryItem;
 import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.items.ItemKeys;
+import dev.shelfmark.dynamodb.items.Query;
 import dev.shelfmark.dynamodb.items.SegmentItem;
 import dev.shelfmark.dynamodb.items.SummaryItem;
 import dev.shelfmark.dynamodb.items.Write;
@@ -27,6 +28,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.IntFunction;
 
 /**
  * Writes each commit as one transaction. The first action puts the summary, on the condition that the partition still
@@ -53,7 +55,8 @@ public final class PartitionWriter {
     public CommitResult commit(PartitionKey key, PartitionCommit commit) {
         commit.requireAtMost(MAX_SEGMENTS, key);
         String commitId = UUID.randomUUID().toString();
-        List<Write> writes = writes(key, commit, Set.of(), commitId, Call.MAX_ACTIONS);
+        List<Write> writes =
+                writes(key, commit, Set.of(), commitId, Call.MAX_ACTIONS, room -> highestOffsetsOf(key, commit, room));
         Optional<ConditionFailedException> refusal =
                 table.changing("commit", "commit to " + key).transaction(commitId, writes);
         if (refusal.isEmpty() || appliedBefore(refusal.get(), 0, key, commit.summary(), commitId)) {
@@ -64,6 +67,33 @@ public final class PartitionWriter {
             throw movedOn(key, refusal.get());
         }
         return new CommitResult.VersionConflict();
+    }
+
+    /**
+     * Returns the items of highest offsets that a commit writes, of which there may be at most {@code room}. A
+     * withdrawal needs more items than a raise. If it does not fit, we refuse the commit, and the caller sends its
+     * segments one by one.
+     */
+    private Map<String, NavigableMap<Integer, Long>> highestOffsetsOf(
+            PartitionKey key, PartitionCommit commit, int room) {
+        NavigableMap<Integer, Long> changed = commit.summary().storedOffsets();
+        if (changed.containsValue(PartitionSummary.WITHDRAWN)) {
+            // If another writer adds an extra item after this read, our commit fails with a version conflict.
+            Query extraItems =
+                    new Query(ItemKeys.partition(key)).where("begins_with(sk, ?)", ItemKeys.HIGHEST_AT_PREFIX);
+            Map<String, NavigableMap<Integer, Long>> items = HighestItem.overwriteEverywhere(
+                    changed, table.reading("read.head", "read of " + key).list(extraItems));
+            if (items.size() <= room) {
+                return items;
+            }
+            if (commit.segments().size() > 1) {
+                throw new StoreException.Unsupported(
+                        "commit to " + key + " has too many segments to also withdraw the highest offsets", null);
+            }
+            // No transaction is large enough, which takes thousands of epochs. The old offsets then stay, because a
+            // refusal would block the deletion of the topic for good.
+        }
+        return HighestItem.group(changed, commit.summary().version(), room);
     }
 
     /**
@@ -98,7 +128,7 @@ public final class PartitionWriter {
     }
 
     /**
-     * Returns the actions of one commit.
+     * Returns the actions of one commit of an import, which only ever raises highest offsets.
      *
      * @param removed segments whose records are deleted at once, which only an import does
      * @param commitId the id of the transaction
@@ -107,6 +137,23 @@ public final class PartitionWriter {
      */
     public List<Write> writes(
             PartitionKey key, PartitionCommit commit, Set<UUID> removed, String commitId, int maxActions) {
+        PartitionSummary next = commit.summary();
+        return writes(
+                key,
+                commit,
+                removed,
+                commitId,
+                maxActions,
+                room -> HighestItem.group(next.storedOffsets(), next.version(), room));
+    }
+
+    private List<Write> writes(
+            PartitionKey key,
+            PartitionCommit commit,
+            Set<UUID> removed,
+            String commitId,
+            int maxActions,
+            IntFunction<Map<String, NavigableMap<Integer, Long>>> highestOffsetsForRoom) {
         boolean first = commit.expectedVersion() == 0;
         Set<UUID> unseen = commit.newSegments();
         String partition = ItemKeys.partition(key);
@@ -131,8 +178,7 @@ public final class PartitionWriter {
             // A removed segment leaves no trace in the index of changes, so this item tells readers about the removal.
             writes.add(Write.put(Item.of(partition, ItemKeys.REMOVED).with(ItemKeys.VERSION, version)));
         }
-        Map<String, NavigableMap<Integer, Long>> highest =
-                HighestItem.group(commit.summary().storedOffsets(), version, maxActions - writes.size() - 1);
+        Map<String, NavigableMap<Integer, Long>> highest = highestOffsetsForRoom.apply(maxActions - writes.size() - 1);
         highest.forEach((sortKey, raised) -> writes.add(HighestItem.write(partition, sortKey, version, raised)));
 
         SummaryItem next = SummaryItem.after(commit, removed, commitId, highest.size() + marks);

@@ -41,6 +41,44 @@ public abstract class CommittingContract extends StoreContract {
     }
 
     @Test
+    @DisplayName("Highest offsets that a full commit has raised can be withdrawn")
+    void withdrawalAfterFullCommit() {
+        partition.apply(partition.next(distantEpochs(9), Segments.finished(open().maxSegmentsPerCommit())));
+
+        partition.apply(partition.next(distantEpochs(PartitionSummary.WITHDRAWN)));
+
+        assertWithdrawn();
+    }
+
+    @Test
+    @DisplayName("A full commit that withdraws highest offsets either takes effect, or is refused as Unsupported")
+    void withdrawalInFullCommit() {
+        partition.apply(partition.next(distantEpochs(9)));
+        Map<Integer, Long> withdrawn = distantEpochs(PartitionSummary.WITHDRAWN);
+
+        try {
+            partition.apply(partition.next(withdrawn, Segments.finished(open().maxSegmentsPerCommit())));
+        } catch (StoreException.Unsupported refused) {
+            assertThat(partition.summary().highestOffsets()).isEqualTo(distantEpochs(9));
+            partition.apply(partition.next(withdrawn, Segments.finished(0, 9)));
+        }
+
+        assertWithdrawn();
+    }
+
+    /** Gives the same offset to epochs that lie so far apart that a store is unlikely to keep them together. */
+    private static Map<Integer, Long> distantEpochs(long offset) {
+        return Map.of(0, offset, 100, offset, 200, offset, 300, offset, 400, offset);
+    }
+
+    /** The old offsets are gone, and stay gone when one epoch gets a lower offset than it had. */
+    private void assertWithdrawn() {
+        assertThat(partition.through(open()).summary().highestOffsets()).isEmpty();
+        partition.apply(partition.next(Map.of(0, 4L)));
+        assertThat(partition.through(open()).summary().highestOffsets()).isEqualTo(Map.of(0, 4L));
+    }
+
+    @Test
     @DisplayName("A commit for any other version changes nothing, even in a new partition")
     void wrongVersion() {
         assertThat(partition.commit(moved(partition.next(Map.of(1, 5L), Segments.finished(0, 9)), 1)))
