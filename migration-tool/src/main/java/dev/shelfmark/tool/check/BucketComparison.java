@@ -35,7 +35,7 @@ public final class BucketComparison implements AutoCloseable {
                 .orElse(null);
     }
 
-    /** Describes a failed comparison, for a command that continues without the bucket. The text has no subject. */
+    /** Returns the warning for a command that continues without the bucket after the comparison has failed. */
     public static String whyNotExamined(CommandException failure) {
         return "did not look for missing or orphaned objects: " + failure.getMessage();
     }
@@ -43,8 +43,8 @@ public final class BucketComparison implements AutoCloseable {
     /**
      * Lists the bucket, so that all later runs of the checker compare the catalogue with it. Call it once.
      *
-     * @throws CommandException if the bucket seems to be the wrong one. The objects of some topics are not enough to conclude
-     *     that, because a topic that has lost its newest objects looks the same
+     * @throws CommandException if the bucket seems to be the wrong one. This test is skipped if the checker selects
+     *     topics, because a topic that has lost its newest objects would look the same
      */
     public void listFor(ConsistencyChecker checker) {
         BucketIndex listed = new BucketIndex(
@@ -56,7 +56,10 @@ public final class BucketComparison implements AutoCloseable {
         }
     }
 
-    /** Says why a wrong bucket could also explain the objects that the selected topics lack; empty if it could not. */
+    /**
+     * Returns a warning if the selected topics may lack objects merely because the bucket is the wrong one, or an old
+     * copy. Empty if the bucket looks right, or was not compared.
+     */
     public Optional<String> doubtAboutTopic(ConsistencyChecker checker) {
         BucketIndex listed = checker.bucketIndex();
         if (listed == null

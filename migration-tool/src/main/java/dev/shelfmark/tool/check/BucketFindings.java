@@ -10,16 +10,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the rules find in the partitions of one topic when they also see the bucket, for {@code explain}.
+ * The findings from comparing one topic's partitions with the bucket, for {@code explain}.
  *
  * @param byPartition null if no bucket was compared
- * @param notExamined what had to be left out, as clauses
+ * @param notExamined what the comparison had to leave out or could not be sure of, in words for the operator
  */
 public record BucketFindings(@Nullable Map<PartitionKey, List<Finding>> byPartition, List<String> notExamined) {
     public static final BucketFindings NONE = new BucketFindings(null, List.of());
 
     /**
-     * Compares the topic that a checker selects, unless brokers do not use its rows.
+     * Compares the checker's selected topic with the bucket. Returns {@link #NONE} if the brokers are not using the
+     * catalogue.
      *
      * @throws CommandException if the bucket or the brokers cannot be read
      */

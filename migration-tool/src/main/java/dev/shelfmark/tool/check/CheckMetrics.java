@@ -25,7 +25,10 @@ final class CheckMetrics {
 
     private final ResultFile file;
 
-    /** The label that keeps the series of the two checks apart, so that a quick one never clears what a full one found. */
+    /**
+     * The label that separates the series of quick and full checks, so that a quick check never clears the findings of
+     * a full check.
+     */
     private final String scope;
 
     private final boolean partial;
@@ -37,11 +40,12 @@ final class CheckMetrics {
     private final Map<String, Long> oldest = new TreeMap<>();
 
     /**
-     * Checks that the file can be used, before the check begins.
+     * Makes sure that the file can be used, so that a mistake is reported before the check begins.
      *
      * @param partial whether the check leaves out some topics, partitions or kinds of findings
-     * @throws CommandException if the collector would ignore a file of this name, if the file cannot be written, or
-     *     if it has the metrics of the other kind of check
+     * @throws CommandException if the collector would ignore a file of this name, if the file cannot be read or
+     *     written, or if we would erase the metrics of a different check. Quick and full checks cannot share a file,
+     *     and a partial check cannot replace the metrics of a check that left nothing out
      */
     CheckMetrics(Path file, boolean quick, boolean partial) {
         if (!file.toString().endsWith(SUFFIX)) {
@@ -93,11 +97,6 @@ final class CheckMetrics {
         }
     }
 
-    /**
-     * Writes the metrics file.
-     *
-     * @param completed when the check ended
-     */
     void write(Instant completed) {
         Map<String, Long> ended = Map.of("{" + scope + "}", completed.getEpochSecond());
         Map<String, Long> total =

@@ -38,7 +38,7 @@ public final class ConsistencyChecker {
     /**
      * What is checked, and where the facts come from.
      *
-     * @param brokers null if none are named, or if they form another cluster
+     * @param brokers null if no brokers were given, or if they belong to a different cluster
      */
     public record Sources(
             String clusterId,
@@ -72,7 +72,7 @@ public final class ConsistencyChecker {
     private @Nullable BucketIndex index;
     private @Nullable String whyBucketIsUnlisted;
 
-    /** Reads the cluster's topics. */
+    /** Creates a checker, which immediately reads the cluster's topics from the catalogue and the brokers. */
     public ConsistencyChecker(Sources sources, CheckOptions options, ToolContext context, ProgressDisplay progress) {
         this.sources = sources;
         this.options = options;
@@ -131,7 +131,6 @@ public final class ConsistencyChecker {
         return Optional.ofNullable(whyBucketIsUnlisted);
     }
 
-    /** Fails if the command was stopped. */
     public void requireRunning() {
         context.requireRunning();
     }
@@ -167,7 +166,10 @@ public final class ConsistencyChecker {
         return topicIsSource && !refusals().isCatalogueRefused();
     }
 
-    /** A cutover marker shows that the cluster has had a catalogue, so an unregistered cluster with a marker has lost it. */
+    /**
+     * Whether the brokers have a metadata topic in which we find no cutover marker. A marker would show that the
+     * cluster once had a catalogue, so an unregistered cluster with a marker must have lost its catalogue.
+     */
     private boolean hasUnmarkedMetadataTopic() {
         return topics.all().values().stream().anyMatch(topic -> topic.name().equals(MetadataTopic.NAME))
                 && MarkerStatus.readInAnyState(sources.administration(), sources.clusterId(), sources.brokers())
@@ -190,7 +192,6 @@ public final class ConsistencyChecker {
         return QuarantineStatus.read(sources.administration(), sources.clusterId());
     }
 
-    /** Fails unless the cluster is ready. */
     public void requireReady() {
         ClusterState state = state();
         if (state != ClusterState.READY) {
@@ -258,7 +259,9 @@ public final class ConsistencyChecker {
         progress.end();
     }
 
-    /** Wraps a consumer so that it gets only the findings that an operator should see. A repair needs the others too. */
+    /**
+     * Wraps a consumer so that it gets only the findings that an operator should see. A repair needs the others too.
+     */
     Consumer<List<Finding>> reporting(Consumer<List<Finding>> reported) {
         return findings -> reported.accept(GapRules.withoutRepetitions(findings).stream()
                 .filter(this::isWorthReporting)
@@ -273,8 +276,8 @@ public final class ConsistencyChecker {
 
     /**
      * Kafka's metadata topic keeps the segments of a deleted topic forever, even after an operator has removed their
-     * objects. Their alert would then never end, so they are ignored once the bucket shows that the objects are gone. A
-     * quick check does not list the bucket, and always ignores them.
+     * objects. To let the alert end, we ignore such segments once the bucket shows that their objects are gone. A quick
+     * check does not list the bucket, so it always ignores them.
      */
     private boolean isWorthReporting(Finding finding) {
         if (finding.kind() != FindingType.LEFTOVER_SEGMENT

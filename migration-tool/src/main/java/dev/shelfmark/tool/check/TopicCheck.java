@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the rules of {@code check} to the partitions of one topic, for {@code explain}. Unlike a {@link CheckRun}, it
- * lists neither the bucket nor the cluster's other topics, and it hands over the rows that it has read.
+ * lists neither the bucket nor the cluster's other topics, and it returns the rows along with the findings.
  */
 public final class TopicCheck {
 
@@ -83,15 +83,15 @@ public final class TopicCheck {
      * Reads and checks a partition.
      *
      * @param tiered the leader's offsets, fetched before this call; null if the leader did not answer
-     * @param isTiering false if the leader is known not to use this catalogue. Stalls are then not looked for, because
-     *     such a leader does not answer questions about timestamps
+     * @param isTiering false if the leader is known not to use this catalogue. We then skip the search for stalled
+     *     uploads, because such a leader does not answer requests for offsets by timestamp
      */
     public Checked check(PartitionKey key, @Nullable TieredOffsets tiered, boolean isTiering) {
         PartitionLog log = logs.get(key);
         PartitionSnapshot snapshot = snapshot(key, read(key), tiered, ranges);
         List<Finding> findings = evaluate(snapshot);
         if (!findings.isEmpty()) {
-            // Brokers upload and delete meanwhile, so a finding has to survive a second read.
+            // Brokers keep uploading and deleting while we read, so we confirm the findings with a second read.
             long version = snapshot.rows().summary().version();
             PartitionRows again = read(key);
             snapshot = snapshot(key, again, tiered, askForRanges(log == null ? List.of() : List.of(log)));
@@ -112,7 +112,10 @@ public final class TopicCheck {
         return new Checked(snapshot.rows(), EndedTopics.confirm(snapshot, findings, brokers));
     }
 
-    /** Returns the findings that are only known once all partitions have been checked, and those about the topic's settings. */
+    /**
+     * Returns the findings that are only known once all partitions have been checked, and those about the topic's
+     * settings.
+     */
     public List<Finding> finish() {
         List<Finding> findings = new ArrayList<>();
         logs.entrySet().stream()

@@ -36,7 +36,7 @@ final class WrongBucketCheck {
     /**
      * Fails if the bucket appears to be the wrong one.
      *
-     * @param wayOut sentences to append to the error, each with a full stop before it; may be empty
+     * @param wayOut advice to append to the error. Unless it is empty, it must begin with a full stop and a space
      */
     void require(String wayOut) {
         Optional<String> why = evaluate();
@@ -47,7 +47,9 @@ final class WrongBucketCheck {
         }
     }
 
-    /** Returns why the bucket appears to be the wrong one, as a phrase to follow its name, or empty if it looks right. */
+    /**
+     * Returns why the bucket appears to be the wrong one, as a phrase to follow its name, or empty if it looks right.
+     */
     Optional<String> evaluate() {
         if (bucket.partitions().stream().anyMatch(key -> topics.isOurs(key.topicId()))) {
             return whyOldCopy();
@@ -59,7 +61,10 @@ final class WrongBucketCheck {
                 "does not contain any segments of cluster " + checker.sources().clusterId());
     }
 
-    /** Whether the bucket is empty, and a catalogue that brokers use expects nothing in it. */
+    /**
+     * Whether the bucket may be empty simply because nothing is tiered: the brokers use the catalogue, and none of the
+     * selected partitions that still exist has a live segment.
+     */
     private boolean mayBeUnused() {
         return mode == CatalogueMode.IN_USE
                 && bucket.partitions().isEmpty()
@@ -69,8 +74,8 @@ final class WrongBucketCheck {
     }
 
     /**
-     * Detects an old copy. We use the times in the rows and descriptions, because a copied object has the time at which
-     * it was copied.
+     * Detects an old copy of the bucket. We take the upload times from the rows and the segments' descriptions, because
+     * the timestamp of a copied object only says when it was copied.
      */
     private Optional<String> whyOldCopy() {
         if (topics.listed().isEmpty()) {

@@ -15,8 +15,8 @@ import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings with which a broker is going to be restarted: its {@code server.properties}, or what a patch makes of
- * Strimzi's resource.
+ * The settings with which a broker is going to be restarted. They come from its {@code server.properties}, or from
+ * applying a patch to Strimzi's resource.
  *
  * @param settings the file's settings, whose placeholders are not resolved yet
  * @param patch null for a properties file
@@ -46,7 +46,10 @@ record BrokerFile(
         return prefix.isEmpty() ? RlmmConfig.BROKER_PREFIX : prefix;
     }
 
-    /** Returns the settings that the broker passes to the plugin, without their prefix and with their placeholders. */
+    /**
+     * Returns the settings that the broker passes to the plugin, with the prefix removed and the placeholders still
+     * unresolved.
+     */
     Map<String, String> prefixed() {
         return Utils.entriesWithPrefix(settings, prefix());
     }
@@ -54,7 +57,8 @@ record BrokerFile(
     /** Returns the settings as the plugin gets them, without those of Kafka's manager. */
     Map<String, String> forPlugin(String clusterId) {
         Map<String, String> own = new TreeMap<>(prefixed());
-        // The plugin does not validate them, and their secrets may exist only on the broker.
+        // The plugin does not validate the settings of Kafka's manager, and their placeholders may refer to secrets
+        // that exist only on the broker.
         own.keySet().removeIf(key -> key.startsWith("remote.log.metadata."));
         Map<String, String> given = new TreeMap<>(new ConfigFile(path.toString(), settings).resolve(own));
         given.put("cluster.id", clusterId);
@@ -62,7 +66,7 @@ record BrokerFile(
         return given;
     }
 
-    /** Returns the broker's id; empty for a template. */
+    /** Returns the broker's id; empty if the file has no numeric id, for example because it is a template. */
     Optional<Integer> brokerId() {
         return Stream.of("node.id", "broker.id")
                 .map(key -> settings.getOrDefault(key, "").trim())
@@ -71,12 +75,14 @@ record BrokerFile(
                 .findFirst();
     }
 
-    /** Whether the file's paths must exist here, because this machine is the broker, or a pod with the broker's volumes. */
+    /**
+     * Whether the command runs on the broker's host, or in a pod with the broker's volumes. Only then can we expect the
+     * paths in the file to exist.
+     */
     boolean isOnItsBroker() {
         return patch != null || localLogDirectory().isPresent();
     }
 
-    /** Returns the log directories that the file names. */
     List<Path> logDirectories() {
         return Stream.of(settings.getOrDefault("log.dirs", settings.getOrDefault("log.dir", ""))
                         .split(",", -1))
@@ -103,8 +109,8 @@ record BrokerFile(
     }
 
     /**
-     * Returns the existing files that the plugin's settings name by an absolute path: as a whole value, as a parameter of
-     * a URL, or in a placeholder such as {@code ${file:/etc/kafka/secrets:password}}.
+     * Returns the existing files that the plugin's settings name by an absolute path: as a whole value, as a parameter
+     * of a URL, or in a placeholder such as {@code ${file:/etc/kafka/secrets:password}}.
      */
     List<Path> namedFiles() {
         return prefixed().values().stream()
@@ -117,7 +123,7 @@ record BrokerFile(
                 .toList();
     }
 
-    /** Returns the path, because the settings contain secrets. */
+    /** Returns only the path, because the settings may contain secrets. */
     @Override
     public String toString() {
         return path.toString();

@@ -57,7 +57,8 @@ final class BrokerFileCheck {
     /**
      * Returns every obstacle in a file.
      *
-     * @param withLogin whether to try the broker's login too. The command's own must work for that
+     * @param withLogin whether to test the broker's login to the store too. This requires that the command's own login
+     *     works
      */
     static List<Obstacle> check(Migration run, BrokerFile file, boolean withLogin) {
         BrokerFileCheck check = new BrokerFileCheck(run, file);
@@ -171,7 +172,7 @@ final class BrokerFileCheck {
         }
     }
 
-    /** Applies the plugin's own rules. Returns the settings if they are valid. */
+    /** Validates the settings as the plugin would. Returns empty if they cannot be resolved or parsed. */
     private Optional<RlmmConfig> validate() {
         try {
             RlmmConfig config = new RlmmConfig(file.forPlugin(run.clusterId), run.context.providers());
@@ -225,7 +226,10 @@ final class BrokerFileCheck {
         }
     }
 
-    /** Names only the first of the files that Kafka's user cannot read, because one cause usually affects a whole directory. */
+    /**
+     * Checks that Kafka's user can read the files. We report only the first failure, because one cause usually affects
+     * a whole directory.
+     */
     private void checkReadable(List<Path> files) {
         KafkaUser kafka = file.localLogDirectory().flatMap(KafkaUser::of).orElse(null);
         if (kafka == null) {

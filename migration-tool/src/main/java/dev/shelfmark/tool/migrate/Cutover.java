@@ -74,14 +74,17 @@ final class Cutover implements Switchover.Work {
         catchUp();
     }
 
-    /** Continues a cutover that was interrupted while the cluster drained. */
+    /**
+     * Records that this run continues a cutover that was interrupted while the cluster was draining. The earlier run
+     * may already have written the cutover marker.
+     */
     void resume() {
         resumed = true;
     }
 
     @Override
     public void postpone() {
-        // An import writes nothing to Kafka, and the next one continues from its checkpoints.
+        // There is nothing to undo: an import writes nothing to Kafka, and the next run continues from its checkpoints.
     }
 
     @Override
@@ -104,7 +107,8 @@ final class Cutover implements Switchover.Work {
     @Override
     public void commit() {
         if (reversible()) {
-            // The resource may have been reverted since this run began, and this is the last chance to give up.
+            // Someone may have removed the plugin from Strimzi's resource since this run began. Once the marker is
+            // written, it is too late to give up.
             run.readKafkaResource().flatMap(KafkaRules::unfinishedRoll).ifPresent(obstacle -> {
                 throw CommandException.refused(obstacle.text());
             });
@@ -204,7 +208,8 @@ final class Cutover implements Switchover.Work {
     }
 
     /**
-     * Compares the two sides while holding the claim, so that no other import changes the catalogue in the meantime.
+     * Compares the catalogue with the topic. We hold the claim throughout, so that no other import changes the
+     * catalogue in the meantime.
      */
     private void verify(BulkLoader loader, MetadataTopic imported) {
         run.progress.line("comparing the catalogue with Kafka's own cache");

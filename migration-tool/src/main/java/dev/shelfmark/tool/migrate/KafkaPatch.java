@@ -29,9 +29,9 @@ import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 
 /**
- * Tries out the patch that adds the plugin to a {@link KafkaResource}, by applying it to a copy of the resource. Strimzi's
- * roll cannot be stopped once it has begun, so we look in advance for anything that the new pods would lack, such as a
- * volume. The resulting broker settings are tested by {@link BrokerFileCheck}.
+ * Tries out the patch that adds the plugin to a {@link KafkaResource}, by applying it to a copy of the resource.
+ * Strimzi's roll cannot be stopped once it has begun, so we look in advance for anything that the new pods would lack,
+ * such as a volume. The resulting broker settings are tested by {@link BrokerFileCheck}.
  */
 final class KafkaPatch {
 
@@ -98,7 +98,10 @@ final class KafkaPatch {
         return patch.at("/spec/kafka").has("image") && !path.startsWith(MOUNTS);
     }
 
-    /** Returns what the patch would remove from the resource by accident, and what it would leave wrong in each node pool. */
+    /**
+     * Finds list entries that the patch would accidentally remove from the resource, and node pools that would end up
+     * with the wrong volumes or mounts.
+     */
     List<Obstacle> obstacles() {
         List<Obstacle> found = new ArrayList<>();
         dropped("the volume", names(before, "/pod/volumes"), names(after, "/pod/volumes"))
@@ -174,8 +177,8 @@ final class KafkaPatch {
     }
 
     /**
-     * Finds controllers that would inherit our mounts, but not our volumes. Kubernetes rejects such a pod, and by that time
-     * Strimzi has already deleted the old pod.
+     * Finds controllers that would inherit our mounts, but not our volumes. Kubernetes rejects such a pod, and by that
+     * time Strimzi has already deleted the old pod.
      */
     private Optional<Obstacle> mountsWithoutVolumes(JsonNode pool) {
         Set<String> mounts = names(template(pool, "kafkaContainer").path("volumeMounts"));
@@ -214,8 +217,8 @@ final class KafkaPatch {
     }
 
     /**
-     * Returns the part of the template that applies to a pool, such as {@code pod}. If the pool defines that part itself,
-     * Strimzi ignores the resource's version instead of merging the two.
+     * Returns the part of the template that applies to a pool, such as {@code pod}. If the pool defines that part
+     * itself, Strimzi ignores the resource's version instead of merging the two.
      */
     private JsonNode template(JsonNode pool, String part) {
         JsonNode own = pool.at("/spec/template/" + part);

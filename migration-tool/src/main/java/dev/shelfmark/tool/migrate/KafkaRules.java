@@ -16,13 +16,19 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.apache.kafka.common.acl.AclOperation;
 
-/** Finds the obstacles that a cluster's layout shows: ACLs, the metadata topic's settings, leaders and brokers. */
+/**
+ * Finds obstacles in a cluster's layout, such as missing ACLs, unsuitable settings of the metadata topic, partitions
+ * without a leader, and brokers that are down.
+ */
 final class KafkaRules {
 
     private static final String TOPIC = "the topic " + MetadataTopic.NAME;
     private static final String GRANT = "Grant it with kafka-acls.sh, or use another login (--command-config)";
 
-    /** The default {@code batch.size} of producers, up to which a rollback fills its batches. The cutover marker is smaller. */
+    /**
+     * The default {@code batch.size} of producers, up to which a rollback fills its batches. The cutover marker is
+     * smaller.
+     */
     private static final int BATCH_BYTES = 16_384;
 
     private final ClusterLayout layout;
@@ -87,7 +93,7 @@ final class KafkaRules {
                         Kind.OLD_KAFKA, why, "Upgrade Kafka before you install the plugin on any broker"));
     }
 
-    /** Returns an obstacle unless Strimzi's resource asks for the plugin, and the operator has nothing left to do. */
+    /** Returns an obstacle unless Strimzi's resource configures the plugin, has been fully rolled out, and is ready. */
     static Optional<Obstacle> unfinishedRoll(KafkaResource resource) {
         if (!resource.hasPlugin()) {
             return Optional.of(Obstacle.error(
@@ -146,7 +152,7 @@ final class KafkaRules {
                     "Start a broker that has a replica. If all replicas are lost, " + otherwise));
         }
         long minimum = topic.settings() == null ? 1 : topic.settings().minInSyncReplicas();
-        // Brokers limit the setting to the number of replicas.
+        // Brokers cap min.insync.replicas at the partition's number of replicas.
         List<String> tooFew = partitions(
                 topic,
                 partition -> partition.inSync()
@@ -160,7 +166,10 @@ final class KafkaRules {
                 "Start the missing brokers, and wait until they are in the ISR")));
     }
 
-    /** The topic may have been created for the cutover marker, at a time when only one broker was running. */
+    /**
+     * Warns before a rollback if the metadata topic is not replicated. This can happen if the topic was created for the
+     * cutover marker while only one broker was running.
+     */
     private Optional<Obstacle> singleReplica(Topic topic) {
         List<String> single =
                 partitions(topic, partition -> partition.replicas().size() == 1);
@@ -196,8 +205,8 @@ final class KafkaRules {
     }
 
     /**
-     * Returns an obstacle if the metadata topic is compacted. In the format that this build knows, its records have no
-     * keys.
+     * Returns an obstacle if the metadata topic is compacted. Compaction needs keys, and the records have none in the
+     * format that this build supports.
      */
     static Optional<Obstacle> compaction(TopicInfo settings) {
         if (!settings.cleanupPolicy().contains("compact")) {

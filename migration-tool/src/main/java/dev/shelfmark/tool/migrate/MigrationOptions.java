@@ -90,7 +90,7 @@ final class MigrationOptions {
     @Nullable
     Path strimzi;
 
-    /** Fails unless the options say whether to take the last step, or the operator can be asked. */
+    /** Fails early if the last step will need the operator's confirmation, but there is no terminal on which to ask. */
     void requireAnswer(ToolContext context) {
         if (!check && !yes && !prepareOnly && context.keyboard().isEmpty()) {
             throw CommandException.usage(

@@ -59,7 +59,6 @@ public record Obstacle(Kind kind, Severity severity, String problem, String cure
         return new Obstacle(kind, Severity.WARNING, problem, cure);
     }
 
-    /** Returns whether the command cannot continue. */
     public boolean blocks() {
         return severity == Severity.ERROR;
     }

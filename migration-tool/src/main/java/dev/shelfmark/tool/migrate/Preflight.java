@@ -49,7 +49,10 @@ final class Preflight {
         }
     }
 
-    /** Fails if there is an obstacle that the command does not wait for, and prints the warnings. */
+    /**
+     * Fails if there is a blocking obstacle, and otherwise prints the warnings. Obstacles that are normal during a
+     * rolling restart are ignored, because the command waits for them to clear.
+     */
     static void require(Migration run, Goal wanted) {
         List<Obstacle> found =
                 check(run, wanted).stream().filter(each -> !each.isAwaited()).toList();
@@ -57,7 +60,10 @@ final class Preflight {
         found.forEach(warning -> run.progress.line("warning  " + warning.text()));
     }
 
-    /** Fails if the store's schema is older than this build needs, or brokers refuse the catalogue. */
+    /**
+     * Fails if the store's schema is older than this build needs, if brokers refuse the catalogue, or if a ready
+     * cluster has partitions in quarantine.
+     */
     static void requireUsableStore(Migration run) {
         SchemaStatus schema = run.administration.schema();
         Optional<Obstacle> obstacle =
@@ -91,7 +97,7 @@ final class Preflight {
         }
     }
 
-    /** Returns an obstacle if this login may not create the catalogue, or the roles before it. */
+    /** Returns an obstacle if this login may not create the catalogue or, with {@code createsRoles}, the roles. */
     static Optional<Obstacle> checkLogin(Migration run, boolean createsRoles) {
         try {
             if (createsRoles) {
@@ -147,7 +153,7 @@ final class Preflight {
     }
 
     /**
-     * Checks Kafka, and then what depends on Kafka and on the catalogue.
+     * Checks Kafka on its own, and then whether its state and the catalogue's state allow the goal.
      *
      * @param record null if the cluster is not registered
      */
@@ -244,7 +250,7 @@ final class Preflight {
                 : Optional.of(Obstacle.error(Kind.WRONG_STATE, StateChanges.describe(record), STATE));
     }
 
-    /** Brokers try Kafka's own manager only once a rollback has begun. */
+    /** Always warns, because brokers do not try to start Kafka's own manager until a rollback has begun. */
     private void checkBrokersForRollback() {
         found.add(Obstacle.warning(
                 Kind.NOT_IN_BRIDGE_MODE,

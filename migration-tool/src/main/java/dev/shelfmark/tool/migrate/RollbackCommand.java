@@ -69,7 +69,10 @@ public final class RollbackCommand extends ToolCommand {
         }
     }
 
-    /** Refuses a wrong number of partitions now, because the brokers would only report it once the topic exists. */
+    /**
+     * Sets the number of partitions for the new topic to what the brokers expect. We refuse a different
+     * {@code --create-topic} now, because the brokers would only complain once the topic exists.
+     */
     private void createTopicWith(int expected) {
         if (options.createTopic != null && options.createTopic != expected) {
             throw CommandException.usage("--create-topic is " + options.createTopic + ", but the brokers expect "
@@ -118,7 +121,8 @@ public final class RollbackCommand extends ToolCommand {
     private void tryToRestoreLongLease(Migration run) {
         try {
             run.state.restoreLongLease("shelfmark rollback: stopped");
-            // The record may still say so, if another run wrote it or a failover has brought it back.
+            // The cluster's record may still say that a rollback is being prepared, if another run has written it or a
+            // failover has brought it back.
             run.administration
                     .cluster(run.clusterId)
                     .filter(ClusterRecord::preparingRollback)
@@ -129,7 +133,10 @@ public final class RollbackCommand extends ToolCommand {
         }
     }
 
-    /** Lets brokers write again after a run that was interrupted, and that may have deleted the cutover marker. */
+    /**
+     * Undoes an interrupted rollback, so that brokers can write to the catalogue again. We first put the cutover marker
+     * back, because the interrupted run may have deleted it.
+     */
     private void undo(Migration run) {
         progress().line(StateChanges.describe(run.state.record()) + ": undoing that rollback, and starting again");
         run.state.move(ClusterState.DRAINING_TO_BRIDGED, "shelfmark rollback: undoing an interrupted run");

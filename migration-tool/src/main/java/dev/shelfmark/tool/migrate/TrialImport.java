@@ -42,7 +42,7 @@ public final class TrialImport implements AutoCloseable {
     /** Kept between imports, because a new consumer would first have to connect and log in. */
     private @Nullable MetadataReader reader;
 
-    /** The topic as far as it is imported; null before the first import. */
+    /** The topic's description, with the end offsets that the import has reached; null before the first import. */
     private @Nullable MetadataTopic imported;
 
     /**
@@ -50,7 +50,10 @@ public final class TrialImport implements AutoCloseable {
      */
     private boolean overtaken;
 
-    /** Whether the copy lacks tiered segments because the topic has lost its beginning, or that cannot be ruled out. */
+    /**
+     * Whether the topic's oldest records were deleted, and we cannot confirm that every tiered offset still has a
+     * segment.
+     */
     private boolean mayLackOldSegments;
 
     /**
@@ -97,7 +100,8 @@ public final class TrialImport implements AutoCloseable {
      * Returns the obstacles to a migration in a cluster's layout. Missing Write and Delete ACLs do not count, because
      * the real migration may use a different login.
      *
-     * @throws CommandException if the metadata topic cannot be read
+     * @throws CommandException if the metadata topic cannot be read, or this login lacks DescribeConfigs on a topic in
+     *     the layout
      */
     public List<Obstacle> checkLayout(ClusterLayout layout) {
         List<Obstacle> found = new KafkaRules(layout, Goal.CUTOVER, run.options)
@@ -115,7 +119,9 @@ public final class TrialImport implements AutoCloseable {
         return found;
     }
 
-    /** Fails if this login cannot read the metadata topic, or if the topic is out of date. Other topics do not matter. */
+    /**
+     * Fails if this login cannot read the metadata topic, or if the topic is out of date. Other topics do not matter.
+     */
     public void requireReadableTopic(ClusterLayout layout) {
         checkLayout(new ClusterLayout(
                 layout.registeredBrokers(),
@@ -161,7 +167,10 @@ public final class TrialImport implements AutoCloseable {
         return reader;
     }
 
-    /** A cluster that was new when it got the plugin may have an empty topic without a cutover marker. */
+    /**
+     * Tells the operator where the segments come from. For an empty topic we suggest {@code --config}, because a
+     * cluster that began with Shelfmark may have an empty topic without a cutover marker.
+     */
     private static String announcement(MetadataTopic topic) {
         return "note: working without a database, so the segments come from " + MetadataTopic.NAME + " ("
                 + Formats.count(topic.records(), "record") + ")"
@@ -197,8 +206,9 @@ public final class TrialImport implements AutoCloseable {
     }
 
     /**
-     * Finds out whether it matters that the topic has lost its beginning. A rollback deletes the old records on purpose,
-     * after it has written all live segments again. So nothing is missing if every tiered offset has a segment.
+     * Finds out whether it matters that the topic has lost its beginning. A rollback deletes the old records on
+     * purpose, after it has written all live segments again. So nothing is missing if every tiered offset has a
+     * segment.
      */
     public void examineBeginning() {
         if (Objects.requireNonNull(imported).removed() > 0) {
@@ -210,7 +220,10 @@ public final class TrialImport implements AutoCloseable {
         }
     }
 
-    /** Says why deleted records of the topic may make the copy incomplete. Makes no request. */
+    /**
+     * Returns why the copy may be incomplete because records were deleted from the topic; empty if there is no such
+     * doubt. This uses only what the imports and {@link #examineBeginning} have already found out.
+     */
     public Optional<String> lostRecords() {
         if (!overtaken && !mayLackOldSegments) {
             return Optional.empty();
@@ -250,7 +263,10 @@ public final class TrialImport implements AutoCloseable {
                         + " with 'shelfmark migrate --skip-record'"));
     }
 
-    /** Returns an obstacle if some tiered offsets have no segment. Needs every tiered partition's leader, on Kafka 3.9 or newer. */
+    /**
+     * Returns an obstacle if some tiered offsets have no segment. Every tiered partition must have a leader that runs
+     * Kafka 3.9 or newer.
+     */
     public Optional<Obstacle> missingOffsets() {
         return MissingOffsets.find(run, this::catchUp)
                 .map(found -> Obstacle.error(

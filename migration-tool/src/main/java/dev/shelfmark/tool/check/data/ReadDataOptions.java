@@ -38,7 +38,7 @@ public final class ReadDataOptions {
             description = "Read up to N segments at once. The default is ${DEFAULT-VALUE}.")
     private int readers = 4;
 
-    /** Whether the options ask for any segment to be read. */
+    /** Whether {@code --read-data} or {@code --verify-keys} was given. */
     public boolean isAsked() {
         return share != null || verifyKeys;
     }

@@ -17,7 +17,10 @@ record Share(int number, int parts) {
 
     private static final Pattern FORM = Pattern.compile("(day|[1-9]\\d{0,5})/([1-9]\\d{0,5})");
 
-    /** Parses {@code 3/30}, or {@code day/30} for a number that rises with each day in UTC. */
+    /**
+     * Parses {@code 3/30}, or {@code day/30}, which moves on to the next part at midnight UTC and starts again after
+     * the last part.
+     */
     static Share parse(String text, Instant now) {
         Matcher form = FORM.matcher(text);
         if (form.matches()) {

@@ -55,7 +55,7 @@ final class FindingTally {
         report.warn("Not everything was examined: " + reason + ".");
     }
 
-    /** The most severe come first. */
+    /** Returns one count for each cause, the most severe first. */
     List<Assessment.FindingCount> counts() {
         return counts.values().stream()
                 .sorted(Comparator.comparing(Assessment.FindingCount::severity))

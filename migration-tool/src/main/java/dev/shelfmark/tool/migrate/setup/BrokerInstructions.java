@@ -13,7 +13,7 @@ public final class BrokerInstructions {
     /** The plugin's class name, as it appears in a broker's configuration file. */
     public static final String PLUGIN_CLASS = "dev.shelfmark.CatalogueRemoteLogMetadataManager";
 
-    /** The broker's setting that names the class. */
+    /** The broker's setting that selects the remote log metadata manager. */
     public static final String CLASS_NAME = "remote.log.metadata.manager.class.name";
 
     /** The broker's setting that enables tiered storage. */
@@ -38,8 +38,8 @@ public final class BrokerInstructions {
     }
 
     /**
-     * Prints any privileges that must be granted outside the store, and the settings to add to each broker's configuration
-     * file. The schema must already exist.
+     * Prints any privileges that must be granted outside the store, and the settings to add to each broker's
+     * configuration file. The schema must already exist.
      */
     public static void print(StoreHandle target, PrintWriter out) {
         StoreAdministration administration = target.schemaAdministration();

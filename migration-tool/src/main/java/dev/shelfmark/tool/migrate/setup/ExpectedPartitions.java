@@ -17,8 +17,9 @@ public final class ExpectedPartitions {
     private ExpectedPartitions() {}
 
     /**
-     * Returns the number that the brokers expect, or empty if they do not reveal it. Brokers list the names of a plugin's
-     * settings but hide the values, so without Strimzi's resource we only know the number if no broker sets it.
+     * Returns the number that the brokers expect, or empty if they do not reveal it. Brokers list the names of a
+     * plugin's settings but hide the values, so without Strimzi's resource we only know the number if no broker sets
+     * it.
      */
     public static Optional<Integer> of(Brokers kafka, @Nullable KafkaResource resource) {
         if (resource != null) {

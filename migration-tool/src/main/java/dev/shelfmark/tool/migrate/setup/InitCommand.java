@@ -147,7 +147,7 @@ public final class InitCommand extends ToolCommand {
         out().println("the schema is at version " + administration.schema().current());
 
         // Brokers with tiered data refuse a cluster that is registered as new, so we omit that condition if the
-        // operator has given the data up.
+        // operator has accepted the loss of the data.
         boolean isGivenUp = id.equals(loseHistoryOf);
         String note = "registered as new; " + cluster.howChecked()
                 + (isGivenUp
@@ -175,10 +175,11 @@ public final class InitCommand extends ToolCommand {
     }
 
     /**
-     * Writes the cutover marker if that cannot disturb anybody. A topic that holds metadata, or has ever held any, is left
-     * to {@code repair}, which first makes sure that the brokers really use this catalogue.
+     * Writes the cutover marker, unless Kafka's own manager may be using the topic. If the topic holds metadata, or has
+     * ever held any, we leave the marker to {@code repair}, which first makes sure that the brokers really use this
+     * catalogue.
      *
-     * @param newTopic the number of partitions, or empty if the topic exists
+     * @param newTopic the number of partitions with which to create the topic, or empty if the topic exists
      */
     private void writeMarker(Brokers kafka, Optional<Integer> newTopic, boolean brokersHaveThePlugin) {
         ClusterRecord cluster = target().clusters().get(kafka.clusterId());
@@ -240,7 +241,10 @@ public final class InitCommand extends ToolCommand {
         out().println(state);
     }
 
-    /** Refuses a cluster that has tiered before, unless the operator gives its history up. */
+    /**
+     * Refuses a cluster that has tiered before. {@code --yes-lose-history-of} overrides the evidence from the brokers,
+     * but a bucket that contains segments is always refused.
+     */
     private void requireNew(NewCluster cluster) {
         String notNew = "cluster " + cluster.id() + " is not new: ";
         if (storage.given()) {

@@ -14,7 +14,8 @@ import java.util.TreeMap;
  *
  * <p>Heartbeats show how the brokers are running now, whereas the resource shows how they will run next. The two can
  * differ for minutes, because the operator finishes one roll before it reads the next change. For example, if somebody
- * reverts the resource while the first broker is restarting, every broker still gets the plugin, and then loses it again.
+ * reverts the resource while the first broker is restarting, every broker still gets the plugin, and then loses it
+ * again.
  */
 public record KafkaResource(JsonNode json, List<JsonNode> pools) {
 
@@ -40,8 +41,8 @@ public record KafkaResource(JsonNode json, List<JsonNode> pools) {
     }
 
     /**
-     * Returns the brokers' settings from {@code spec.kafka.config}. The operator adds many more, but we only include the
-     * one that enables tiered storage.
+     * Returns the brokers' settings from {@code spec.kafka.config}. Strimzi adds many more, of which we include only
+     * the setting that enables tiered storage.
      */
     public Map<String, String> settings() {
         Map<String, String> settings = new TreeMap<>();
@@ -67,12 +68,15 @@ public record KafkaResource(JsonNode json, List<JsonNode> pools) {
         return BrokerInstructions.isPlugin(settings().getOrDefault(BrokerInstructions.CLASS_NAME, ""));
     }
 
-    /** Whether the operator has finished with the latest change of the resource. */
+    /** Whether Strimzi has finished applying the latest change of the resource. */
     public boolean isRolledOut() {
         return json.at("/status/observedGeneration").equals(json.at("/metadata/generation"));
     }
 
-    /** Whether the condition {@code Ready} is true. It stays true during a roll, because the operator updates it afterwards. */
+    /**
+     * Whether the condition {@code Ready} is true. It stays true during a roll, because Strimzi only updates it
+     * afterwards.
+     */
     public boolean isReady() {
         return json.at("/status/conditions")
                 .valueStream()

@@ -24,8 +24,8 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * A minimal, read-only client for Kubernetes' API, which lists Strimzi's resources in the namespace of the command's pod.
- * It logs in with the pod's service account.
+ * A minimal, read-only client for Kubernetes' API, which lists Strimzi's resources in the namespace of the command's
+ * pod. It logs in with the pod's service account.
  */
 final class KubernetesApi {
 
