@@ -80,7 +80,12 @@ public final class DynamoDbTable implements AutoCloseable {
 
     /** Begins a write with the default time limit. */
     public Call changing(String operation, String about) {
-        return new Call(this, operation, about, true, deadline(DynamoDbStoreConfig.CALL_TIMEOUT));
+        return changing(operation, about, deadline(DynamoDbStoreConfig.CALL_TIMEOUT));
+    }
+
+    /** Begins a write that shares the deadline of a larger operation. */
+    public Call changing(String operation, String about, Deadline deadline) {
+        return new Call(this, operation, about, true, deadline);
     }
 
     /**

@@ -6,7 +6,9 @@ import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.dynamodb.items.SegmentItem;
 import dev.shelfmark.dynamodb.items.SummaryItem;
 import dev.shelfmark.store.SegmentRecord;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
@@ -25,7 +27,9 @@ final class CommitVisibility {
 
     private final SummaryItem summary;
     private final Consumer<SegmentRecord> segments;
-    private final NavigableMap<Integer, Long> raised = new TreeMap<>();
+    /** By sort key, so that an item that is found twice counts only with its later values. */
+    private final Map<String, Item> highestItems = new HashMap<>();
+
     private final Set<UUID> deleted = new HashSet<>();
     /** A set rather than a count, because an item that moves up in the index during the query may be found twice. */
     private final Set<UUID> live = new HashSet<>();
@@ -55,7 +59,7 @@ final class CommitVisibility {
             }
             segments.accept(segment);
         } else {
-            HighestItem.mergeInto(raised, item);
+            highestItems.put(item.sortKey(), item);
             if (item.sortKey().equals(ItemKeys.REMOVED)) {
                 removedAt = version;
             }
@@ -70,6 +74,8 @@ final class CommitVisibility {
     }
 
     NavigableMap<Integer, Long> raised() {
+        NavigableMap<Integer, Long> raised = new TreeMap<>();
+        highestItems.values().forEach(item -> HighestItem.mergeInto(raised, item));
         return raised;
     }
 

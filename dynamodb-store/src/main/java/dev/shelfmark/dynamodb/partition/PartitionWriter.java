@@ -2,6 +2,7 @@ package dev.shelfmark.dynamodb.partition;
 
 import dev.shelfmark.dynamodb.connection.Call;
 import dev.shelfmark.dynamodb.connection.ConditionFailedException;
+import dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig;
 import dev.shelfmark.dynamodb.connection.DynamoDbTable;
 import dev.shelfmark.dynamodb.items.HighestItem;
 import dev.shelfmark.dynamodb.items.HistoryItem;
@@ -11,6 +12,7 @@ import dev.shelfmark.dynamodb.items.Query;
 import dev.shelfmark.dynamodb.items.SegmentItem;
 import dev.shelfmark.dynamodb.items.SummaryItem;
 import dev.shelfmark.dynamodb.items.Write;
+import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CommitId;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
@@ -55,10 +57,16 @@ public final class PartitionWriter {
     public CommitResult commit(PartitionKey key, PartitionCommit commit) {
         commit.requireAtMost(MAX_SEGMENTS, key);
         String commitId = UUID.randomUUID().toString();
-        List<Write> writes =
-                writes(key, commit, Set.of(), commitId, Call.MAX_ACTIONS, room -> highestOffsetsOf(key, commit, room));
+        Deadline deadline = table.deadline(DynamoDbStoreConfig.CALL_TIMEOUT);
+        List<Write> writes = writes(
+                key,
+                commit,
+                Set.of(),
+                commitId,
+                Call.MAX_ACTIONS,
+                room -> highestOffsetsOf(key, commit, room, deadline));
         Optional<ConditionFailedException> refusal =
-                table.changing("commit", "commit to " + key).transaction(commitId, writes);
+                table.changing("commit", "commit to " + key, deadline).transaction(commitId, writes);
         if (refusal.isEmpty() || appliedBefore(refusal.get(), 0, key, commit.summary(), commitId)) {
             return new CommitResult.Committed();
         }
@@ -75,14 +83,15 @@ public final class PartitionWriter {
      * segments one by one.
      */
     private Map<String, NavigableMap<Integer, Long>> highestOffsetsOf(
-            PartitionKey key, PartitionCommit commit, int room) {
+            PartitionKey key, PartitionCommit commit, int room, Deadline deadline) {
         NavigableMap<Integer, Long> changed = commit.summary().storedOffsets();
         if (changed.containsValue(PartitionSummary.WITHDRAWN)) {
             // If another writer adds an extra item after this read, our commit fails with a version conflict.
             Query extraItems =
                     new Query(ItemKeys.partition(key)).where("begins_with(sk, ?)", ItemKeys.HIGHEST_AT_PREFIX);
             Map<String, NavigableMap<Integer, Long>> items = HighestItem.overwriteEverywhere(
-                    changed, table.reading("read.head", "read of " + key).list(extraItems));
+                    changed,
+                    table.reading("read.head", "read of " + key, deadline).list(extraItems));
             if (items.size() <= room) {
                 return items;
             }
