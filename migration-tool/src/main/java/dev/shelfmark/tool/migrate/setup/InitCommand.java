@@ -79,7 +79,7 @@ public final class InitCommand extends ToolCommand {
             paramLabel = "CLUSTER",
             description = "Register the cluster even though it has tiered data. Give the cluster's id to confirm"
                     + " that you accept the loss: brokers will move their log start offsets, and may"
-                    + " delete the data.")
+                    + " delete the data. A configured bucket must still be empty.")
     private @Nullable String loseHistoryOf;
 
     @Option(
