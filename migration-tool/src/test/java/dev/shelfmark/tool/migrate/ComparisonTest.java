@@ -122,6 +122,16 @@ final class ComparisonTest {
         }
 
         @Test
+        void aPartitionThatTheCatalogueLacksIsADifference() {
+            ImportFixture catalogue = imported((summary, rows) -> {
+                rows.clear();
+                return PartitionSummary.NEW;
+            });
+
+            assertThatThrownBy(catalogue::verify).hasMessageContaining("orders-1");
+        }
+
+        @Test
         void aHighestOffsetBeyondTheTopicsIsADifference() {
             ImportFixture catalogue =
                     imported((summary, rows) -> summary.with(summary.version(), new TreeMap<>(Map.of(0, 99L))));

@@ -119,6 +119,23 @@ class JournalWriterTest {
         assertThat(afterAKill().deletions(ORDERS)).hasSize(1);
     }
 
+    /** A replay finishes the deletion of all rows below this offset, so it must not be too high. */
+    @Test
+    void aDeletionRecordsTheLowestStartOffsetOfItsSegments() throws IOException {
+        upload(1, 10, 19);
+        upload(1, 20, 29);
+
+        writer.beforeAcknowledging(
+                ORDERS,
+                commit(
+                        report(new UUID(1, 20), DELETE_SEGMENT_STARTED, StateChangeReason.TOPIC_DELETION),
+                        report(new UUID(1, 10), DELETE_SEGMENT_STARTED, StateChangeReason.TOPIC_DELETION)));
+
+        assertThat(afterAKill().deletions(ORDERS))
+                .extracting(JournalEntry.Deletions::firstOffset)
+                .containsExactly(10L);
+    }
+
     @Test
     void aHighestOffsetIsOnDiskBeforeItIsAnswered() throws IOException {
         upload(1, 0, 9);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
+import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
 import dev.shelfmark.store.admin.BulkLoader.LoadResult;
@@ -47,6 +48,31 @@ public abstract class LoadingContract extends StoreContract {
         assertThat(loader.checkpoint(source, new Checkpoint("topic", nextOffset)))
                 .isEqualTo(LoadResult.LOADED);
         assertThat(loader.checkpoints()).containsEntry(source, new Checkpoint("topic", nextOffset));
+    }
+
+    @Test
+    @DisplayName("A highest offset that a load raises is among the changes since the version before")
+    void raisedOffsetsAreChanges() {
+        String clusterId = newClusterId();
+        setState(harness(), clusterId, ClusterState.IMPORTING, 1);
+        PartitionKey key = new PartitionKey(clusterId, UUID.randomUUID(), 0);
+        BulkLoader loader = claim(clusterId);
+        for (long version = 1; version <= 2; version++) {
+            PartitionSummary summary = new PartitionSummary(
+                    version,
+                    TestPartition.TOPIC,
+                    0,
+                    0,
+                    PartitionDeletion.NONE,
+                    new TreeMap<>(Map.of(4, 100 * version)));
+            PartitionLoad load =
+                    new PartitionLoad(key, version - 1, summary, List.of(), List.of(), Set.of(), SOURCE, version);
+            assertThat(loader.load(List.of(load))).isEqualTo(LoadResult.LOADED);
+        }
+
+        PartitionSummary changes = open().read(key, new Selection.ChangedSince(1), segment -> {});
+
+        assertThat(changes.highestOffsets()).isEqualTo(Map.of(4, 200L));
     }
 
     @Test
