@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,10 +64,9 @@ public abstract class FailoverContract extends PluginContract {
     }
 
     private CatalogueRemoteLogMetadataManager startOnItsDisk(int brokerId) throws IOException {
-        return start(
-                standby::open,
-                brokerId,
-                Map.of("log.dir", diskOf(brokerId).toString(), "cache.leader.max.staleness.ms", "0"));
+        Map<String, String> settings = new HashMap<>(NO_STALENESS);
+        settings.put("log.dir", diskOf(brokerId).toString());
+        return start(standby::open, brokerId, settings);
     }
 
     private CatalogueRemoteLogMetadataManager leader(int brokerId) throws IOException {

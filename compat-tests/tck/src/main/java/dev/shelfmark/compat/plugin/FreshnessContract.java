@@ -31,7 +31,6 @@ public abstract class FreshnessContract extends PluginContract {
 
     private static final CountingListener.Cost NOTHING = new CountingListener.Cost(0, 0);
     private static final Map<String, String> PATIENT = Map.of("cache.leader.max.staleness.ms", "60000");
-    private static final Map<String, String> STRICT = Map.of("cache.leader.max.staleness.ms", "0");
 
     private final CountingListener counted = new CountingListener();
 
@@ -139,7 +138,7 @@ public abstract class FreshnessContract extends PluginContract {
     @Test
     @DisplayName("With no staleness allowed, each read checks the version and fetches no segment")
     void strictLeader() throws Exception {
-        CatalogueRemoteLogMetadataManager manager = counted(counted, STRICT);
+        CatalogueRemoteLogMetadataManager manager = counted(counted, NO_STALENESS);
         List<TopicIdPartition> led = leadAndLoad(manager, 5, 20);
         int reads = led.size() * everyRead(manager, orders).size();
         CountingListener.Cost cost = counted.costOf(() -> {

@@ -2,7 +2,6 @@ package dev.shelfmark.compat.plugin;
 
 import dev.shelfmark.compat.harness.Concurrently;
 import dev.shelfmark.compat.model.ModelCheck;
-import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -39,8 +38,7 @@ public abstract class ModelContract extends PluginContract {
     @Test
     @DisplayName("With no staleness allowed, a leader sees every write of a stale leader")
     void staleLeaders() {
-        Map<String, String> strict = Map.of("cache.leader.max.staleness.ms", "0");
-        check(new ModelCheck(id -> broker(id, strict), false, true), FIRST_SEED + 100_000, count());
+        check(new ModelCheck(id -> broker(id, NO_STALENESS), false, true), FIRST_SEED + 100_000, count());
     }
 
     @Test

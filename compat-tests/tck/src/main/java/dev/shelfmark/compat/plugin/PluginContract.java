@@ -30,6 +30,13 @@ import org.junit.jupiter.api.BeforeEach;
 /** The base of the plugin's contracts. It starts plugins on the shared database and closes them after each test. */
 public abstract class PluginContract extends StoreContract {
 
+    /**
+     * Makes every answer come from the store. Without the second setting, a leader would answer from memory whenever the
+     * store needs more than half a second, as it can on a busy machine.
+     */
+    static final Map<String, String> NO_STALENESS =
+            Map.of("cache.leader.max.staleness.ms", "0", "cache.outage.max.staleness.ms", "0");
+
     /** A partition without segments. Each test has its own. */
     TopicIdPartition orders;
 
