@@ -21,12 +21,12 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link RemoteLogMetadataManager} that keeps the metadata of tiered storage in a database. To use it, name it in
+ * A {@link RemoteLogMetadataManager} that keeps tiered storage metadata in a database. To use it, name it in
  * {@code remote.log.metadata.manager.class.name}. Its settings are in {@code docs/reference/configuration.md}.
  *
  * <p>If a read cannot be answered now, it throws {@link ReplicaNotAvailableException}, which brokers and clients retry.
- * It never returns an empty answer instead. On the broker's remote-log-reader threads, the exception is delayed by a
- * moment, because consumers retry at once. A write reports a failure through its future.
+ * It never returns an empty answer instead. On the broker's remote-log-reader threads, the exception is delayed
+ * briefly, because consumers retry at once. A write reports a failure through its future.
  *
  * <p>Thread-safe. Before {@link #configure}, reads and writes throw {@link IllegalStateException}.
  */
@@ -48,8 +48,8 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
     /**
      * Checks the settings and starts to connect in the background, so a broker starts even if the database is down.
      *
-     * @throws org.apache.kafka.common.config.ConfigException if a setting is invalid; the message names it and says
-     *     what is allowed
+     * @throws org.apache.kafka.common.config.ConfigException if a setting is invalid; the message names the setting and
+     *     says what is allowed
      */
     @Override
     public synchronized void configure(Map<String, ?> configs) {
@@ -140,8 +140,8 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
     }
 
     /**
-     * Waits a limited time for writes under way, then fails their futures. Safe to call twice, and after a failed
-     * {@link #configure}.
+     * Waits a limited time for writes under way, then fails any that are still unfinished. Safe to call twice, and
+     * after a failed {@link #configure}.
      */
     @Override
     public void close() {

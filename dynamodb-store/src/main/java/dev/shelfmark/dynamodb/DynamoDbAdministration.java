@@ -139,7 +139,7 @@ record DynamoDbAdministration(
     /**
      * Deletes all items with the given partition key, one page at a time.
      *
-     * @param first is called with each sort key before the item is deleted
+     * @param first receives each item's sort key before that item is deleted
      */
     private void deleteAll(String pk, Consumer<String> first) {
         Query query = new Query(pk).limit(DELETED_AT_ONCE);

@@ -40,7 +40,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** A {@link CatalogueStore} on one DynamoDB table. {@link ItemKeys} lists its items. */
+/** A {@link CatalogueStore} on one DynamoDB table. {@link ItemKeys} describes the table's items. */
 final class DynamoDbCatalogueStore implements CatalogueStore {
 
     private final DynamoDbTable table;
@@ -115,7 +115,7 @@ final class DynamoDbCatalogueStore implements CatalogueStore {
         return PartitionWriter.MAX_SEGMENTS;
     }
 
-    /** Always returns 0, because DynamoDB's time to live removes the records. */
+    /** Always returns 0, because DynamoDB's time to live removes the records of deleted segments. */
     @Override
     public int purgeDeleted(String clusterId, int limit) {
         table.ensureOpen("purge of deleted segments");

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads the store and the AWS SDK from the plugin's jars, and hides all other resources from them.
+ * Loads the store and the AWS SDK from the plugin's jars, and hides any resources outside those jars from them.
  *
  * <p>Kafka's class loader for plugins also lists the resources on the broker's class path. The SDK searches these
  * resources for HTTP clients and interceptors, and would fail if it found those of another plugin's SDK.
@@ -17,7 +17,7 @@ final class StoreClassLoader extends URLClassLoader {
 
     static final String NAME = "shelfmark-dynamodb";
 
-    /** All other packages are shared with the plugin, in particular the store SPI. */
+    /** The packages that this loader defines itself. All others, notably the store SPI, are shared with the plugin. */
     private static final List<String> OWN_PACKAGES = List.of("dev.shelfmark.dynamodb.", "software.amazon.awssdk.");
 
     static {

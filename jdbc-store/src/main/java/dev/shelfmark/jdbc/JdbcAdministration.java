@@ -36,7 +36,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * Implements the administrative operations of the {@code shelfmark} command on PostgreSQL. It shares the store's
- * connections, and its changes require a login with the privileges of the schema's owner.
+ * connections, and its changes require the privileges of the schema's owner, or of an administrator in the case of
+ * creating roles.
  */
 record JdbcAdministration(
         Database database, ClusterDao clusterDao, CoordinationDao coordinationDao, CatalogueListing listing)
@@ -193,7 +194,10 @@ record JdbcAdministration(
         database.close();
     }
 
-    /** Called before every change, because an older build cannot know how to change a newer schema correctly. */
+    /**
+     * Called before every change to the catalogue's rows, because an older build cannot know how to write to a newer
+     * schema correctly.
+     */
     private void ensureSupported() {
         new StartupChecks(database).requireVersion();
     }

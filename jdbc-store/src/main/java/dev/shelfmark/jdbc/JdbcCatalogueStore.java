@@ -37,8 +37,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * A {@link CatalogueStore} on PostgreSQL. Reads and commits are single statements in autocommit mode. Only the read of
- * a whole partition, or of a set of partitions, opens a transaction, because the driver needs one to fetch the rows in
+ * A {@link CatalogueStore} on PostgreSQL. Reads and commits are single statements in autocommit mode. A transaction is
+ * opened only to read a whole partition or a set of partitions, because the driver needs one to fetch the rows in
  * batches.
  */
 final class JdbcCatalogueStore implements CatalogueStore, BatchVersionReader {

@@ -9,7 +9,7 @@ public final class AuditException extends RuntimeException {
 
     /** The kinds of failure. */
     public enum Kind {
-        /** The settings are wrong, or the jar of their store is not on the class path. */
+        /** The settings are wrong, or the store's jar is not on the class path. */
         SETTINGS,
         /** The store cannot be reached, or is overloaded. This is the only kind for which a retry may help. */
         UNAVAILABLE,
@@ -17,7 +17,9 @@ public final class AuditException extends RuntimeException {
         ACCESS_DENIED,
         /** The database has no catalogue, or one whose schema this release cannot read. */
         SCHEMA,
-        /** The filter's cluster is not registered, or no cluster is. Most likely the settings name the wrong database. */
+        /**
+         * The selected cluster is not registered, or there are none. Most likely the settings name the wrong database.
+         */
         UNKNOWN_CLUSTER,
         /** A row is damaged, or a newer release wrote it. See {@link Catalogue#onUnreadable}. */
         UNREADABLE
@@ -25,7 +27,7 @@ public final class AuditException extends RuntimeException {
 
     private final Kind kind;
 
-    /** Creates an exception, whose cause may be null. */
+    /** Creates an exception. The cause may be null. */
     public AuditException(Kind kind, String message, @Nullable Throwable cause) {
         super(message, cause);
         this.kind = kind;

@@ -25,9 +25,9 @@ import java.util.stream.Stream;
  *
  * The catalogue is read in many small requests, so an answer is not a snapshot of one moment. A segment that matches
  * the filter throughout a call is returned, or counted, exactly once, unless the filter combines
- * {@link Segment.State#DELETE_SEGMENT_FINISHED} with other states: a segment that is deleted meanwhile may then be
- * included once in each state. A segment that is uploaded or deleted meanwhile may or may not be included. To leave
- * capacity for the brokers, the catalogue pauses between its requests.
+ * {@link Segment.State#DELETE_SEGMENT_FINISHED} with other states: a segment that is deleted during the call may then
+ * be included once in each state. In general, a segment that is uploaded or deleted during the call may or may not be
+ * included. To leave capacity for the brokers, the catalogue pauses between its requests.
  *
  * <h2>Deleted topics</h2>
  *
@@ -71,7 +71,7 @@ public interface Catalogue extends AutoCloseable {
     }
 
     /**
-     * Returns a view of this catalogue that passes each row that cannot be read to a handler, and then continues with
+     * Returns a view of this catalogue that passes each unreadable row to a handler, and then continues with
      * the next row. The handler runs on the thread that calls the method or consumes the stream. A
      * {@linkplain #lookUp(Partition, long) lookup} still fails on such a row, as it does in a broker. The view shares
      * this catalogue's connections, so closing either closes both.
@@ -85,7 +85,7 @@ public interface Catalogue extends AutoCloseable {
      * Returns the reasons why answers about the filter's partitions may be out of date or incomplete, as sentences that
      * you can show to a user. The list is empty in normal operation. It has an entry, for example, before a cluster's
      * cutover, when the catalogue is only a copy, and after the database has lost commits. The other methods answer
-     * regardless, so call this one before you conclude that some data does not exist.
+     * regardless, so call this method before you conclude that some data does not exist.
      */
     List<String> warnings(Filter filter);
 
@@ -111,7 +111,7 @@ public interface Catalogue extends AutoCloseable {
 
     /**
      * Does the same as {@link #topics(Filter)}, and also passes you each segment that it counts, so that you can compute
-     * figures of your own that agree with the totals. This reads every segment on both stores.
+     * figures of your own that agree with the totals. This method reads the individual segments, even on PostgreSQL.
      */
     List<Topic> topics(Filter filter, Consumer<Segment> counted);
 
@@ -123,7 +123,7 @@ public interface Catalogue extends AutoCloseable {
      * time. The stream holds no connection between its requests, so you need not close it, but you must consume it
      * before you close the catalogue. The segments come in the order of their {@linkplain #partitions partitions}.
      * Within a partition, the live segments come first, ordered by start offset. If you ask for deleted segments too, a
-     * segment that is deleted meanwhile may appear twice, once in each state.
+     * segment that is deleted while you read may appear twice, once in each state.
      */
     Stream<Segment> segments(Filter filter);
 

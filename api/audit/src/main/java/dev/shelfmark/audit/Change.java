@@ -9,14 +9,15 @@ import java.util.Optional;
  * @param partition the partition
  * @param version the partition's version after the change. Order a partition's changes by their versions, and not by
  *     their times. A version can have 19 digits, so write it as a string if JavaScript is to read it
- * @param recordedAt when the change was committed, by the database's clock on PostgreSQL, and the broker's on DynamoDB
+ * @param recordedAt when the change was committed, by the database's clock on PostgreSQL, or the broker's on DynamoDB
  * @param changedAt when the broker reported the change, by its own clock; empty if it gave no time
  * @param brokerId the broker that made the change; negative if {@code shelfmark repair} made it, or if it is unknown
  * @param segmentId the segment that changed; empty if the change is about the whole partition
- * @param segment that segment as it is now, for example to learn its offsets; empty if its row has been purged, or if
- *     an unreadable row of the partition was reported
- * @param from the state before; empty if the segment was new, or the partition was not being deleted
- * @param to the state afterwards
+ * @param segment that segment as it is now, from which you can get its offsets, for example; empty if the change is
+ *     about the whole partition, if the segment's row has been purged, or if an unreadable row of the partition was
+ *     reported
+ * @param from the previous state; empty if the segment was new, or the partition was not being deleted
+ * @param to the new state
  * @param reason why the change was made; empty for an ordinary upload, and if the reason is unknown
  */
 public record Change(
@@ -43,9 +44,9 @@ public record Change(
         DELETE_SEGMENT_FINISHED,
         /** The first of Kafka's three steps in deleting a partition, which current brokers do not report. */
         DELETE_PARTITION_MARKED,
-        /** The second of these steps. */
+        /** The second step in deleting a partition. */
         DELETE_PARTITION_STARTED,
-        /** The last of these steps. */
+        /** The last step in deleting a partition. */
         DELETE_PARTITION_FINISHED
     }
 
@@ -55,7 +56,7 @@ public record Change(
         EXPIRATION,
         /** The topic was deleted, or its tiering was turned off with {@code remote.log.delete.on.disable}. */
         TOPIC_DELETION,
-        /** The database had lost the change in a failover, and a broker replayed it from its journal. */
+        /** The database lost the change in a failover, and a broker replayed it from its journal. */
         WRITTEN_AGAIN
     }
 }

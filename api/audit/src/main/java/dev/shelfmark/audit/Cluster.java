@@ -9,6 +9,6 @@ import java.time.Instant;
  * @param state the cluster's state as {@code shelfmark state} prints it, which is {@code ready} in normal operation
  * @param changedAt when the cluster's record last changed
  * @param sourceOfTruth whether the brokers keep their metadata in the catalogue. Before a cutover and after a rollback they
- *     use Kafka's metadata topic instead, and the catalogue is a copy that may be old
+ *     use Kafka's metadata topic instead, and the catalogue is a copy that may be out of date
  */
 public record Cluster(String id, String state, Instant changedAt, boolean sourceOfTruth) {}

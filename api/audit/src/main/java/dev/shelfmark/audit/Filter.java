@@ -33,12 +33,12 @@ public final class Filter {
         this.conditions = conditions;
     }
 
-    /** Returns the filter without conditions. */
+    /** Returns a filter that has no conditions. */
     public static Filter all() {
         return ALL;
     }
 
-    /** Returns the filter that selects one partition. */
+    /** Returns a filter that selects only the given partition. */
     public static Filter of(Partition partition) {
         return ALL.cluster(partition.cluster()).topic(partition.topicId()).partition(partition.number());
     }
@@ -60,9 +60,9 @@ public final class Filter {
     }
 
     /**
-     * Selects topics by name or by id. In a name, {@code *} stands for any characters and {@code ?} for one. A name also
-     * selects the deleted topics that once had it. A name that the catalogue does not know selects nothing, because the
-     * topic may simply have no tiered data yet.
+     * Selects topics by name or by id. In a name, {@code *} matches any sequence of characters and {@code ?} matches a
+     * single character. A name also selects any deleted topics of that name. A name that the catalogue does not know
+     * selects nothing, because the topic may simply have no tiered data yet.
      */
     public Filter topic(String nameOrId) {
         return with(next -> next.topic = Optional.of(nameOrId));
@@ -117,7 +117,7 @@ public final class Filter {
     /**
      * Selects the segment with this id, or its changes.
      *
-     * @throws IllegalArgumentException if the text is not an id in Kafka's form of 22 characters
+     * @throws IllegalArgumentException if the text is not an id in Kafka's 22-character format
      */
     public Filter segment(String id) {
         String canonical = TextualId.of(TextualId.parse(id));
@@ -143,7 +143,10 @@ public final class Filter {
         return conditions.olderThan;
     }
 
-    /** Selects what has changed at or after this time, by {@link Segment#changedAt} or {@link Change#recordedAt}. */
+    /**
+     * Selects the segments or changes dated at or after this time, according to {@link Segment#changedAt} or
+     * {@link Change#recordedAt}.
+     */
     public Filter since(Instant time) {
         return with(next -> next.since = Optional.of(time));
     }
@@ -153,7 +156,10 @@ public final class Filter {
         return conditions.since;
     }
 
-    /** Selects what has changed before this time, by {@link Segment#changedAt} or {@link Change#recordedAt}. */
+    /**
+     * Selects the segments or changes dated before this time, according to {@link Segment#changedAt} or
+     * {@link Change#recordedAt}.
+     */
     public Filter until(Instant time) {
         return with(next -> next.until = Optional.of(time));
     }
@@ -164,9 +170,9 @@ public final class Filter {
     }
 
     /**
-     * Selects the segments that end at or after this offset. The catalogue does not know a partition's log start offset, so
-     * it also has finished segments that consumers can no longer read. To leave these out, ask Kafka for the log start
-     * offset, and pass it to {@code Filter.of(partition).fromOffset(offset)}.
+     * Selects the segments that end at or after this offset. The catalogue does not know a partition's log start
+     * offset, so it may also have finished segments that consumers can no longer read. To leave these out, ask Kafka
+     * for the log start offset, and pass it to {@code Filter.of(partition).fromOffset(offset)}.
      */
     public Filter fromOffset(long offset) {
         return with(next -> next.fromOffset = OptionalLong.of(offset));
@@ -197,7 +203,7 @@ public final class Filter {
         return text.toString();
     }
 
-    /** An instance is never changed once a filter holds it, so the filter's final field publishes it safely. */
+    /** A filter's values. They never change once a filter holds them, so its final field publishes them safely. */
     private static final class Conditions {
         Optional<String> cluster = Optional.empty();
         Optional<String> topic = Optional.empty();

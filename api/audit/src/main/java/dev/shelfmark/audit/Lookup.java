@@ -7,8 +7,8 @@ import java.util.Optional;
  * The result of looking up an offset or a time. Usually {@link #segment} is all that you need, while the candidates
  * explain why other segments with the same offset do not qualify.
  *
- * @param candidates the live segments that contain the offset, with the answers first. A lookup by time has no
- *     candidates other than its answer
+ * @param candidates the live segments that contain the offset, beginning with those that a broker would read. A lookup
+ *     by time has no candidates other than its answer
  */
 public record Lookup(List<Candidate> candidates) {
 
@@ -20,7 +20,7 @@ public record Lookup(List<Candidate> candidates) {
     /**
      * Returns the segment from which a broker would read; empty if no finished segment qualifies. After an unclean election,
      * an offset can exist in several leader epochs, each with an answer of its own. If you have not named the epoch, this
-     * method returns the answer for the highest one.
+     * method returns the answer for the highest epoch.
      */
     public Optional<Segment> segment() {
         return candidates.stream()
@@ -30,11 +30,11 @@ public record Lookup(List<Candidate> candidates) {
     }
 
     /**
-     * A segment that the lookup has considered.
+     * A segment that the lookup considered.
      *
      * @param segment the segment
      * @param answer whether a broker would read from it
-     * @param why an explanation for people, whose wording may change in any release
+     * @param why a human-readable explanation, whose wording may change in any release
      */
     public record Candidate(Segment segment, boolean answer, String why) {}
 }

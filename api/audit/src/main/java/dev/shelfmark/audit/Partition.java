@@ -1,12 +1,12 @@
 package dev.shelfmark.audit;
 
 /**
- * Identifies a partition. The topic's id is part of it, because a name can be used again after a topic is deleted.
+ * Identifies a partition. The topic's id is included, because a name can be reused after a topic is deleted.
  *
  * @param cluster the id of the Kafka cluster
  * @param topic the topic's name
  * @param topicId the topic's id
- * @param number the partition's number, from 0
+ * @param number the partition's number, starting at 0
  */
 public record Partition(String cluster, String topic, String topicId, int number) {
 

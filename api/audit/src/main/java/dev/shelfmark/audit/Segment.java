@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A log segment in the remote storage. Each upload attempt has its own id, so several segments of a partition can have
+ * A log segment in remote storage. Each upload attempt has its own id, so several segments of a partition can have
  * the same offsets, for example after a failed upload or a leader change.
  *
  * @param partition the partition
@@ -15,11 +15,11 @@ import java.util.Optional;
  * @param endOffset the last offset
  * @param state the stage of its upload or deletion
  * @param sizeInBytes the size of Kafka's log segment file, without indexes and before the storage plugin compresses it
- * @param maxTimestamp the timestamp of its newest record, by which Kafka applies {@code retention.ms}; empty if it is
- *     unknown. Producers set the timestamps, unless the topic has {@code message.timestamp.type=LogAppendTime}
+ * @param maxTimestamp the timestamp of its newest record, which Kafka uses to apply {@code retention.ms}; empty if it
+ *     is unknown. Producers set the timestamps, unless the topic has {@code message.timestamp.type=LogAppendTime}
  * @param leaderEpochs the leader epochs of its records in ascending order; at least one
  * @param txnIndexEmpty true if the segment is known to contain no aborted transactions
- * @param customMetadata what the storage plugin has stored with the segment, in a format of its own; empty if it stored
+ * @param customMetadata what the storage plugin stored with the segment, in its own format; empty if it stored
  *     nothing. The bytes may include encryption keys, so take care where you print them
  * @param brokerId the broker that made the last change; negative if {@code shelfmark repair} made it
  * @param changedAt the time of the last change, by that broker's clock
@@ -42,7 +42,7 @@ public record Segment(
         long version,
         long finishedVersion) {
 
-    /** Creates a segment with a copy of the list. */
+    /** Creates a segment with a copy of the list of epochs. */
     public Segment {
         leaderEpochs = List.copyOf(leaderEpochs);
     }

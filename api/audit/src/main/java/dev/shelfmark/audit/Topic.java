@@ -14,7 +14,7 @@ import java.util.List;
  */
 public record Topic(String cluster, String name, String id, Totals totals, List<PartitionTotals> partitions) {
 
-    /** Creates a topic with a copy of the list. */
+    /** Creates a topic with a copy of the list of partitions. */
     public Topic {
         partitions = List.copyOf(partitions);
     }

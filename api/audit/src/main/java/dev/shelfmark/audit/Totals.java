@@ -9,8 +9,8 @@ import java.util.OptionalLong;
  *
  * @param segments the number of segments
  * @param bytes the sum of their {@link Segment#sizeInBytes}
- * @param newBytes the part of {@code bytes} whose upload finished in the 24 hours before the call. Deletions are not
- *     subtracted
+ * @param newBytes the part of {@code bytes} in finished segments that were uploaded in the 24 hours before the call.
+ *     Deletions during that time are not subtracted
  * @param startOffset the lowest offset in these segments; empty if there are none
  * @param endOffset the highest offset in these segments; empty if there are none
  * @param oldest the earliest {@link Segment#maxTimestamp}; empty if none is known. The oldest record may be older than this

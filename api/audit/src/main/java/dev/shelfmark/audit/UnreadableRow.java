@@ -2,7 +2,7 @@ package dev.shelfmark.audit;
 
 /**
  * A row that was left out of an answer, because the row is damaged or a newer release of Shelfmark wrote it. An
- * operator should run {@code shelfmark check}. Both texts are meant for people, and their wording may change.
+ * operator should run {@code shelfmark check}. Both strings are meant for people, and their wording may change.
  *
  * @param row names the row and its partition or cluster
  * @param reason why the row cannot be read

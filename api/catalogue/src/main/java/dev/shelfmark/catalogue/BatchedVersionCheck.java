@@ -22,8 +22,8 @@ import java.util.function.Supplier;
 final class BatchedVersionCheck {
 
     /**
-     * With a lower staleness limit than this, batching is off, because a check would expire before Kafka's retention
-     * has visited all partitions.
+     * Batching is off if the staleness limit is below this, because a check would expire before Kafka's retention had
+     * visited all partitions.
      */
     private static final Duration MIN_STALENESS = Duration.ofSeconds(1);
 
@@ -40,7 +40,8 @@ final class BatchedVersionCheck {
     private volatile Deadline pause;
 
     /**
-     * The period over which {@link #spentNanos} adds up the duration of the checks. Both are guarded by {@link #lock}.
+     * The period over which {@link #spentNanos} adds up the time spent on checks. Both fields are guarded by
+     * {@link #lock}.
      */
     private Deadline period;
 
@@ -101,7 +102,7 @@ final class BatchedVersionCheck {
 
     /**
      * Suspends batching if the checks take up more than half of the time. Otherwise, a check would expire before Kafka
-     * had used all its partitions, and each further call would trigger another whole batch.
+     * had visited all the partitions in the batch, and each further call would trigger another whole batch.
      */
     private void pauseIfTooSlow(long tookNanos) {
         if (period.passed()) {

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs reads of the store on separate threads, so that a caller can give up when the store does not respond. A driver's
- * call cannot be cancelled, so an abandoned read continues until the store's own timeout, and its result is discarded.
+ * call cannot be cancelled, so an abandoned read may continue until the store's own timeout, and its result is
+ * discarded.
  */
 public final class BoundedReads {
 
@@ -36,7 +37,7 @@ public final class BoundedReads {
     /**
      * Uses the system clock. The caller remains responsible for closing the store.
      *
-     * @param trust whether the store may be used
+     * @param trust decides whether the store may be used
      * @param threads runs the reads. With {@code Runnable::run}, callers wait for as long as the store takes
      * @param readPolicy returns how long the calling thread may wait
      */
@@ -44,7 +45,7 @@ public final class BoundedReads {
         this(store, trust, threads, readPolicy, Ticker.SYSTEM);
     }
 
-    /** Uses the given clock, which the catalogue then shares. */
+    /** Uses the given clock. A catalogue that is built on this instance uses the same clock. */
     public BoundedReads(
             CatalogueStore store, StoreTrust trust, Executor threads, Supplier<ReadPolicy> readPolicy, Ticker ticker) {
         this.store = store;
@@ -62,7 +63,10 @@ public final class BoundedReads {
         return trust;
     }
 
-    /** Same as {@link CatalogueStore#read}, but gives up if the store is silent for longer than the calling thread may wait. */
+    /**
+     * Same as {@link CatalogueStore#read}, but gives up if the store is silent for longer than the calling thread may
+     * wait.
+     */
     public PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
         return read(key, selection, segments, readPolicy.get().idleTimeout().toNanos());
     }
@@ -91,7 +95,10 @@ public final class BoundedReads {
         return summary;
     }
 
-    /** Same as {@link CatalogueStore#readSet}, with the same timeout and failures as a read of one partition. */
+    /**
+     * Same as {@link CatalogueStore#readSet}, with the same timeout and failures as a read of one partition. However, a
+     * partition whose summary is lost is just left out of the result.
+     */
     Map<PartitionKey, PartitionSummary> readSet(
             Map<PartitionKey, Selection.InSet> selections,
             BiConsumer<PartitionKey, SegmentRecord> segments,

@@ -42,7 +42,7 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
     private volatile long notBeforeNanos;
     private int reportedWeight;
 
-    /** The last commit that this broker has sent, whatever its outcome. */
+    /** The last commit that this broker sent, whatever its outcome. */
     private volatile @Nullable PartitionCommit lastSent;
 
     /** True while a background load is queued or running. */
@@ -63,7 +63,7 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
      * @param checkedAtNanos the start of the last request that confirmed the index, as a {@link Ticker#nanoTime()}
      */
     private record View(PartitionIndex index, long checkedAtNanos) {
-        /** Whether that check began at or after the given time. */
+        /** Whether the last check began at or after the given time. */
         boolean isCheckedSince(long nanos) {
             return checkedAtNanos - nanos >= 0;
         }
@@ -86,7 +86,7 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
         return current == null ? 0 : current.index().size();
     }
 
-    /** Returns the weight for the cache, in segments. */
+    /** Returns this entry's weight in the cache, measured in segments. */
     int weight() {
         return EMPTY_WEIGHT + size();
     }
@@ -130,8 +130,8 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
 
     private PartitionIndex load(long idleTimeoutNanos) {
         long began = ticker.nanoTime();
-        // Load into a new editor. If a load into the old one failed halfway, deleted segments could make up for missing
-        // ones, and the summary's count would not reveal the error.
+        // Load into a new editor. If a load into the old one failed halfway, leftover segments that have since been
+        // deleted could make up for missing ones, and the summary's count would not reveal the error.
         IndexEditor all = new IndexEditor();
         PartitionSummary summary = store.read(key, new Selection.All(), all::put, idleTimeoutNanos);
         return publishLoad(all, summary, began);
@@ -184,12 +184,12 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
             return load(idleTimeoutNanos);
         }
         PartitionIndex index = applyChanges(changes, summary.after(before));
-        // The count differs if a segment was deleted and purged between two checks, in which case we reload the
-        // partition.
+        // The size differs from the summary's count if a segment was deleted and purged between two checks, in which
+        // case we reload the partition.
         return index.size() == summary.liveSegments() ? publish(index, began) : load(idleTimeoutNanos);
     }
 
-    /** Whether the only change between the two summaries is the last commit that this broker has sent. */
+    /** Whether the only change between the two summaries is the last commit that this broker sent. */
     private boolean isOwnCommit(PartitionSummary before, PartitionSummary after) {
         PartitionCommit sent = lastSent;
         return sent != null
@@ -272,7 +272,8 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
     }
 
     /**
-     * Records that this commit was the store's latest at or after the given time. If the cached index is at the same commit, it counts as checked at that time.
+     * Records that this commit was the store's latest at or after the given time. If the cached index is at the same
+     * commit, it counts as checked at that time.
      */
     @Override
     public void confirmVersion(CommitId lastCommit, long checkedAtNanos) {
@@ -308,7 +309,7 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
     }
 
     /**
-     * Whether a view may serve a read, because the store has confirmed it both after the given time and after the last
+     * Whether a view may serve a read. The store must have confirmed it since the given time, and also since the last
      * {@link #expire()}.
      */
     private boolean isFresh(View current, long checkedAtOrAfterNanos) {

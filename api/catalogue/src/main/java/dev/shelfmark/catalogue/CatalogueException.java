@@ -21,7 +21,7 @@ public abstract sealed class CatalogueException extends RuntimeException {
         }
     }
 
-    /** The partition's deletion is finished. */
+    /** The partition has been deleted. */
     public static final class PartitionDeleted extends CatalogueException {
         public PartitionDeleted(String message) {
             super(message);

@@ -16,7 +16,7 @@ public interface CatalogueListener {
     default void answeredDuringOutage() {}
 
     /**
-     * A commit was not applied because another writer came first. Its events will be applied again to the new state.
+     * A commit was not applied because another writer came first. Its events are retried on the new state.
      */
     default void conflicted() {}
 

@@ -34,7 +34,7 @@ import java.util.UUID;
  * result on the condition that the version is unchanged. After a conflict or an unknown outcome, it reads the partition
  * and tries again.
  *
- * <p>An event is never applied twice. If a commit whose answer was lost has been applied, the next read shows that. If
+ * <p>An event is never applied twice. If a commit was applied but its answer was lost, the next read reveals that. If
  * the commit is still in flight, either it or its retry fails with a version conflict.
  */
 public final class CommitLoop {
@@ -132,8 +132,8 @@ public final class CommitLoop {
 
     /**
      * Builds the update from the cached partition, which saves a read. This is safe because the commit itself verifies
-     * our assumptions. It is applied only at the cached version, and only if the store has no record of the new
-     * segments, not even a deleted one that the cache does not know.
+     * our assumptions. The store applies it only at the cached version, and only if there is no record of the new
+     * segments, not even a deleted record that the cache does not hold.
      *
      * <p>Returns empty if the update changes nothing, or if an event would be refused or ignored, because no commit
      * would verify those outcomes.
@@ -209,7 +209,7 @@ public final class CommitLoop {
     }
 
     /**
-     * Whether a failed commit may have been applied. We also assume so after an unexpected failure, such as an
+     * Whether a failed commit may have been applied. That includes any unexpected failure, such as an
      * OutOfMemoryError.
      */
     private static boolean mayBeApplied(Throwable failure) {

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Prefetches what a follower needs when it first asks for a partition's highest tiered offset, so that a starting
- * broker does not send a request for each partition. Kafka repeats that question periodically, which we call a poll,
- * and {@link FollowedPartitions} handles the later polls.
+ * broker does not send a request for each partition. Kafka asks again periodically, and we call each such request a
+ * poll. {@link FollowedPartitions} handles the later polls.
  *
  * <p>Besides the summary, we read the recent segments that the {@link PartitionGuard} writes to the broker's journal
  * before the poll is answered. The result is kept only until that poll. Thread-safe.
@@ -68,8 +68,8 @@ final class FirstPolls implements SetReader.Purpose {
     }
 
     /**
-     * Returns an index with the summary for a partition's first poll. Returns empty for later polls, and if the
-     * partition was not prefetched.
+     * Returns the prefetched index, which holds the summary, on a partition's first poll. Returns empty for later
+     * polls, and if the partition was not prefetched or the result is too old.
      *
      * @throws StoreException if the store cannot be read
      */
@@ -87,7 +87,7 @@ final class FirstPolls implements SetReader.Purpose {
         return known.map(KnownSegments::index);
     }
 
-    /** Returns the segments that were read for the guard, and drops them. */
+    /** Removes and returns the segments that were prefetched for the guard. */
     Optional<KnownSegments> takeSegments(PartitionKey key) {
         return contentOf(slots.remove(key));
     }

@@ -17,17 +17,17 @@ import java.util.function.Supplier;
 /**
  * Answers Kafka's periodic polls for the highest offsets of followed partitions, without a read for each poll.
  *
- * <p>A poll either repeats the partition's last answer or reads the store, so its answer may be too low, but never too
- * high. That is harmless, because the follower just keeps its local segments a little longer.
+ * <p>A poll either reads the store or repeats the partition's last answer, which is too low if the leader has since
+ * uploaded a segment. That is harmless, because the follower just keeps its local segments a little longer.
  *
  * <ul>
- *   <li>If the store can read many versions at once, one check confirms the next poll of up to 1,000 partitions. A
+ *   <li>If the store can read many versions at once, a single check covers the next poll of up to 1,000 partitions. A
  *       change is then seen at most one poll late.
  *   <li>Otherwise we back off. A partition that does not change is read at every second poll, then at every fourth, and
  *       finally at every eighth. A change is then seen at most seven polls late.
  * </ul>
  *
- * <p>We count polls rather than time, so that this works with any interval of Kafka's tasks. Thread-safe.
+ * <p>We count polls rather than time, so that this works however often Kafka's tasks run. Thread-safe.
  */
 final class FollowedPartitions {
 
@@ -103,7 +103,7 @@ final class FollowedPartitions {
         private final PartitionSummary summary;
         private final Map<Integer, Long> highestOffsets;
 
-        /** How many polls could be answered from this read without a check. The backoff doubles this number. */
+        /** How many polls could be answered from this read without a check. The backoff roughly doubles it. */
         private final int skippedPolls;
 
         private volatile long polledAtNanos;
@@ -133,7 +133,7 @@ final class FollowedPartitions {
             return !changed && !mayAnswer();
         }
 
-        /** Counts a poll that is answered from this read. Returns false if the read may not be used any more. */
+        /** Counts a poll that is answered from this read. Returns false if the read can no longer be used. */
         synchronized boolean takeAnswer() {
             if (!mayAnswer()) {
                 return false;

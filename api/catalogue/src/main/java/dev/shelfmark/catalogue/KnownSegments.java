@@ -18,7 +18,7 @@ public record KnownSegments(PartitionIndex index, long firstOffset) {
         return index.summary();
     }
 
-    /** Whether all segments of a range are known. */
+    /** Whether all finished segments in a range are known. */
     public boolean covers(Selection.Overlapping range) {
         return firstOffset <= range.firstOffset();
     }

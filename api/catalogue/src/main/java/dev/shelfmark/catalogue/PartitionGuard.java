@@ -7,21 +7,22 @@ import dev.shelfmark.store.StoreException;
 import java.util.Optional;
 
 /**
- * Protects a broker from a store that has lost commits. The catalogue passes every state of a partition to the guard before using it, whether the state comes from the store or from the cache. Implementations are thread-safe.
+ * Protects a broker from a store that has lost commits. The catalogue shows a partition's state to the guard before
+ * using that state, whether it comes from the store or from the cache. Implementations are thread-safe.
  */
 public interface PartitionGuard {
 
     /** A guard that trusts the store, for callers other than brokers. */
     PartitionGuard NONE = new PartitionGuard() {};
 
-    /** Decides whether the state that one read has found may be used. */
+    /** Decides whether the state found by one read may be used. */
     interface Check {
 
         /** A check that accepts every state. */
         Check NONE = new Check() {};
 
         /**
-         * Called before an answer that is safe even if rows are missing: a lookup that has found a segment, or a
+         * Called before an answer that is safe even if rows are missing: a lookup that found a segment, or a
          * follower's highest offset.
          *
          * @throws StoreException if the partition must not be used at all, because it is locked for a repair
@@ -54,7 +55,8 @@ public interface PartitionGuard {
     }
 
     /**
-     * Called after the store has committed an update, and before the update is acknowledged. May be called again for the same update.
+     * Called before an update is acknowledged, once the store has committed any changes that it makes. May be called
+     * again for the same update.
      *
      * @throws StoreException if the update must not be acknowledged yet
      */

@@ -35,10 +35,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Answers lookups and lists from a cache in front of the store, and records changes through its {@link #writer}.
  *
- * <p>No answer is more stale than {@link CatalogueSettings} allows. If the store cannot confirm the cached state in
- * time, the call throws a {@link StoreException} or a {@link CatalogueException}, because Kafka would act on an empty
- * answer by deleting data. During an outage, the partitions that this broker leads are still answered from the cache
- * for a limited time.
+ * <p>Apart from followers' polls, no answer is staler than {@link CatalogueSettings} allows. If the store cannot
+ * confirm the cached state in time, the call throws a {@link StoreException} or a {@link CatalogueException}, because
+ * Kafka would act on an empty answer by deleting data. During an outage, the cache may still answer for a limited time
+ * if this broker leads the partition.
  *
  * <p>Lookups take a function that creates the answer in the caller's own type. Thread-safe.
  */
@@ -68,7 +68,7 @@ public final class SegmentCatalogue {
      */
     private final Map<PartitionKey, Long> led = new ConcurrentHashMap<>();
 
-    /** For each of these partitions, when this broker's current period as the leader began. */
+    /** For each partition that this broker leads, the time since which it has been the leader without a break. */
     private final Map<PartitionKey, Long> firstLed = new ConcurrentHashMap<>();
 
     /** The partitions that could not be loaded last time, because rows are missing or unreadable. */
@@ -130,7 +130,7 @@ public final class SegmentCatalogue {
         return writer;
     }
 
-    /** Finds the finished segment to read an offset of an epoch from. See {@link PartitionIndex#lookup}. */
+    /** Finds the finished segment that holds an offset in an epoch. See {@link PartitionIndex#lookup}. */
     public <T> Optional<T> lookup(PartitionKey key, int epoch, long offset, Function<SegmentRecord, T> mapper) {
         PartitionGuard.Check check = guard.beforeRead(key);
         PartitionIndex cached = cachedIndex(key);
@@ -196,7 +196,7 @@ public final class SegmentCatalogue {
 
     /**
      * Returns, by epoch, the highest offset that was ever in a finished segment. Only a repair or the end of a topic's
-     * tiering can lower it.
+     * tiering can lower these offsets.
      */
     public Map<Integer, Long> highestOffsets(PartitionKey key) {
         return indexWithHighestOffsets(key, () -> summaryOnly(key)).highestOffsets();
@@ -254,7 +254,7 @@ public final class SegmentCatalogue {
                 .map(index -> new KnownSegments(index, Long.MIN_VALUE));
     }
 
-    /** Returns one of the {@link #highestOffsets}. */
+    /** Returns one epoch's entry in the {@link #highestOffsets}. */
     public Optional<Long> highestOffset(PartitionKey key, int epoch) {
         return Optional.ofNullable(highestOffsets(key).get(epoch));
     }
@@ -269,7 +269,7 @@ public final class SegmentCatalogue {
         return fullIndex(key).list(epoch, mapper);
     }
 
-    /** Returns the bytes of the live segments of an epoch. As in Kafka's manager, each counts with its whole size. */
+    /** Returns the total size of an epoch's live segments. As in Kafka's manager, each segment counts in full. */
     public long sizeInBytes(PartitionKey key, int epoch) {
         return fullIndex(key).sizeInBytes(epoch);
     }
@@ -278,11 +278,11 @@ public final class SegmentCatalogue {
      * Records that this broker leads these partitions. Never blocks.
      *
      * <p>Kafka repeats this call whenever a follower stops or rejoins. However, a repeated call can also mean that
-     * another broker has been the leader without this one noticing, so the next answer asks the store. During an outage
-     * the cache may still answer, because this broker has not been a follower in between, and so still has on its own
-     * disk whatever the other leader has uploaded.
+     * another broker has been the leader without this broker noticing, so the next answer asks the store. During an
+     * outage the cache may still answer, because this broker has not been a follower in between, and so still has on
+     * its own disk whatever the other leader has uploaded.
      *
-     * @param partitions in the order in which they will be asked for
+     * @param partitions the partitions, in the order in which Kafka will ask for them
      */
     public void onBecomeLeader(Set<PartitionKey> partitions) {
         for (PartitionKey key : partitions) {
@@ -297,7 +297,7 @@ public final class SegmentCatalogue {
     /**
      * Records that this broker follows these partitions. Never blocks.
      *
-     * @param partitions in the order in which they will be polled
+     * @param partitions the partitions, in the order in which Kafka will poll them
      */
     public void onBecomeFollower(Set<PartitionKey> partitions) {
         stopLeading(partitions);
@@ -380,9 +380,9 @@ public final class SegmentCatalogue {
     }
 
     /**
-     * Reads the selected segments from the store, and returns them as an index. If this broker leads the partition, it
-     * is then loaded in the background, together with any others that are waiting. That happens only if the cache has
-     * room, because a lookup must not evict other partitions.
+     * Reads the selected segments from the store, and returns them as an index. If this broker leads the partition, the
+     * whole partition is then loaded in the background, together with any others that are waiting. That happens only if
+     * the cache has room, because a lookup must not evict other partitions.
      */
     private PartitionIndex partialIndex(PartitionKey key, Selection selection, Consumer<SegmentRecord> observer) {
         IndexEditor editor = new IndexEditor();
@@ -412,7 +412,10 @@ public final class SegmentCatalogue {
         }
     }
 
-    /** Decides whether an answer may come from memory, and otherwise asks the store. */
+    /**
+     * Returns the cached index if it is fresh enough, and otherwise asks the store. During an outage, a leader may fall
+     * back on a stale index.
+     */
     private PartitionIndex currentIndex(PartitionKey key, CachedPartition cached) {
         Long ledSince = led.get(key);
         long since = earliestCheck(
@@ -492,7 +495,7 @@ public final class SegmentCatalogue {
     }
 
     /**
-     * Loads the partitions that this broker leads in sets. This only fills the cache, so each answer still passes
+     * Loads, in sets, the partitions that this broker leads. This only fills the cache, so each answer still passes
      * through {@link #currentIndex} and the guard.
      */
     private final class FirstLoads implements SetReader.Purpose {

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SetReader {
 
-    /** How many segments one step reads at most, according to the counts in the summaries. */
+    /** The maximum number of segments that one step reads, according to the counts in the summaries. */
     static final int MAX_SEGMENTS = 10_000;
 
     /** How long sets are suspended after a failure. The store may still cope with single partitions. */
@@ -61,7 +61,7 @@ final class SetReader {
     /** The partitions whose summaries have not been read yet. */
     private final Set<PartitionKey> unplanned = new LinkedHashSet<>();
 
-    /** The partitions whose summaries have been read, but not their segments. */
+    /** The partitions whose summaries have been read, but whose segments have not. */
     private final Map<PartitionKey, Plan> planned = new LinkedHashMap<>();
 
     /** The partitions that a caller is waiting for, which are read first. */
@@ -69,10 +69,10 @@ final class SetReader {
 
     private volatile Deadline pause;
 
-    /** Decides what to read of each partition, and receives the result. */
+    /** Decides what to read for each partition, and receives the result. */
     interface Purpose {
 
-        /** Returns what to read of a partition with this summary, or empty to leave the partition out. */
+        /** Returns what to read for a partition with this summary, or empty to leave the partition out. */
         Optional<Plan> plan(PartitionKey key, PartitionSummary summary);
 
         /** Returns how many more segments may be read. Partitions that exceed this are left out. */
@@ -83,13 +83,13 @@ final class SetReader {
     }
 
     /**
-     * What to read of a partition.
+     * What to read for a partition.
      *
-     * @param segments the maximum number of segments that this will return
+     * @param segments the maximum number of segments that the read will return
      */
     record Plan(Selection.InSet selection, long segments) {}
 
-    /** Receives what a set has read of one partition. */
+    /** Receives one partition's share of a set. */
     interface Receiver {
 
         /** Takes the result of a read that began at {@code beganNanos}. */
@@ -212,7 +212,7 @@ final class SetReader {
         try {
             step.get(deadline.nanosLeft(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            // The store is slow but not silent, or the step would have failed.
+            // The store is only slow. If it were silent, the step would have failed.
         } catch (ExecutionException e) {
             throw (RuntimeException) Objects.requireNonNull(e.getCause());
         } catch (InterruptedException e) {

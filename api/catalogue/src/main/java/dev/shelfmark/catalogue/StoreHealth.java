@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * only decides which callers try the store, and never what may be answered from the cache. Thread-safe.
  *
  * <ul>
- *   <li>A caller that needs the store fails at once, except for an occasional try at the interval that its
- *       {@link ReadPolicy} gives.
+ *   <li>After a failure, a caller that needs the store fails at once, except for an occasional try at the interval that
+ *       its {@link ReadPolicy} gives.
  *   <li>A caller that can be answered from the cache does not try the store for a second after a failure.
  * </ul>
  */
@@ -127,7 +127,7 @@ public final class StoreHealth {
      * caller waits for an unreachable store. We then read another partition in the background, and if that succeeds,
      * only the failed partition stays paused.
      *
-     * @param cached the loaded partitions, one of which is used for that test
+     * @param cached the loaded partitions, one of which is used for the background read
      */
     void recordRefreshFailure(PartitionKey key, Stream<PartitionKey> cached) {
         if (Thread.currentThread().isInterrupted()) {
@@ -146,7 +146,7 @@ public final class StoreHealth {
         }
     }
 
-    /** Starts a background read, unless {@code running} says that the previous read has not ended. */
+    /** Submits a background read, unless {@code running} shows that the previous one is still queued or running. */
     void runInBackground(AtomicBoolean running, Runnable read) {
         if (!running.compareAndSet(false, true)) {
             return;

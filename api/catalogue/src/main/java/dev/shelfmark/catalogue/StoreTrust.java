@@ -7,8 +7,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Allows partitions to be read and written only on the database server that the last poll has examined. After a
- * failover, a broker's very next request therefore fails, even if the next poll is seconds away. Thread-safe.
+ * Allows partitions to be read and written only on the database server that was examined by the last poll of the
+ * cluster's state. After a failover, a broker's very next request therefore fails, even if the next poll is seconds
+ * away. Thread-safe.
  */
 public final class StoreTrust {
 
@@ -43,7 +44,7 @@ public final class StoreTrust {
         return trust;
     }
 
-    /** Trusts the store until its count of server changes differs from the one that the poll has seen. */
+    /** Trusts the store until its count of server changes differs from the count that the poll saw. */
     public void grant(long examinedServerChanges) {
         Grant current = grant;
         if (current == null || current.serverChanges != examinedServerChanges) {
@@ -64,9 +65,9 @@ public final class StoreTrust {
     }
 
     /**
-     * Runs a read, and returns its result if the store was trusted from its start to its end.
+     * Runs a read, and returns its result if the store was trusted throughout the read.
      *
-     * @throws StoreException.Unavailable otherwise
+     * @throws StoreException.Unavailable if the store was not trusted for the whole read
      */
     public <T> T read(Supplier<T> request) {
         Grant atStart = grant;

@@ -57,14 +57,14 @@ public final class RlmmConfig {
     private static final Set<String> FROM_BROKER = Set.of("broker.id", "node.id", "log.dir", "cluster.id");
 
     /**
-     * Prefix of the settings of Kafka's own manager. We do not validate them, because only a migration or a rollback
-     * needs them.
+     * The prefix that marks a setting for Kafka's own manager. We do not validate these settings, because only a
+     * migration or a rollback needs them.
      */
     private static final String TOPIC_BASED_PREFIX = "remote.log.metadata.";
 
     /**
-     * The minimum lease of a ready cluster. It is longer than a slow poll followed by a slow heartbeat, so that these
-     * alone do not pause tiered storage.
+     * The minimum lease of a ready cluster. It is longer than a slow poll followed by a slow heartbeat, so that
+     * slowness alone does not pause tiered storage.
      */
     private static final Duration MIN_LEASE = Duration.ofSeconds(30);
 
@@ -91,7 +91,7 @@ public final class RlmmConfig {
         this(given, storesIn(stores));
     }
 
-    /** Reads and checks the settings for one of these stores. */
+    /** Reads and checks the settings, which must name one of the given stores. */
     public RlmmConfig(Map<String, ?> given, Iterable<StoreProvider> stores) {
         values = new AbstractConfig(configDef(), given, false);
         provider = provider(values.getString(STORE), stores);
@@ -297,15 +297,15 @@ public final class RlmmConfig {
     }
 
     /**
-     * Returns how long this broker relies on a poll that has found the cluster ready. The lease is long enough to last
-     * through an outage.
+     * Returns how long this broker relies on a poll that found the cluster ready. The lease lasts at least as long as
+     * the cache may answer during an outage.
      */
     public Duration longLease() {
         Duration outage = Collections.max(List.of(duration(CACHE_OUTAGE_MAX_STALENESS_MS), MIN_LEASE));
         return outage.plus(clusterStatePoll());
     }
 
-    /** Returns how long this broker relies on a poll that has found the cluster migrating. */
+    /** Returns how long this broker relies on a poll that found a migration or a rollback under way. */
     public Duration shortLease() {
         return duration(MIGRATION_LEASE_MS);
     }
@@ -343,7 +343,7 @@ public final class RlmmConfig {
         return values.getInt(WRITE_THREADS);
     }
 
-    /** Returns a setting whose name ends in {@code .ms}. */
+    /** Returns the value of a setting whose name ends in {@code .ms}. */
     public Duration duration(String key) {
         return Duration.ofMillis(values.getLong(key));
     }
@@ -353,7 +353,7 @@ public final class RlmmConfig {
         return new Retention(duration(Retention.DELETED_SEGMENTS_SETTING), duration(Retention.HISTORY_SETTING));
     }
 
-    /** Returns the size of the cache and the limits of its staleness. */
+    /** Returns the cache's size and staleness limits. */
     public CatalogueSettings catalogueSettings() {
         return new CatalogueSettings(
                 values.getLong(CACHE_MAX_SEGMENTS),

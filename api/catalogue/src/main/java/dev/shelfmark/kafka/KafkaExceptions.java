@@ -22,8 +22,8 @@ public final class KafkaExceptions {
     private KafkaExceptions() {}
 
     /**
-     * Returns the exception for a read that cannot be answered now. It has no cause, because brokers log the stack
-     * trace of each failed read, and consumers retry at once.
+     * Returns the exception for a read that cannot be answered now. The exception has no cause, which keeps its stack
+     * trace short, because brokers log each failed read and consumers retry at once.
      */
     public static ReplicaNotAvailableException notReady(String reason) {
         return new ReplicaNotAvailableException("The catalogue cannot answer now: " + reason);

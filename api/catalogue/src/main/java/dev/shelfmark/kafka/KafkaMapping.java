@@ -35,7 +35,7 @@ public final class KafkaMapping {
 
     private KafkaMapping() {}
 
-    /** Returns the catalogue's key of a partition. The topic's name is not part of it. */
+    /** Returns a partition's key in the catalogue. The key does not include the topic's name. */
     public static PartitionKey key(String clusterId, TopicIdPartition partition) {
         return new PartitionKey(clusterId, uuid(partition.topicId()), partition.partition());
     }
@@ -83,8 +83,8 @@ public final class KafkaMapping {
     }
 
     /**
-     * Converts a segment's record to Kafka's type. The caller supplies the topic's name, because records identify a
-     * topic only by its id.
+     * Converts a segment's record to Kafka's type. The caller supplies the partition, because a record does not name
+     * it.
      */
     public static RemoteLogSegmentMetadata segment(TopicIdPartition partition, SegmentRecord segment) {
         if (!HAS_TXN_INDEX_FLAG) {

@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigException;
 
-/** Finds placeholders of config providers that Kafka has not replaced. */
+/** Finds config provider placeholders that Kafka has left unresolved. */
 public final class Placeholders {
 
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([A-Za-z0-9_.-]+):[^}]+\\}");
@@ -18,7 +18,7 @@ public final class Placeholders {
      * password or the URL.
      *
      * @param prefix prepended to the keys in the message
-     * @throws ConfigException if there is one; the message names the setting and the missing provider
+     * @throws ConfigException if a setting contains a placeholder; the message names the setting and the provider
      */
     public static void refuseUnresolved(Map<String, ?> given, String prefix) {
         for (String key : new TreeSet<>(given.keySet())) {

@@ -49,8 +49,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Builds the plugin's parts in the order of their dependencies, starts them, and closes them. Kafka's calls do not pass
- * through this class, but go straight to {@link BrokerCalls}.
+ * Builds the plugin's parts in dependency order, starts them, and closes them. Kafka's calls do not pass through this
+ * class, but go straight to {@link BrokerCalls}.
  */
 public final class CataloguePlugin {
 
@@ -83,7 +83,8 @@ public final class CataloguePlugin {
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /**
-     * Builds the parts, and opens the store without waiting for it. The caller must {@link #start} the plugin.
+     * Builds the parts, and opens the store without waiting for a connection. The caller must {@link #start} the
+     * plugin.
      *
      * @param loader finds the class of Kafka's own manager
      */
@@ -131,7 +132,7 @@ public final class CataloguePlugin {
         this.clusterGate = new ClusterGate(clusterId, catalogue::invalidateCache);
         this.gate = new CallGate(clusterId, clusterGate, trust, guard, watch, failover);
 
-        // The paths of writes and reads through that gate.
+        // The write and read paths, which both pass through that gate.
         this.queues = new WriteQueues(
                 catalogue.writer(), gate::mayCommit, store.maxSegmentsPerCommit(), config, metrics, environment);
         this.deletions = new DeletionWrites(watch, store.maxSegmentsPerCommit(), background, environment);
@@ -165,7 +166,10 @@ public final class CataloguePlugin {
         return gate.mayCommit();
     }
 
-    /** Reads a partition's number of segments without the cache or any guard, which is good enough for an estimate. */
+    /**
+     * Returns the number of live segments in a partition. The read bypasses the cache and all guards, which is good
+     * enough for an estimate.
+     */
     private long countSegments(TopicIdPartition partition) {
         return store.read(KafkaMapping.key(config.clusterId(), partition), new Selection.SummaryOnly(), segment -> {})
                 .liveSegments();
@@ -188,7 +192,7 @@ public final class CataloguePlugin {
                 return now.waitingFor().isEmpty() ? now.withWaitingFor(quarantineNote()) : now;
             }
         });
-        // Registering the metrics takes as long as connecting, so we delay it briefly to let the first calls be
+        // Registering the metrics takes as long as connecting, so we put it off briefly to let the first calls be
         // answered sooner.
         Future<?> unused = background.schedule(this::publishMetrics, METRICS_AFTER_MS, TimeUnit.MILLISECONDS);
         new Purges(config, store, gate, background, environment.ticker()).start();

@@ -33,7 +33,7 @@ final class Purges {
         this.ticker = ticker;
     }
 
-    /** Begins at a random moment of the first interval, so that brokers that start together do not purge together. */
+    /** Schedules the purges after a random initial delay, so that brokers started together do not purge together. */
     void start() {
         long interval = config.duration(RlmmConfig.PURGE_INTERVAL_MS).toMillis();
         long first = ticker.jitter().nextLong(interval) + 1;
@@ -57,8 +57,8 @@ final class Purges {
     }
 
     /**
-     * Repeats a task until the plugin is closed. We reschedule by hand, because a periodic task of the JDK silently
-     * stops at its first exception.
+     * Repeats a task until the plugin is closed. We reschedule by hand, because a periodic JDK task silently stops at
+     * its first exception.
      */
     private void schedulePeriodic(String what, long delayMs, long intervalMs, Runnable task) {
         Runnable turn = () -> {

@@ -9,7 +9,7 @@ import java.util.random.RandomGenerator;
  * Computes pauses between attempts. This is exponential backoff with "full jitter". Each pause is a random fraction of
  * a limit that doubles with each attempt, so that callers that failed together do not retry together.
  *
- * @param first the limit of the pause after the first attempt; at least one millisecond
+ * @param first the longest pause after the first attempt; at least one millisecond
  * @param longest the value at which the limit stops growing
  */
 public record Backoff(Duration first, Duration longest) {

@@ -2,7 +2,7 @@ package dev.shelfmark.retry;
 
 import org.jspecify.annotations.Nullable;
 
-/** Searches the chain of an exception's causes. */
+/** Searches an exception's chain of causes. */
 public final class Causes {
 
     /** Deeper than any real chain. We need a limit because a chain may contain a cycle. */
@@ -10,7 +10,7 @@ public final class Causes {
 
     private Causes() {}
 
-    /** Returns the first exception of a type in the chain, or null if there is none. */
+    /** Returns the first exception of the given type in the chain, or null if there is none. */
     public static <T extends Throwable> @Nullable T first(Throwable failure, Class<T> type) {
         int depth = 0;
         for (Throwable at = failure; at != null && depth < DEPTH; at = at.getCause(), depth++) {

@@ -5,7 +5,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongConsumer;
 
-/** Keeps a recurring failure from flooding the log, by allowing one message of each kind per interval. Thread-safe. */
+/**
+ * Keeps a recurring failure from flooding the log, by allowing one message of each kind per interval. The caller
+ * identifies a kind by any key, such as a topic's id. Thread-safe.
+ */
 public final class LogThrottle {
 
     private static final int MAX_KINDS = 1_000;
@@ -22,7 +25,8 @@ public final class LogThrottle {
     /**
      * Logs a message unless one of the same kind was logged within the interval, in which case it is only counted.
      *
-     * @param message writes the log line, and receives the number of messages of this kind that were suppressed
+     * @param message writes the log line, and receives the number of messages of this kind suppressed since the last
+     *     one was logged
      */
     public synchronized void log(Object kind, LongConsumer message) {
         Kind last = kinds.get(kind);

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.random.RandomGenerator;
 
-/** A monotonic clock that can also sleep. Tests and simulations replace it, so that they control the time. */
+/** A monotonic clock that can also sleep. Tests and simulations replace it, in order to control time. */
 @FunctionalInterface
 public interface Ticker {
 

@@ -28,7 +28,7 @@ import java.util.function.Consumer;
  *   <li><b>Failures</b>: every method may throw {@link StoreException.Unavailable}, {@link StoreException.AccessDenied}
  *       and {@link StoreException.SchemaMismatch}. Each method documents any further exceptions. A failure is never reported as an empty
  *       answer.
- *   <li><b>Clusters</b>: records of one cluster id are never seen or changed under another.
+ *   <li><b>Clusters</b>: a call for one cluster id never sees or changes another cluster's records.
  * </ul>
  */
 public interface CatalogueStore extends AutoCloseable {
@@ -43,8 +43,8 @@ public interface CatalogueStore extends AutoCloseable {
     void verify();
 
     /**
-     * Returns the safeguards that are off because of how the server or this login is configured, each with the cause
-     * and what to do about it. A broker calls this method only once a minute, so it may query the database.
+     * Returns the safeguards that are off because of the way the server or this login is configured, each with the
+     * cause and what to do about it. A broker calls this method only once a minute, so it may query the database.
      */
     default Map<Safeguard, String> safeguardsOff() {
         return Map.of();
@@ -78,9 +78,9 @@ public interface CatalogueStore extends AutoCloseable {
     PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments);
 
     /**
-     * Reads a set of partitions, each with all guarantees of {@link #read}. Different partitions may be read at
+     * Reads a set of partitions, each with all the guarantees of {@link #read}. Different partitions may be read at
      * different moments. A broker does this for all its partitions when it starts, so a store should use a single
-     * request, or several in parallel. The default reads one partition after the other.
+     * request, or several in parallel. The default reads one partition at a time.
      *
      * <p>A damaged partition must not keep the others from being read. So a partition for which {@link #read} would
      * throw {@link StoreException.Corrupt} or {@link StoreException.PartialCommit} is left out of the result, and the
@@ -88,7 +88,8 @@ public interface CatalogueStore extends AutoCloseable {
      *
      * @param selections what to read from each partition, for at most {@link #MAX_SET_SIZE} partitions, all of one
      *     cluster. The caller selects few enough segments that a store may hold them in memory
-     * @param segments receives the segments on the calling thread, in any order of partitions; must not call the store
+     * @param segments receives the segments on the calling thread, with the partitions in any order; must not call the
+     *     store
      * @return the summary of each partition, which is {@link PartitionSummary#NEW} if it was never written
      */
     default Map<PartitionKey, PartitionSummary> readSet(
@@ -111,7 +112,7 @@ public interface CatalogueStore extends AutoCloseable {
      *
      * <p>Of several commits with the same expected version, at most one is applied, whichever processes they come from.
      * After {@link CommitResult.Committed} the change is durable, and every later read sees it. Repeating an applied
-     * commit gives a conflict, so nothing is applied twice.
+     * commit results in a conflict, so nothing is applied twice.
      *
      * @param key the partition
      * @param commit the change, with at most {@link #maxSegmentsPerCommit()} segments
@@ -179,7 +180,7 @@ public interface CatalogueStore extends AutoCloseable {
     /**
      * Replaces a broker's {@link BrokerRecord#registration} and nothing else. Idempotent.
      *
-     * @throws StoreException.OutcomeUnknown if it may have been written, or may be written shortly
+     * @throws StoreException.OutcomeUnknown if the registration may have been written, or may be written shortly
      */
     void putRegistration(String clusterId, int brokerId, BrokerRegistration registration);
 
@@ -194,7 +195,7 @@ public interface CatalogueStore extends AutoCloseable {
     }
 
     /**
-     * Returns how far the store's clock was ahead of this machine's when a cluster's record was last read; negative if
+     * Returns how far the store's clock was ahead of the local clock when a cluster's record was last read; negative if
      * it was behind. The times and ages of heartbeats and refusals are based on the store's clock, so that it does not
      * matter if a broker's clock is wrong. This method does not query the database, and its result may be off by a few
      * seconds. It returns zero before the first read, and if the store has no clock of its own.

@@ -7,9 +7,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The leader epochs of one segment in ascending order, each with its start offset within the segment. Immutable. If two
- * consecutive epochs have the same start offset, the first epoch is empty; Kafka keeps such epochs, and so does this
- * class. The data is kept in two arrays rather than a map, because a broker may hold millions of instances.
+ * The leader epochs of one segment in ascending order, each with the offset at which it starts in that segment.
+ * Immutable. If two consecutive epochs have the same start offset, the first epoch is empty; Kafka keeps such epochs,
+ * and so does this class. The data is kept in two arrays rather than a map, because a broker may hold millions of
+ * instances.
  */
 public final class LeaderEpochs {
 
@@ -68,7 +69,7 @@ public final class LeaderEpochs {
         return epochs[epochs.length - 1];
     }
 
-    /** Returns the first offset of the epoch at a position, which counts from 0. */
+    /** Returns the first offset of the epoch at a position, counted from 0. */
     public long startOffset(int position) {
         return startOffsets[position];
     }

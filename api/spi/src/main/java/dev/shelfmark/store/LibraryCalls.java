@@ -16,7 +16,7 @@ public final class LibraryCalls {
 
     private final ClassLoader loader;
 
-    /** Uses the class loader of the given class, which must see the library. */
+    /** Uses the given class's loader, which must be able to see the library. */
     public LibraryCalls(Class<?> caller) {
         this.loader = new WithoutXmlParsers(caller.getClassLoader());
     }

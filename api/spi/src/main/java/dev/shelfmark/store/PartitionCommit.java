@@ -8,14 +8,14 @@ import java.util.UUID;
 import java.util.random.RandomGenerator;
 
 /**
- * An atomic change of a partition.
+ * An atomic change to a partition.
  *
  * @param expected the commit on which the change is based. The change is applied only if this
  *     {@linkplain CommitId#matches matches} the partition's last commit
- * @param summary the summary after the change, but {@code storedOffsets} has only the epochs that changed. Its version
- *     is above the expected one
+ * @param summary the summary after the change, except that {@code storedOffsets} has only the epochs that changed. Its
+ *     version is above the expected one
  * @param segments the records to write, at most one per segment id. Each replaces the record with the same id. A repair
- *     may replace a deleted record by a live one, which must then not be purged
+ *     may replace a deleted record with a live one, which must then not be purged
  * @param changes the entries for the history, in ascending order of version. Each has a different version, above the
  *     expected one and no higher than the summary's
  */
@@ -68,7 +68,8 @@ public record PartitionCommit(
 
     /**
      * Returns the segments that the commit declares new. The commit is applied only if the store has no record of them,
-     * not even of a deleted segment. So a caller that knows only the live segments can add one without reading first.
+     * not even a record of their deletion. A caller that knows only the live segments can therefore add a segment
+     * without reading first.
      */
     public Set<UUID> newSegments() {
         Set<UUID> ids = new HashSet<>();

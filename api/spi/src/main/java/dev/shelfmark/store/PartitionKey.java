@@ -39,7 +39,7 @@ public record PartitionKey(String clusterId, UUID topicId, int partition) {
         return (clusterId.hashCode() * 31 + topicId.hashCode()) * 31 + partition;
     }
 
-    /** Returns cluster id, topic id in Kafka's textual form, and partition number, for messages. */
+    /** Returns the cluster id, the topic id in Kafka's textual form, and the partition number, for use in messages. */
     @Override
     public String toString() {
         return clusterId + "/" + TextualId.of(topicId) + "-" + partition;

@@ -86,12 +86,14 @@ public record PartitionSummary(
         }
     }
 
-    /** Returns this summary with the given stamp. */
+    /** Returns a copy of this summary with the given stamp. */
     public PartitionSummary withStamp(long newStamp) {
         return new PartitionSummary(version, topicName, liveSegments, maxOffsetSpan, deletion, storedOffsets, newStamp);
     }
 
-    /** Returns for each leader epoch the highest offset that has reached COPY_SEGMENT_FINISHED, unless it was withdrawn. */
+    /**
+     * Returns each leader epoch's highest offset that has reached COPY_SEGMENT_FINISHED, leaving out withdrawn offsets.
+     */
     public NavigableMap<Integer, Long> highestOffsets() {
         if (!storedOffsets.containsValue(WITHDRAWN)) {
             return storedOffsets;
@@ -111,7 +113,7 @@ public record PartitionSummary(
         return with(version, highest);
     }
 
-    /** Returns this summary with the given version and highest offsets. */
+    /** Returns a copy of this summary with the given version and highest offsets. */
     public PartitionSummary with(long newVersion, NavigableMap<Integer, Long> highest) {
         return new PartitionSummary(newVersion, topicName, liveSegments, maxOffsetSpan, deletion, highest, stamp);
     }

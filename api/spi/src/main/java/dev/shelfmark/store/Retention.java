@@ -6,7 +6,7 @@ import java.time.Duration;
  * How long a store keeps records that are needed only for audits.
  *
  * @param deletedSegments how long the records of deleted segments are kept after their deletion
- * @param history how long a commit stays in the history. With zero, no history is recorded
+ * @param history how long a commit stays in the history. If zero, no history is recorded
  */
 public record Retention(Duration deletedSegments, Duration history) {
 

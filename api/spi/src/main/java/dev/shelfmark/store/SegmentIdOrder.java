@@ -7,7 +7,7 @@ public final class SegmentIdOrder {
 
     private SegmentIdOrder() {}
 
-    /** Compares two ids, with the result of {@link java.util.Comparator#compare}. */
+    /** Compares two ids, following the contract of {@link java.util.Comparator#compare}. */
     public static int compare(UUID id, UUID other) {
         int byHighHalf = Long.compareUnsigned(id.getMostSignificantBits(), other.getMostSignificantBits());
         return byHighHalf != 0

@@ -55,7 +55,7 @@ public record SegmentRecord(
         return state == SegmentState.COPY_SEGMENT_FINISHED;
     }
 
-    /** Whether the offset is between the segment's start and end offset, in any epoch. */
+    /** Whether the offset is between the segment's start and end offsets, regardless of the epoch. */
     public boolean holds(long offset) {
         return startOffset <= offset && offset <= endOffset;
     }
@@ -64,8 +64,8 @@ public record SegmentRecord(
     public record EpochRange(int epoch, long start, long end) {}
 
     /**
-     * Returns the range of each non-empty epoch, in ascending order. The ranges are cut to the segment's own offsets,
-     * even if the epochs extend beyond them.
+     * Returns the range of each non-empty epoch, in ascending order. The ranges are clipped to the segment's own
+     * offsets, even if the epochs extend beyond them.
      */
     public List<EpochRange> epochRanges() {
         List<EpochRange> ranges = new ArrayList<>();

@@ -9,7 +9,7 @@ public enum SegmentState {
     /** The deletion has begun. The segment cannot be read, but is listed so that the deletion can be repeated. */
     DELETE_SEGMENT_STARTED(2),
     /**
-     * The segment is deleted from the remote storage. A store keeps the record for some time, for audits and to
+     * The segment has been deleted from remote storage. A store keeps the record for some time, for audits and to
      * recognise updates that are repeated later.
      */
     DELETE_SEGMENT_FINISHED(3);
@@ -44,7 +44,7 @@ public enum SegmentState {
         return this != DELETE_SEGMENT_FINISHED;
     }
 
-    /** Whether the deletion of such a segment has begun or finished, so that its objects may be gone. */
+    /** Whether the segment's deletion has begun or finished, so that its objects may be gone. */
     public boolean inDeletion() {
         return this == DELETE_SEGMENT_STARTED || this == DELETE_SEGMENT_FINISHED;
     }

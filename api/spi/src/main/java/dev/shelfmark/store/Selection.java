@@ -12,7 +12,8 @@ public sealed interface Selection {
 
     /**
      * No segments, only the summary. A store may return the summary before all segments of the last commit have become
-     * readable. To prepare a commit, therefore use {@link ById} instead, with an empty set of ids if necessary.
+     * readable. To prepare a commit, you must therefore use {@link ById} instead, with an empty set of ids if
+     * necessary.
      */
     record SummaryOnly() implements InSet {}
 
@@ -74,7 +75,7 @@ public sealed interface Selection {
      * ({@code txnIndexEmpty} is false). They are ordered by start offset, then by id as {@link SegmentIdOrder} compares
      * them. The cost must depend neither on the size of the partition nor on its unfinished segments.
      *
-     * @param offset the lowest end offset
+     * @param offset the lowest end offset to select
      * @param limit the maximum number of segments, at least 1
      * @param after where the previous page ended, or null for the first page
      */

@@ -17,13 +17,13 @@ public sealed interface StateChange {
     int brokerId();
 
     /**
-     * Returns that broker's clock at the time of the update, in milliseconds since 1970; for display, never for
-     * ordering.
+     * Returns the time of the update by the reporting broker's clock, in milliseconds since 1970; for display, never
+     * for ordering.
      */
     long eventTimestampMs();
 
     /**
-     * A change of a segment.
+     * A change to a segment.
      *
      * @param segmentId the segment
      * @param from the state before, or null if the segment was unknown. Equal to {@code to} if a repeated update

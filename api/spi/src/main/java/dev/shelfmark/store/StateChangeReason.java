@@ -14,6 +14,6 @@ public enum StateChangeReason {
     /** The topic was deleted, or its tiering was turned off with {@code remote.log.delete.on.disable}. */
     TOPIC_DELETION,
 
-    /** A failover of the database had lost the change, and a broker has replayed it from its journal. */
+    /** The change was lost in a database failover, and a broker replayed it from its journal. */
     WRITTEN_AGAIN
 }

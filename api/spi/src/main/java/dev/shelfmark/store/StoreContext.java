@@ -8,16 +8,16 @@ import java.util.Map;
  * @param config the validated values of {@link StoreProvider#configDef()}
  * @param retention how long the records of deleted segments and the history are kept
  * @param role who opens the store
- * @param applicationName names the client in the database's own lists of connections, for example
+ * @param applicationName the client's name in the database's own list of connections, for example
  *     {@code shelfmark-broker-3}
- * @param listener is notified of every request
+ * @param listener notified of every request
  */
 public record StoreContext(
         Map<String, Object> config, Retention retention, Role role, String applicationName, StoreListener listener) {
 
     /** Who opens a store. The role decides the time limits, and the advice in error messages. */
     public enum Role {
-        /** A broker. Kafka repeats a call that has failed. */
+        /** A broker. Kafka retries a failed call. */
         BROKER,
         /** The {@code shelfmark} command, or any other client that does not retry a failed call. */
         COMMAND,
@@ -28,7 +28,7 @@ public record StoreContext(
         READER
     }
 
-    /** Creates the context of a {@link Role#COMMAND}. */
+    /** Creates a context for a {@link Role#COMMAND}. */
     public StoreContext(
             Map<String, Object> config, Retention retention, String applicationName, StoreListener listener) {
         this(config, retention, Role.COMMAND, applicationName, listener);

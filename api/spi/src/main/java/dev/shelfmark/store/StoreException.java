@@ -30,8 +30,8 @@ public abstract sealed class StoreException extends RuntimeException {
     }
 
     /**
-     * The connection was lost or a time limit was exceeded after a change was sent. It may have been applied, or may be
-     * applied shortly; only a read shows whether it was. Repeating it with the same expected version is safe.
+     * The connection was lost or a time limit was exceeded after a change was sent. The change may have been applied,
+     * or may be applied shortly; only a read can tell. Repeating the change with the same expected version is safe.
      */
     public static final class OutcomeUnknown extends StoreException {
         public OutcomeUnknown(String message, @Nullable Throwable cause) {
@@ -60,7 +60,9 @@ public abstract sealed class StoreException extends RuntimeException {
         }
     }
 
-    /** The store can never do this, for example because a record exceeds its limits. Nothing was changed. */
+    /**
+     * The store can never carry out the request, for example because a record exceeds its limits. Nothing was changed.
+     */
     public static final class Unsupported extends StoreException {
         public Unsupported(String message, @Nullable Throwable cause) {
             super(message, cause);

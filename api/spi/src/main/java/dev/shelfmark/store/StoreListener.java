@@ -15,12 +15,13 @@ public interface StoreListener {
     };
 
     /**
-     * Called when a request to the back end, such as an SQL statement or an API call, has ended. One call of the SPI
-     * may need several requests.
+     * Called when a request to the back end, such as an SQL statement or an API call, has ended. One SPI call may need
+     * several requests.
      *
-     * @param operation what it was for, from a small fixed set, for example {@code read.changes} or {@code commit}
+     * @param operation what the request was for, from a small fixed set, for example {@code read.changes} or
+     *     {@code commit}
      * @param rows the number of rows or items read or written
-     * @param nanos how long it took, in nanoseconds
+     * @param nanos how long the request took, in nanoseconds
      */
     void requested(String operation, long rows, long nanos);
 

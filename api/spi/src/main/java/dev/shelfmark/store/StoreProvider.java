@@ -14,7 +14,7 @@ public interface StoreProvider {
     ConfigDef configDef();
 
     /**
-     * Opens a store with the privileges of the configured login. Returns at once and connects at the first call.
+     * Opens a store with the privileges of the configured login. Returns at once and connects on the first call.
      *
      * @throws org.apache.kafka.common.config.ConfigException if settings contradict each other
      */

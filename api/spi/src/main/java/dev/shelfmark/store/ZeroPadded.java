@@ -14,7 +14,7 @@ public final class ZeroPadded {
 
     private ZeroPadded() {}
 
-    /** Returns a number with at least the given number of digits. Negative numbers sort before all others. */
+    /** Pads a number with leading zeros to at least the given length. Negative numbers sort before all others. */
     public static String of(long number, int digits) {
         String text = Long.toString(number);
         return "0".repeat(Math.max(0, digits - text.length())) + text;

@@ -44,7 +44,7 @@ import java.util.Optional;
  * at                    "2026-01-01T00:00:00Z"
  * waitingFor            ""
  * topicManager          "RUNNING", may be missing
- * safeguardsOff         "JOURNAL: the disk is full", a line for each; may be missing
+ * safeguardsOff         "JOURNAL: the disk is full", one line per safeguard; may be missing
  * </pre>
  */
 public final class ClusterTable {

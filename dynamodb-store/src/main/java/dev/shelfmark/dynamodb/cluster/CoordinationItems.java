@@ -28,9 +28,9 @@ import java.util.Set;
  *                                                            refusal      like closure, plus process and at, if any
  * </pre>
  *
- * <p>Each broker rewrites only its own items, so a broker that was removed long ago may have left items in the format
- * of schema version 1. We treat these items as empty, which matches the PostgreSQL store, where the upgrade dropped the
- * old columns.
+ * <p>An item gets the current format only when it is rewritten, so a broker that was removed long ago may have left
+ * items in the format of schema version 1. We treat these items as empty, which matches the PostgreSQL store, where the
+ * upgrade dropped the old columns.
  *
  * <p>Each quarantined partition takes at most 370 bytes, so a list of {@link QuarantineNotice#MAX_NAMED} partitions
  * stays within DynamoDB's limit of 400 KB per item.

@@ -50,7 +50,7 @@ public final class CoordinationTable {
         this.table = table;
     }
 
-    /** Reads the catalogue's id and all brokers' records with one strongly consistent query. */
+    /** Reads the whole coordination state with one strongly consistent query; empty if the catalogue has no id. */
     public Optional<CoordinationState> find(String clusterId) {
         Call call = table.reading("progress", "coordination state of cluster " + clusterId);
         Item catalogue = null;
@@ -181,7 +181,7 @@ public final class CoordinationTable {
                         && find(clusterId).map(CoordinationState::repairLock).equals(Optional.of(next)));
     }
 
-    /** Replaces a broker's record, unless the stored record has a higher counter. */
+    /** Replaces a broker's counter and status, unless the stored counter is higher. */
     public void put(String clusterId, BrokerRecord brokerRecord) {
         Item counted = Item.of(ItemKeys.coordination(clusterId), ItemKeys.broker(brokerRecord.brokerId()))
                 .with(COUNTER, brokerRecord.counter());

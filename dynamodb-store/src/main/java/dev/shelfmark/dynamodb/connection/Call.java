@@ -29,7 +29,7 @@ import software.amazon.awssdk.services.dynamodb.model.WriteRequest;
 
 /**
  * One operation on the table, such as a read or a commit, which may consist of several requests with a common deadline.
- * All reads are strongly consistent, and every request reports the capacity that it consumed.
+ * Its methods use strongly consistent reads, and report the consumed capacity to the store's listener.
  *
  * @param operation the name under which the call appears in metrics, from a small fixed set
  * @param about a description for error messages, such as {@code commit to ...}
@@ -151,7 +151,10 @@ public record Call(DynamoDbTable table, String operation, String about, boolean 
         }
     }
 
-    /** Our batches involve only one table, but the response may identify that table by its name or by its ARN. */
+    /**
+     * Joins the lists of all tables. Our batches involve only one table, but we cannot look it up, because the response
+     * may identify it by its name or by its ARN.
+     */
     private static <T> List<T> flatten(Map<String, List<T>> byTable) {
         return byTable.values().stream().flatMap(List::stream).toList();
     }
@@ -161,8 +164,8 @@ public record Call(DynamoDbTable table, String operation, String about, boolean 
     }
 
     /**
-     * Sends a transaction with a new client token, and returns empty on success. Even a single write is sent this way,
-     * because the brokers' IAM policy only allows writes in transactions.
+     * Sends a transaction with a new client token. Returns the failure if a condition was not met, or empty on success.
+     * Even a single write is sent this way, because the brokers' IAM policy allows writes only within transactions.
      */
     public Optional<ConditionFailedException> transaction(Write... writes) {
         return transaction(UUID.randomUUID().toString(), List.of(writes));
@@ -170,7 +173,8 @@ public record Call(DynamoDbTable table, String operation, String about, boolean 
 
     /**
      * Sends a transaction, and repeats it with the same client token if the answer is lost. The token makes the
-     * transaction idempotent for ten minutes, which is longer than the deadline of any call.
+     * transaction idempotent for ten minutes, which is longer than the time limit of any write. Returns the failure if
+     * a condition was not met, or empty on success.
      */
     public Optional<ConditionFailedException> transaction(String token, List<Write> writes) {
         var actions = writes.stream().map(write -> write.action(table.name())).toList();

@@ -38,7 +38,8 @@ public final class ConditionFailedException extends RuntimeException {
     }
 
     /**
-     * Whether an earlier attempt got no answer. The condition may then have failed because that attempt was applied.
+     * Whether an earlier attempt got no clear answer. The condition may then have failed because that attempt was
+     * applied.
      */
     public boolean mayBeApplied() {
         return mayBeApplied;

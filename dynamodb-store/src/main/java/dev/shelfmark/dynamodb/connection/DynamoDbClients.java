@@ -50,7 +50,7 @@ public final class DynamoDbClients implements AutoCloseable {
     private final CallTimers timers = new CallTimers();
     private final CalledAddress calledAddress = new CalledAddress();
 
-    /** Creates the clients with the plugin's class loader, without connecting. */
+    /** Creates the clients without connecting, under a context class loader that can see the SDK. */
     public static DynamoDbClients of(
             DynamoDbStoreConfig config, String applicationName, ExecutionInterceptor... interceptors) {
         return SDK.call(() -> new DynamoDbClients(config, printable(applicationName), List.of(interceptors)));
@@ -95,8 +95,8 @@ public final class DynamoDbClients implements AutoCloseable {
     }
 
     /**
-     * Records the address for error messages. We cannot compute it, because the SDK derives it from the region, the
-     * account of the credentials, and variables such as AWS_ENDPOINT_URL.
+     * Records the address of the last request, for error messages. We cannot compute it, because the SDK derives it
+     * from the region, the account of the credentials, and variables such as AWS_ENDPOINT_URL.
      */
     private static final class CalledAddress implements ExecutionInterceptor {
         private volatile @Nullable String last;
@@ -108,12 +108,12 @@ public final class DynamoDbClients implements AutoCloseable {
         }
     }
 
-    /** Makes a call with the plugin's class loader, and preserves interrupts. */
+    /** Makes a call under a context class loader that can see the SDK, and preserves interrupts. */
     <T> T call(Function<DynamoDbClient, T> call) {
         return timers.keepingInterrupts(() -> SDK.call(() -> call.apply(client)));
     }
 
-    /** Converts the name to a form that is valid both as a role session name and in a user agent. */
+    /** Converts the application's name to a form that is valid both as a role session name and in a user agent. */
     private static String printable(String applicationName) {
         String printable = applicationName.replaceAll("[^A-Za-z0-9=,.@-]", "-");
         return printable.length() < 2 ? "shelfmark" : printable.substring(0, Math.min(printable.length(), NAME_LENGTH));

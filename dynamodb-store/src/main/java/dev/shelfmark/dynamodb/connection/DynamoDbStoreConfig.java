@@ -135,7 +135,7 @@ public final class DynamoDbStoreConfig {
         });
     }
 
-    /** The message leaves out the URL, because it may contain a secret. */
+    /** Creates an exception whose message leaves out the URL, because the URL may contain a secret. */
     private static ConfigException badEndpoint(String why) {
         return new ConfigException("Invalid value for configuration " + ENDPOINT + ": " + why);
     }

@@ -63,7 +63,7 @@ public final class DynamoDbTable implements AutoCloseable {
         return config.table();
     }
 
-    /** Returns a deadline that expires after the timeout in the given setting, counted from now. */
+    /** Returns a deadline that starts now, with the timeout from the given setting. */
     public Deadline deadline(String setting) {
         return Deadline.in(config.duration(setting));
     }
@@ -108,7 +108,7 @@ public final class DynamoDbTable implements AutoCloseable {
                 }
                 return response;
             } catch (SdkException | IllegalStateException | RejectedExecutionException e) {
-                // The SDK throws the latter two if it is closed during a call.
+                // The SDK throws the latter two if the client is closed during a call.
                 listener.requested(call.operation(), 0, System.nanoTime() - start);
                 if (e instanceof TransactionCanceledException cancelled
                         && cancelled.cancellationReasons().stream()

@@ -10,9 +10,9 @@ import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 
 /**
- * Fails a call if the response has an empty body. DynamoDB returns a JSON object for every operation that we use, so an
- * empty body is always an error. However, the SDK would parse it as an object without fields, which looks like a
- * missing item or a successful transaction.
+ * Fails a call if a successful response has an empty body. DynamoDB returns a JSON object for every operation that we
+ * use, so an empty body is always an error. However, the SDK would parse it as an object without fields, which looks
+ * like a missing item or a successful transaction.
  */
 final class EmptyResponseInterceptor implements ExecutionInterceptor {
 

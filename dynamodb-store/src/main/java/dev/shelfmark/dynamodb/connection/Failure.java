@@ -28,8 +28,8 @@ import software.amazon.awssdk.services.dynamodb.model.TransactionConflictExcepti
 import software.amazon.awssdk.services.dynamodb.model.TransactionInProgressException;
 
 /**
- * Classifies a failed request. This is the only class that knows DynamoDB's error codes, and it never relies on the
- * text of a message.
+ * Classifies a failed request. The classification uses exception types, error codes and HTTP status codes, and never
+ * the text of a message.
  *
  * @param kind the category, which decides whether the request is retried
  * @param code DynamoDB's error code, or the kind of failure on the client's side
@@ -284,7 +284,8 @@ record Failure(Kind kind, String code) {
     }
 
     /**
-     * If the credentials include an account id, the SDK calls an account-specific host, which a firewall may not allow.
+     * Returns advice if an account-specific host could not be reached, and otherwise an empty string. The SDK calls
+     * such a host if the credentials include an account id, and a firewall may block it.
      */
     private String accountEndpointAdvice(Call call) {
         return kind == Kind.NOT_SENT && call.table().withAddress().contains(".ddb.")

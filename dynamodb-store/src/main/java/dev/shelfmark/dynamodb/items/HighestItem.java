@@ -19,7 +19,7 @@ import java.util.TreeMap;
  * <pre>
  * pk        "partition#lkc-1/AAAAAAAAAAAAAAAAAAAAAQ-7"
  * sk        "HIGHEST#0"
- * version   12      the key of the index "changes"
+ * version   12      the sort key of the index "changes"
  * 3         1499    one attribute for each epoch, named by its number
  * 4         1999
  * </pre>

@@ -19,14 +19,15 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
  * <pre>
  * pk            "history#lkc-1/AAAAAAAAAAAAAAAAAAAAAQ-7"
  * sk            "0000000000000000012"   the version after the commit
- * recordedAtMs  1767225601500           by the committing broker's clock
+ * recordedAtMs  1767225601500           by the writer's clock
  * expiresAt     1767830401
  * changes       [{"version": 12, "segment": "AAAAAAAAAAAAAAAAAAAAKg", "from": "COPY_SEGMENT_STARTED",
  *                 "to": "COPY_SEGMENT_FINISHED", "broker": 2, "atMs": 1767225601000}]
  * </pre>
  *
  * <p>{@code segment} is absent if the change is a step in the partition's deletion, and {@code from} is absent if the
- * change adds a segment. {@code reason} is optional, and says why a segment was deleted.
+ * change adds a segment. {@code reason} is optional, and says why a segment was deleted, or that the change was
+ * replayed from a journal.
  */
 public final class HistoryItem {
 

@@ -21,7 +21,7 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
  */
 public record Item(Map<String, AttributeValue> attributes) {
 
-    /** Creates an item that has only its key so far. */
+    /** Creates an item that contains only its key. */
     public static Item of(String pk, String sk) {
         return new Item(new HashMap<>(ItemKeys.of(pk, sk)));
     }
@@ -41,7 +41,7 @@ public record Item(Map<String, AttributeValue> attributes) {
 
     /**
      * Converts a string, a number, a boolean, a byte array, an enum constant (by name), a nested item, or a collection
-     * of these.
+     * of these to an attribute value. An attribute value is returned unchanged.
      */
     static AttributeValue value(Object value) {
         if (value instanceof String text) {
@@ -82,7 +82,7 @@ public record Item(Map<String, AttributeValue> attributes) {
             case N -> (value.n().length() + 1) / 2 + 1;
             case B -> value.b().asByteBuffer().remaining();
             case BOOL -> 1;
-            // Three bytes, and one more for each entry.
+            // A map has an overhead of three bytes, plus one for each entry.
             case M -> 3 + value.m().size() + size(value.m());
             default -> throw new IllegalArgumentException("no size is known for " + value.type());
         };

@@ -23,7 +23,7 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
  * clusters                             <cluster id>             ClusterRecord
  * brokers#<cluster id>                 <broker id>, ten digits  BrokerHeartbeat
  * progress#<cluster id>                CATALOGUE                the catalogue's id, and the RepairLock
- * progress#<cluster id>                <broker id>, ten digits  BrokerRecord
+ * progress#<cluster id>                <broker id>, ten digits  the counter and status of a BrokerRecord
  * progress#<cluster id>                PRESENCE#<broker id>     BrokerRegistration
  * registry#<cluster id>                <topic id>-0000000007    one per partition, so that listings need no scan
  * import#<cluster id>                  CLAIM                    who holds the import lock, and until when
@@ -145,7 +145,7 @@ public final class ItemKeys {
         return "brokers#" + cluster(clusterId);
     }
 
-    /** Returns the sort key of a broker's heartbeat or record. */
+    /** Returns the sort key of a broker's heartbeat, and of the item with its counter and status. */
     public static String broker(int brokerId) {
         return ZeroPadded.of(brokerId, ZeroPadded.INT);
     }
@@ -166,7 +166,7 @@ public final class ItemKeys {
     }
 
     /**
-     * Parses a sort key that {@link #registered(PartitionKey)} has produced.
+     * Parses a sort key produced by {@link #registered(PartitionKey)}.
      *
      * @throws IllegalArgumentException if the string is not such a key
      */
@@ -215,7 +215,10 @@ public final class ItemKeys {
         return HIGHEST_AT_PREFIX + version;
     }
 
-    /** Returns a segment's position, which is a string that sorts in the order of {@link Selection.WithTxnIndex}. */
+    /**
+     * Returns a segment's position, a string that sorts by start offset and then by id, as
+     * {@link Selection.WithTxnIndex} requires.
+     */
     public static String position(SegmentRecord segment) {
         return position(segment.startOffset(), segment.segmentId());
     }

@@ -38,7 +38,7 @@ final class Placeholders {
         return placeholder;
     }
 
-    /** Returns null for an empty map, which DynamoDB would reject. */
+    /** Returns the map, or null if it is empty, because DynamoDB would reject an empty map. */
     static <T> @Nullable Map<String, T> orNull(Map<String, T> placeholders) {
         return placeholders.isEmpty() ? null : placeholders;
     }

@@ -54,7 +54,7 @@ public final class Query {
         return !last.isEmpty();
     }
 
-    /** Returns an attribute of the key after which the next page begins, or null if none follows. */
+    /** Returns an attribute of the key after which the next page begins, or null if there is no next page. */
     public @Nullable String next(String attribute) {
         return hasMore() ? new Item(last).text(attribute) : null;
     }

@@ -28,11 +28,11 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
  * customMetadata   binary, absent when there is none
  * brokerId         2
  * eventTimestampMs 1767225601000
- * version          12      the key of the index "changes"
+ * version          12      the sort key of the index "changes"
  * finishedVersion  12
  * position         "0000000000000001000#0000000000000000000000000000002a"   live only
  * finishedPosition the same                                                 finished only
- * txnPosition      the same                                                 finished with a transaction index only
+ * txnPosition      the same                                                 finished only, unless txnIndexEmpty
  * expiresAt        1767830400                                               deleted only
  * </pre>
  */
@@ -95,8 +95,8 @@ public final class SegmentItem {
     }
 
     /**
-     * Checks that the item will still fit once the segment is finished and appears in more indexes. We already check
-     * this when the upload starts, because if only the final update were rejected, Kafka would upload the segment again
+     * Checks that the item will still fit once the segment is finished and appears in more indexes. We check this as
+     * soon as the upload starts, because if only the final update were rejected, Kafka would upload the segment again
      * and again.
      */
     private static void requireRoomWhenFinished(Item item, SegmentRecord segment) {
@@ -131,7 +131,7 @@ public final class SegmentItem {
                 .build());
     }
 
-    /** The segment's id in its textual form. */
+    /** Returns the segment's id in its textual form. */
     public static String id(Item item) {
         return item.sortKey().substring(ItemKeys.SEGMENT_PREFIX.length());
     }

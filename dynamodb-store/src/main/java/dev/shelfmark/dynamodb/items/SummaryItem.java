@@ -33,7 +33,7 @@ import java.util.UUID;
  * lastCommitDeleted  the ids of the segments that it deleted or removed, 16 bytes each; absent if there are none
  * </pre>
  *
- * @param summary the summary without its highest offsets, which are stored in items of their own
+ * @param summary the partition's summary. Its highest offsets are not stored here, but in items of their own
  * @param lastCommit the id of the commit that wrote this summary
  * @param from the version on which the commit was based
  * @param live how many live segments the commit wrote
@@ -113,12 +113,12 @@ public record SummaryItem(
                 item.bytes(DELETED).map(bytes -> split(item, bytes)).orElse(Set.of()));
     }
 
-    /** Returns this summary with an empty extent, so that readers skip the check of the last commit. */
+    /** Returns a copy of this summary with an empty extent, so that readers skip the check of the last commit. */
     public SummaryItem withoutExtent() {
         return new SummaryItem(summary, lastCommit, version(), 0, 0, Set.of());
     }
 
-    /** Returns the summary with its highest offsets, which are stored in other items. */
+    /** Returns the summary, completed with the highest offsets that were read from other items. */
     public PartitionSummary toSummary(NavigableMap<Integer, Long> highestOffsets) {
         return summary.with(version(), highestOffsets);
     }

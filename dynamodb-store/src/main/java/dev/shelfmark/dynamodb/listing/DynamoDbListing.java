@@ -44,7 +44,7 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
  * of the partition's segments and filter out the live ones.
  *
  * <p>Reads are strongly consistent, because someone may delete data on the basis of a listing. Although that doubles
- * the price, listing a million segments costs only about a cent.
+ * the price, listing a million segments costs only about two cents.
  *
  * <p>This store does not offer {@linkplain #excerpts excerpts}, because they would save nothing. No index contains just
  * the unfinished segments, and DynamoDB bills a filtered query for every item that it examines.

@@ -50,8 +50,8 @@ public final class ParallelReads {
     }
 
     /**
-     * Passes the results to the consumer as they arrive, in the order of the keys and on the calling thread. Throws the
-     * first failure.
+     * Passes the results to the consumer in the order of the keys, on the calling thread, while later reads continue.
+     * Throws the first failure.
      *
      * @param read must have a time limit of its own
      */

@@ -79,7 +79,7 @@ public final class DynamoDbBulkLoader implements BulkLoader {
         this.term = term;
     }
 
-    /** Takes the claim, unless someone else's is still valid. */
+    /** Takes the claim, unless another loader holds one that has not expired. */
     public LoadClaim claim(String holder) {
         Write take = Write.put(renewedClaim().with("token", token).with("holder", holder))
                 .onlyIf(
@@ -101,7 +101,7 @@ public final class DynamoDbBulkLoader implements BulkLoader {
                 .with("heldUntilMs", Instant.now().plus(term).toEpochMilli());
     }
 
-    /** Checks whether the registry is empty, because the registry has an item for every partition in the catalogue. */
+    /** Checks only the registry, because it has an item for every partition in the catalogue. */
     @Override
     public boolean empty() {
         Call call = table.reading("import.read", "registry of cluster " + clusterId);
@@ -157,7 +157,7 @@ public final class DynamoDbBulkLoader implements BulkLoader {
 
         /**
          * Adds a load. Returns false if there is no room for it, or if the batch already has a load for the same
-         * partition. The first load always fits.
+         * partition. The first load is always accepted.
          */
         boolean add(PartitionLoad load) {
             var commit = new PartitionCommit(load.expectedVersion(), load.summary(), load.written(), List.of());

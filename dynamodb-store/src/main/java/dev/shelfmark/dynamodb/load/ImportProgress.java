@@ -83,8 +83,8 @@ public final class ImportProgress {
     }
 
     /**
-     * Returns the action that writes a checkpoint. The action may fail, so we drop the cached offset and read it again
-     * later.
+     * Returns the action that writes a checkpoint. The action may fail, so we drop the cached offset and read the
+     * stored one again later.
      */
     Write put(int source, Checkpoint checkpoint) {
         checkpointOffsets.remove(source);

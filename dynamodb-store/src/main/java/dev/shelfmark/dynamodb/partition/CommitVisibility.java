@@ -19,15 +19,15 @@ import java.util.function.Consumer;
  * Checks whether all items of a partition's last commit are visible yet. The caller reads the summary, and then passes
  * in the items from the index {@code changes}, which this class compares with the summary.
  *
- * <p>For example, if the summary says that its commit wrote two live segments and one item of highest offsets, the
- * index must show exactly those three items, and nothing from a later commit. The caller must read the index from the
- * version on which the commit was based, or from an earlier one.
+ * <p>For example, if the summary says that its commit wrote two live segments and one highest-offsets item, the index
+ * must show exactly those three items, and nothing from a later commit. The caller must read the index from the version
+ * on which the commit was based, or from an earlier one.
  */
 final class CommitVisibility {
 
     private final SummaryItem summary;
     private final Consumer<SegmentRecord> segments;
-    /** By sort key, so that an item that is found twice counts only with its later values. */
+    /** The items that are not segments, by sort key, so that an item found twice keeps only its later values. */
     private final Map<String, Item> highestItems = new HashMap<>();
 
     private final Set<UUID> deleted = new HashSet<>();
@@ -39,7 +39,7 @@ final class CommitVisibility {
     private long removedAt;
 
     /**
-     * Begins a read that is compared with the given summary.
+     * Creates a check of the commit that wrote the given summary.
      *
      * @param segments receives each segment as it is read
      */

@@ -24,7 +24,7 @@ public final class FullyVisibleVersions {
         }
     };
 
-    /** Records that all items of a version were visible, unless a later version is known. */
+    /** Records that a version is fully visible. Does nothing if a later version is already recorded. */
     public synchronized void add(PartitionKey key, long version) {
         versions.merge(key, version, Math::max);
     }

@@ -165,8 +165,8 @@ public final class PartitionReader {
     }
 
     /**
-     * Wraps a consumer to record in {@code staleSegments} which of the segments it receives are among {@code deleted},
-     * the segments that the last commit deleted.
+     * Returns a consumer that passes each segment on, and also adds the segment's id to {@code staleSegments} if the id
+     * is in {@code deleted}, the set of segments that the last commit deleted.
      */
     private static Consumer<SegmentRecord> trackingDeleted(
             Set<UUID> deleted, Set<UUID> staleSegments, Consumer<SegmentRecord> segments) {
@@ -179,7 +179,8 @@ public final class PartitionReader {
     }
 
     /**
-     * Passes changes to the consumer until the consumer has a consistent snapshot of the partition.
+     * Passes changes to the consumer until it has a consistent snapshot of the partition, and returns that snapshot's
+     * summary.
      *
      * @param staleSegments the segments that the consumer has received, and that the commit in {@code start} deleted
      */
@@ -356,8 +357,8 @@ public final class PartitionReader {
 
     /**
      * Whether all of the last commit is visible. If one of its deletions is missing from the index, we look the segment
-     * up by id. If the item is gone, it has been purged or removed, whereas if it still exists, the deletion is not
-     * visible yet.
+     * up by id. A missing item has been purged or removed by an import, whereas an existing item means that the
+     * deletion is not visible yet.
      */
     private boolean isFullyVisible(CommitVisibility changes) {
         Set<UUID> unseen = changes.unseenDeletions();

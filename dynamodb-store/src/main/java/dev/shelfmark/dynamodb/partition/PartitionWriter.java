@@ -34,14 +34,14 @@ import java.util.function.IntFunction;
 
 /**
  * Writes each commit as one transaction. The first action puts the summary, on the condition that the partition still
- * has the expected version, which fences all other writers. A new segment is put on the condition that it does not
- * exist yet, and the other actions need no condition.
+ * has the expected version and stamp, which fences all other writers. A new segment is put on the condition that it
+ * does not exist yet, and the other actions need no condition.
  */
 public final class PartitionWriter {
 
     /**
      * A transaction has at most 100 actions. This limit leaves four of them for the summary, the registry item, the
-     * history and one item of highest offsets.
+     * history and one highest-offsets item.
      */
     public static final int MAX_SEGMENTS = 96;
 
@@ -78,9 +78,9 @@ public final class PartitionWriter {
     }
 
     /**
-     * Returns the items of highest offsets that a commit writes, of which there may be at most {@code room}. A
-     * withdrawal needs more items than a raise. If it does not fit, we refuse the commit, and the caller sends its
-     * segments one by one.
+     * Returns the highest offsets that a commit writes, grouped into at most {@code room} items. Withdrawing offsets
+     * can take more items than raising them, because every item that holds one must be overwritten. If those items do
+     * not fit, we reject a commit of several segments, and the caller sends the segments one by one.
      */
     private Map<String, NavigableMap<Integer, Long>> highestOffsetsOf(
             PartitionKey key, PartitionCommit commit, int room, Deadline deadline) {
@@ -99,8 +99,8 @@ public final class PartitionWriter {
                 throw new StoreException.Unsupported(
                         "commit to " + key + " has too many segments to also withdraw the highest offsets", null);
             }
-            // No transaction is large enough, which takes thousands of epochs. The old offsets then stay, because a
-            // refusal would block the deletion of the topic for good.
+            // Even a single segment leaves too little room, which happens only with thousands of epochs. We let the old
+            // offsets stay, because rejecting the commit would block the topic's deletion for good.
         }
         return HighestItem.group(changed, commit.summary().version(), room);
     }
@@ -137,12 +137,12 @@ public final class PartitionWriter {
     }
 
     /**
-     * Returns the actions of one commit of an import, which only ever raises highest offsets.
+     * Returns the actions for one of an import's commits. An import raises highest offsets, but never withdraws them.
      *
      * @param removed segments whose records are deleted at once, which only an import does
      * @param commitId the id of the transaction
      * @param maxActions the maximum number of actions to return, which must be enough for the segments, the summary,
-     *     the registry item, the history and one item of highest offsets
+     *     the registry item, the history and one highest-offsets item
      */
     public List<Write> writes(
             PartitionKey key, PartitionCommit commit, Set<UUID> removed, String commitId, int maxActions) {
@@ -207,8 +207,8 @@ public final class PartitionWriter {
     }
 
     /**
-     * Returns the time at which an item expires, in seconds since 1970. Uses this machine's clock, because DynamoDB's
-     * time to live needs a point in time.
+     * Returns the time at which an item expires, in seconds since 1970. Uses the local clock, because DynamoDB's time
+     * to live needs a timestamp rather than a duration.
      */
     private static long expiry(Duration kept) {
         long now = Instant.now().getEpochSecond();

@@ -40,7 +40,7 @@ public enum AccessPolicy {
         this.writableKeys = List.copyOf(writableKeys);
     }
 
-    /** Returns the lines of all policies, each under a heading, for people to read. */
+    /** Returns all policies as lines of text for display, with a heading above each policy. */
     public static List<String> lines(String tableArn) {
         List<String> lines = new ArrayList<>();
         for (AccessPolicy policy : values()) {

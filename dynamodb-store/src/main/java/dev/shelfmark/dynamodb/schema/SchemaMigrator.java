@@ -99,7 +99,7 @@ public final class SchemaMigrator {
 
     /**
      * Enables the settings that the table lacks. A setting that the endpoint does not support is reported only if this
-     * run has changed something, so that it does not appear in every run.
+     * run has changed something, so that the notice is not repeated on every run.
      */
     private void applySettings(List<String> done) {
         List<String> missing = new ArrayList<>();
@@ -149,7 +149,7 @@ public final class SchemaMigrator {
         return new SchemaStatus(current, TableSchema.SUPPORTED, pending);
     }
 
-    /** Returns whether the table's time to live is off, although the endpoint offers one. */
+    /** Returns whether the table's time to live is off even though the endpoint supports it. */
     public boolean lacksTimeToLive() {
         return isPending(timeToLive());
     }

@@ -20,7 +20,7 @@ import software.amazon.awssdk.services.dynamodb.model.TableDescription;
 
 /**
  * The table's keys and local indexes, which {@link ItemKeys} describes. The indexes contain whole items, so a read from
- * an index never has to fetch from the table. Local indexes cannot be added to an existing table, nor removed.
+ * an index never has to fetch from the table. Local indexes cannot be added or removed once the table exists.
  */
 public final class TableLayout {
 
@@ -34,7 +34,7 @@ public final class TableLayout {
 
     private TableLayout() {}
 
-    /** Creates a request for a table that is billed on demand and protected from deletion. */
+    /** Returns a request to create a table that is billed on demand and protected from deletion. */
     public static CreateTableRequest create(String table) {
         return CreateTableRequest.builder()
                 .tableName(table)

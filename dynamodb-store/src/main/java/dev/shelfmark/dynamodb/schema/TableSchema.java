@@ -39,7 +39,8 @@ public record TableSchema(int version, int oldestBuild) {
     }
 
     /**
-     * Returns the table's version. Throws if the table is missing or empty, or has a layout that this build cannot use.
+     * Returns the table's schema item. Throws if the table is missing or empty, or has a layout that this build cannot
+     * use.
      */
     public static TableSchema require(DynamoDbTable table) {
         return require(table.reading("schema", "schema version"));

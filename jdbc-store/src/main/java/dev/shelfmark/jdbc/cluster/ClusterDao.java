@@ -23,8 +23,8 @@ import java.util.function.LongConsumer;
 import org.jdbi.v3.core.statement.Update;
 
 /**
- * Reads and writes the clusters' records and the brokers' heartbeats. It also removes brokers, partition summaries and
- * whole clusters.
+ * Reads and writes the clusters' records and the brokers' heartbeats. It also deletes heartbeats, partition summaries
+ * and whole clusters.
  */
 public final class ClusterDao {
 
@@ -84,8 +84,8 @@ public final class ClusterDao {
             """;
 
     /**
-     * Deletes a partition that has no segments. If a commit is in progress, {@code for update} waits for it and then
-     * checks the version again, so the partition is kept.
+     * Deletes a partition that is at the given version and has no segment rows. If a commit is in progress,
+     * {@code for update} waits for it and then checks the version again, so the partition is kept.
      */
     private static final String REMOVE_SUMMARY = """
             with one as (
@@ -99,7 +99,7 @@ public final class ClusterDao {
             delete from <schema>.topic_partition where partition_id = (table one)
             """;
 
-    /** Deletes the rows that remain of a cluster once its partitions have been deleted. */
+    /** Deletes a cluster's remaining rows once its partitions have been deleted. */
     private static final String DELETE_CLUSTER = """
             with claims as (delete from <schema>.import_claim where cluster_id = :clusterId),
               checkpoints as (delete from <schema>.import_checkpoint where cluster_id = :clusterId),
@@ -233,7 +233,10 @@ public final class ClusterDao {
         });
     }
 
-    /** Removes a partition if it is still at this version and has no segments, and returns whether it was removed. */
+    /**
+     * Removes a partition if it is still at the given version and has no segment rows, and returns whether it was
+     * removed.
+     */
     public boolean removeSummary(PartitionKey key, long version) {
         return database.update(
                         Request.ownersChange("remove.head", key),

@@ -135,7 +135,7 @@ public final class CoordinationDao {
         return found;
     }
 
-    /** Reads the current row and all that follow, one for each broker. */
+    /** Builds the state from the current row and all remaining rows, one for each broker. */
     private CoordinationState readCoordination(String clusterId, ResultSet row) throws SQLException {
         String id = row.getString("id");
         Set<String> replaces = TextualId.split(row.getString("replaces"));
@@ -253,7 +253,7 @@ public final class CoordinationDao {
         return written == 1;
     }
 
-    /** Replaces a broker's record, unless the stored record has a higher counter. */
+    /** Writes a broker's counter and status, unless the stored counter is higher. The registration is left alone. */
     public void put(String clusterId, BrokerRecord brokerRecord) {
         write(
                 Request.change("progress.put", "broker " + brokerRecord.brokerId() + " of cluster " + clusterId)

@@ -28,7 +28,7 @@ final class ConnectAdvice {
             + " sslmode=verify-full and sslrootcert in " + JdbcStoreConfig.URL
             + ", or, if a connector or local proxy secures the connection, add requireAuth=password to it";
 
-    /** Loading a properties file drops a single backslash, and reads UTF-8 as ISO 8859-1. */
+    /** A properties file can garble a password: Java drops a lone backslash, and reads UTF-8 as ISO 8859-1. */
     private static final String ESCAPES =
             ". In a properties file, write \\ as \\\\, and characters outside ASCII as \\uXXXX";
 
@@ -71,7 +71,8 @@ final class ConnectAdvice {
         if (tls != null) {
             return tls;
         }
-        // This failure has no SQLSTATE of its own, but every translation of the message contains the parameter's name.
+        // A violation of requireAuth has no SQLSTATE of its own, but every translation of the message contains the
+        // parameter's name.
         if (message.contains("requireAuth")) {
             return message + "; " + CLEAR_TEXT;
         }
@@ -117,7 +118,7 @@ final class ConnectAdvice {
 
     /**
      * Returns advice for causes that have no SQLSTATE of their own, by matching the English message. A message in
-     * another language gets no advice.
+     * another language usually gets no advice.
      */
     private static @Nullable String nextStepByWords(String message, boolean withPassword) {
         if (!withPassword && message.contains("no password was provided")) {
@@ -137,7 +138,8 @@ final class ConnectAdvice {
      * Describes a known problem with the server's certificate and how to fix it. Returns null for any other failure.
      */
     private static @Nullable String explainTlsFailure(Throwable failure, String message) {
-        // This exception has no cause, but every translation of the message contains the verifier's name.
+        // A host name mismatch has no underlying exception, but every translation of the message contains the
+        // verifier's name.
         if (message.contains("HostnameVerifier")) {
             return "the server's certificate is for another host: " + message + ". Use a name in " + JdbcStoreConfig.URL
                     + " that the certificate has";

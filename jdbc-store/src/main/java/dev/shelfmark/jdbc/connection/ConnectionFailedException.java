@@ -5,8 +5,8 @@ import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection attempt has failed, so the request was certainly not sent. The message names the address, the role, the
- * cause and what to do.
+ * Thrown when no connection could be obtained, so the request was certainly not sent. Unless the pool itself failed,
+ * the message gives the address, the role, the cause and, if we know it, the remedy.
  */
 final class ConnectionFailedException extends SQLException {
 

@@ -35,7 +35,7 @@ final class ConnectionPool implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionPool.class);
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(20), Duration.ofMillis(500));
 
-    /** HikariCP accepts no shorter limit. */
+    /** The shortest connection timeout that HikariCP accepts. */
     private static final Duration SHORTEST_ATTEMPT = Duration.ofMillis(250);
 
     private final PostgresDataSource source;
@@ -160,9 +160,9 @@ final class ConnectionPool implements AutoCloseable {
 
     /**
      * Waits until one of the shared connections is free, for a request that is not a poll. The caller must call
-     * {@link #endTurn} afterwards. This reserves one of a broker's connections for its polls. Otherwise, requests that
-     * wait for a locked table could occupy the whole pool, and the broker would conclude that the database is
-     * unreachable.
+     * {@link #endTurn} afterwards. Limiting these requests keeps one of a broker's connections free for its polls.
+     * Otherwise, requests that wait for a locked table could occupy the whole pool, and the broker would conclude that
+     * the database is unreachable.
      */
     void takeTurn() throws ConnectionFailedException {
         try {
@@ -190,8 +190,8 @@ final class ConnectionPool implements AutoCloseable {
     }
 
     /**
-     * Returns how long HikariCP waits in one attempt: just under half of the total wait, which leaves time for a second
-     * attempt.
+     * Returns how long HikariCP waits in one attempt: just under half of the total wait, to leave time for a second
+     * attempt, but never less than HikariCP's minimum.
      */
     private static Duration attemptTimeout(Duration wait) {
         Duration attempt = wait.multipliedBy(49).dividedBy(100);
@@ -211,8 +211,8 @@ final class ConnectionPool implements AutoCloseable {
     }
 
     /**
-     * Replaces all connections after one broke, because the others are probably broken too. Those in use are closed
-     * when they are returned.
+     * Replaces all connections when one has broken, because the others are probably broken too. Connections in use are
+     * closed when they are returned.
      */
     void onConnectionLost(String why) {
         losses.log(

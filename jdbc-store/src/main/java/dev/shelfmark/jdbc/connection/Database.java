@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 
 /**
- * Runs every request to PostgreSQL: gets a connection, reports to the listener, retries where that is safe, and
- * translates failures into {@link StoreException}s.
+ * Runs requests to PostgreSQL: gets a connection, reports metrics to the store's listener, retries where that is safe,
+ * and translates failures into {@link StoreException}s.
  */
 public final class Database implements AutoCloseable {
 
@@ -72,7 +72,7 @@ public final class Database implements AutoCloseable {
 
     /**
      * Returns an instance with longer timeouts, for migrations, bulk loading and the deletion of a cluster. It has a
-     * separate pool, because timeouts are set when a connection is opened. That pool is closed together with this one.
+     * separate pool, because timeouts are set when a connection is opened. Closing this instance also closes that pool.
      */
     public synchronized Database withLongTimeouts() {
         pool.ensureOpen();
@@ -155,8 +155,8 @@ public final class Database implements AutoCloseable {
             long before = uncertain.get();
             if (replicated.get() < before) {
                 withConnection(session -> {
-                    // A healthy commit waits only milliseconds for the standby, whereas a commit that its client gave
-                    // up on has waited for the whole socket timeout. Half of that timeout tells the two apart.
+                    // A healthy commit waits only milliseconds for the standby, whereas a commit abandoned by its
+                    // client has waited for the whole socket timeout. Half of that timeout tells the two apart.
                     Replication.requireNoStalledCommits(
                             session,
                             config.duration(JdbcStoreConfig.SOCKET_TIMEOUT).dividedBy(2));

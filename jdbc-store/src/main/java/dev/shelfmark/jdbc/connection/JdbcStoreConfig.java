@@ -153,12 +153,12 @@ public record JdbcStoreConfig(Map<String, Object> values, String statementTimeou
         return config;
     }
 
-    /** Returns the servers, the database and the schema. */
+    /** Returns the servers, the database and the schema, such as {@code db-1:5432/kafka/shelfmark}. */
     public String address() {
         return url() + "/" + schema().name();
     }
 
-    /** Returns the settings for migrations and bulk loading, whose statements run longer. */
+    /** Returns a copy with longer timeouts, for migrations, bulk loading and the deletion of a cluster. */
     public JdbcStoreConfig forMigrations() {
         long statement = duration(MIGRATION_TIMEOUT).toMillis();
         long socket = statement + duration(SOCKET_TIMEOUT).toMillis();

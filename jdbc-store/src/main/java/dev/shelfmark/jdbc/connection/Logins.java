@@ -43,7 +43,7 @@ final class Logins {
         } catch (NoSuchFileException e) {
             throw new IOException(named + " does not exist", e);
         } catch (IOException | IllegalArgumentException e) {
-            // Both messages are safe to show, because they do not quote the file's contents.
+            // Neither exception quotes the file's contents, so the message is safe to show.
             throw new IOException("cannot read " + named + ": " + e, e);
         }
         return first.filter(line -> !line.isEmpty())

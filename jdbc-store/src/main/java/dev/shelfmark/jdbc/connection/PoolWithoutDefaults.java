@@ -5,9 +5,9 @@ import com.zaxxer.hikari.HikariDataSource;
 import java.util.function.Consumer;
 
 /**
- * Creates a HikariCP pool that ignores the configuration file in the system property
- * {@code hikaricp.configurationFile}. On a broker, that file is meant for another plugin. It might turn autocommit off,
- * so that we would lose commits that we have acknowledged, or name a driver that only the other plugin has.
+ * Creates a HikariCP pool that ignores the configuration file named by the system property
+ * {@code hikaricp.configurationFile}. On a broker, that file is meant for another plugin. It might name a driver that
+ * only the other plugin has, or turn autocommit off, in which case we would lose acknowledged commits.
  *
  * <p>HikariCP's constructors always read the file, so we unset the system property while they run. This cannot affect
  * another plugin, because Kafka configures its plugins one after the other.

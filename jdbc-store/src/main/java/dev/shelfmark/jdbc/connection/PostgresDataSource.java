@@ -70,7 +70,7 @@ public final class PostgresDataSource extends PGSimpleDataSource {
     /**
      * Requests credentials, and opens a connection with them.
      *
-     * @throws ConnectionFailedException with a message that names the address, the role, the cause and the next step
+     * @throws ConnectionFailedException with a message that gives the address, the role, the cause and any known remedy
      */
     @Override
     public Connection getConnection() throws ConnectionFailedException {

@@ -97,7 +97,10 @@ record PostgresUrl(String text, Properties parsed) {
         return new PostgresUrl(url, parsed);
     }
 
-    /** Whether TLS verifies the server's identity. An impostor could otherwise ask for the password in clear text. */
+    /**
+     * Whether TLS verifies the server's identity. Without verification, an impostor could ask for the password in clear
+     * text.
+     */
     boolean verifiesServer() {
         String mode = PGProperty.SSL_MODE.getOrDefault(parsed);
         if (mode != null) {
@@ -155,15 +158,17 @@ record PostgresUrl(String text, Properties parsed) {
         }
     }
 
-    /** The driver checks these values only when it connects, and an invalid one then looks like a network failure. */
+    /**
+     * Rejects invalid values for the encryption parameters. The driver checks these values only when it connects, and
+     * an invalid one then looks like a network failure.
+     */
     private static void refuseUnknownValues(Properties parsed) {
         for (PGProperty property : List.of(
                 PGProperty.SSL_MODE, PGProperty.SSL_NEGOTIATION, PGProperty.GSS_ENC_MODE, PGProperty.CHANNEL_BINDING)) {
             String value = parsed.getProperty(property.getName());
             String[] choices = Objects.requireNonNull(property.getChoices());
             if (value != null && Arrays.stream(choices).noneMatch(value::equalsIgnoreCase)) {
-                // If the user has typed a wrong separator, the value includes the next parameter, which may be a
-                // secret.
+                // If the user typed the wrong separator, the value includes the next parameter, which may be a secret.
                 throw refused(property.getName() + "=" + value.replaceFirst("(?s)[^\\w-].*", "...") + " is none of "
                         + String.join(", ", choices));
             }

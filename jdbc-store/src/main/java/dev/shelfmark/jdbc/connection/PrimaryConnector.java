@@ -59,7 +59,8 @@ final class PrimaryConnector {
     }
 
     /**
-     * Tries each host once, until {@code jdbc.login.timeout.ms} has passed.
+     * Returns a connection to the primary. Tries each host at most once, and gives up when
+     * {@code jdbc.login.timeout.ms} has passed.
      *
      * @param properties the driver's properties; the URL's parameters override them
      * @throws HostFailure the most informative of the failures, if no host could be used
@@ -117,8 +118,8 @@ final class PrimaryConnector {
     }
 
     /**
-     * Picks the failure to report. A rejected login says more than a standby, and a standby more than a host that is
-     * down.
+     * Picks the failure to report. An error such as a rejected login is the most informative, followed by a server that
+     * is not the primary, and finally a host that is down.
      */
     private static HostFailure mostInformative(List<HostFailure> failures) {
         List<HostFailure> answers = failures.stream()

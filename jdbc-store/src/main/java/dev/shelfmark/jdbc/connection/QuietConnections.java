@@ -11,7 +11,7 @@ import java.time.Duration;
  *
  * <p>Without them, HikariCP would warn about each connection that the server has closed, with advice that does not
  * apply to us. It would also hide a failure to connect until the caller's wait is over, and log that failure with a
- * stack trace once a minute. HikariCP has no setting for either.
+ * stack trace once a minute. HikariCP has no setting to turn off either behaviour.
  */
 final class QuietConnections {
 

@@ -56,7 +56,7 @@ public final class Replication {
         }
     }
 
-    /** Waits until everything that was committed before is on the standby too. Throws if the server gives up waiting. */
+    /** Waits until all earlier commits have reached the standby. Throws if the server gives up waiting. */
     static void await(Session session) {
         session.update(WAIT).addCustomizer(CHECK).execute();
     }
@@ -75,9 +75,9 @@ public final class Replication {
 
     /**
      * Throws if one of this role's commits has been waiting for the standby for longer than {@code limit}. The server
-     * keeps such a session even after the client has disconnected or the statement timeout has passed, so every further
-     * commit would use up another session. We do not cancel the wait, because other brokers would then see a change
-     * that a failover can still lose.
+     * keeps the waiting session even after the client has disconnected or the statement timeout has passed, so every
+     * further commit would use up another session. We do not cancel the wait, because other brokers would then see a
+     * change that a failover can still lose.
      */
     static void requireNoStalledCommits(Session session, Duration limit) throws SQLException {
         if (!session.query(SEES_SESSIONS).mapTo(Boolean.class).one()) {

@@ -6,7 +6,8 @@ package dev.shelfmark.jdbc.connection;
  * @param operation the name under which the {@link dev.shelfmark.store.StoreListener} reports the request, from a small
  *     fixed set
  * @param subject what the request is about, such as a partition; may be empty
- * @param changes whether the request writes, in which case a lost connection leaves its outcome unknown
+ * @param changes whether the request is a write whose outcome matters, in which case a lost connection is reported as
+ *     an unknown outcome
  * @param owners whether only the schema's owner may make the request. Such a request ends with a wait for the standby,
  *     and if it is denied, the error advises logging in as the owner
  * @param isOfPoll whether the request may use the connection that is reserved for a broker's polls
@@ -30,7 +31,7 @@ public record Request(String operation, Object subject, boolean changes, boolean
 
     /**
      * Returns a copy of this request that may use the connection reserved for polls. Use this only for quick requests
-     * that stay away from partitions and segments, such as a heartbeat or a check at start-up.
+     * that do not touch partitions or segments, such as a heartbeat or a check at start-up.
      */
     public Request ofPoll() {
         return new Request(operation, subject, changes, owners, true);

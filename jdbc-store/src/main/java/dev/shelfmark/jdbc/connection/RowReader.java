@@ -3,7 +3,7 @@ package dev.shelfmark.jdbc.connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 
-/** Converts a row of a result. {@link Session#counting} turns it into a Jdbi mapper. */
+/** Converts a result row into a value. {@link Session#counting} turns a reader into a Jdbi mapper. */
 @FunctionalInterface
 public interface RowReader<T> {
 

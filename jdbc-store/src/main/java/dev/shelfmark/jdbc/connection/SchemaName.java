@@ -26,7 +26,7 @@ public record SchemaName(String name) {
         return '"' + name + '"';
     }
 
-    /** The schema of the audit views. */
+    /** Returns the name of the schema that holds the audit views. */
     public String audit() {
         return name + "_audit";
     }

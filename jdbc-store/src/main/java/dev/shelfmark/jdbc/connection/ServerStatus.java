@@ -20,8 +20,8 @@ import org.postgresql.PGConnection;
 record ServerStatus(boolean writable, boolean readOnlyLogin, boolean pooled) {
 
     /**
-     * The names are schema-qualified, because this query runs before the search path is set. It also detects a standby,
-     * because all transactions on a standby are read-only.
+     * The names are schema-qualified, because this query runs before the search path is set. The query also detects a
+     * standby, because all transactions on a standby are read-only.
      */
     private static final String SELECT =
             "select pg_catalog.current_setting('transaction_read_only'), pg_catalog.pg_backend_pid()";

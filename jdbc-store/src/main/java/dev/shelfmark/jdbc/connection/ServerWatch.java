@@ -28,7 +28,7 @@ public final class ServerWatch {
                    || '/' || (select oid from pg_catalog.pg_database where datname = current_database())
                    || '/' || case when pg_is_in_recovery() then 'standby' else left(pg_walfile_name('0/1'), 8) end as server_id""";
 
-    /** Selects the same column on a server that cannot be identified. */
+    /** Selects an empty {@code server_id}, for a server that cannot be identified. */
     public static final String UNIDENTIFIED = "select '' as server_id";
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerWatch.class);
@@ -91,7 +91,7 @@ public final class ServerWatch {
     }
 
     /**
-     * Records the server that has answered a request.
+     * Records which server answered a request.
      *
      * @param changesAtStart the value of {@link #changes()} when the request began
      * @throws StoreException.Unavailable if the server has changed
@@ -104,7 +104,8 @@ public final class ServerWatch {
     }
 
     /**
-     * Throws {@link StoreException.Unavailable} if the server has changed since {@link #changes} returned this value.
+     * Throws {@link StoreException.Unavailable} if the server has changed since {@link #changes} returned
+     * {@code changesAtStart}.
      */
     void requireUnchanged(long changesAtStart) {
         if (changes != changesAtStart) {

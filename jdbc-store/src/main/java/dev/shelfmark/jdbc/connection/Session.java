@@ -53,7 +53,7 @@ public final class Session {
                 .bind("partition", key.partition());
     }
 
-    /** Returns a mapper that also counts each row for the listener. */
+    /** Returns a mapper that converts each row with the reader, and counts the row for metrics. */
     public <T> RowMapper<T> counting(RowReader<T> reader) {
         return (row, context) -> {
             countRows(1);

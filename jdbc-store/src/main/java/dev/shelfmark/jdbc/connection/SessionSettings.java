@@ -31,13 +31,13 @@ final class SessionSettings {
 
     /**
      * Resolves functions and operators only in pg_catalog. PostgreSQL prefers the function whose parameters fit best,
-     * in whichever schema. With the default search path, another role could therefore plant a function in the schema
-     * {@code public}, and have it run with our privileges.
+     * wherever it is on the search path. With the default search path, another role could therefore plant a function in
+     * the schema {@code public}, and have it run with our privileges.
      */
     private static final String OWN_NAMES = "set search_path = pg_catalog, pg_temp;";
 
     /**
-     * Makes sure that we receive warnings, because a warning is the only sign that a commit has not waited for the
+     * Makes sure that we receive warnings, because a warning is the only sign that a commit stopped waiting for the
      * standby. See {@link Replication}.
      */
     private static final String WARNINGS = "set client_min_messages = warning;";

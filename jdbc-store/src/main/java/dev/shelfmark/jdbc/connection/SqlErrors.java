@@ -65,7 +65,7 @@ public final class SqlErrors {
     }
 
     /**
-     * Translates a failure.
+     * Returns the store's exception for a failed request.
      *
      * @param database the server, the database and the role, for messages
      * @param limit the setting that limits how long a statement may run, for messages
@@ -156,7 +156,7 @@ public final class SqlErrors {
         };
     }
 
-    /** Returns the cause of a transient error after which the server has rolled back; null for other errors. */
+    /** Describes the cause of a transient error that makes the server roll back. Returns null for other errors. */
     private static @Nullable String rollbackCause(String state, String limit) {
         return switch (state) {
             case STATEMENT_TIMED_OUT -> "it ran longer than " + limit + ", or was cancelled";

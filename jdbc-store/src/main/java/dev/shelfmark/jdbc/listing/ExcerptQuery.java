@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the {@linkplain Excerpt excerpts} of several partitions with one statement. An excerpt holds the segments at
- * both ends of a partition's log. If an excerpt would be larger than a page or has an unreadable row, the result for
- * that partition is empty, and the caller falls back on the ordinary listing, which reports such rows.
+ * both ends of a partition's log. The result for a partition is empty if the partition was never written, or if its
+ * excerpt is larger than a page or has an unreadable row. The caller then falls back on the ordinary listing, which
+ * reports unreadable rows.
  */
 public final class ExcerptQuery {
 
@@ -103,8 +104,8 @@ public final class ExcerptQuery {
     }
 
     /**
-     * Reads the excerpts for as many requests as fit into one statement, starting with the first and covering at least
-     * one. All partitions must belong to the same cluster.
+     * Reads the excerpts for as many requests from the start of the list as fit into one statement, and always for at
+     * least one. All partitions must belong to the same cluster.
      */
     static List<Optional<Excerpt>> read(Session session, List<Excerpt.Request> all) {
         List<Excerpt.Request> requests = all.subList(0, Math.min(all.size(), PARTITIONS_OF_SET));

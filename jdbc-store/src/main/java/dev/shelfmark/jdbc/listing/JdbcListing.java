@@ -41,8 +41,9 @@ import org.jdbi.v3.core.statement.Query;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Listings on PostgreSQL. Each page is one statement, so no snapshot or lock outlives a page. The pages use keyset
- * pagination, which works even if the last row of the previous page has since been deleted.
+ * Implements the catalogue's listings on PostgreSQL. Each page is read with one statement, so no snapshot or lock
+ * outlives a page. The pages use keyset pagination, which works even if the last row of the previous page has since
+ * been deleted.
  */
 public final class JdbcListing implements CatalogueListing {
 
@@ -73,7 +74,7 @@ public final class JdbcListing implements CatalogueListing {
             limit :limit
             """;
 
-    /** Finished and unfinished segments are in separate indexes, so this merges a page from each. */
+    /** Finished and unfinished segments are in separate indexes, so we merge a page from each index. */
     public static final String LIVE = "(" + SEGMENTS.replace("%s", "null and s.state = 1") + ") union all ("
             + SEGMENTS.replace("%s", "null and s.state <> 1") + ") order by start_offset, segment_id limit :limit";
 

@@ -14,7 +14,7 @@ import org.jdbi.v3.core.statement.Query;
 
 /**
  * Reads the summaries and segments of a set of small partitions with one statement. If a partition fills more than a
- * page or has an unreadable row, the caller falls back on the ordinary listing, which reports such rows.
+ * page or has an unreadable row, the caller falls back on the ordinary listing, which reports unreadable rows.
  */
 final class PartitionPrefetch {
 

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * A row's sort key in a listing, which tells the next page where to continue.
  *
  * @param number a partition's number, a segment's start offset, or a change's version
- * @param id the id of the topic or of the segment
+ * @param id the topic's or the segment's id; all zeros for a change
  */
 record Position(long number, UUID id) {
 

@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 public final class TotalsQuery {
 
     /**
-     * Roughly how many rows one statement reads at most. If the catalogue is larger than the server's memory, each row
-     * may need a disk read. This many reads fit within the default statement timeout, even on a network disk that takes
-     * a millisecond for each.
+     * The approximate maximum number of rows that one statement reads. If the catalogue is larger than the server's
+     * memory, each row may need a disk read. This many reads fit within the default statement timeout, even on a
+     * network disk that takes a millisecond for each.
      */
     static final int ROWS_OF_STATEMENT = 10_000;
 
@@ -47,7 +47,7 @@ public final class TotalsQuery {
 
     /**
      * Finds where the next range ends, which is the start offset of its {@code :rows}-th segment. Returns no row if
-     * fewer segments are left in the partition.
+     * fewer than {@code :rows} segments are left in the partition.
      */
     public static final String END_OF_RANGE =
             """

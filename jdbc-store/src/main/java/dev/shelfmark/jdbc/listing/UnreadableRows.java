@@ -23,7 +23,7 @@ public record UnreadableRows(Database database, CatalogueListing listing) {
             )
             delete from <schema>.segment where partition_id = (select id from head) and segment_id = any (:segmentIds)""";
 
-    /** Deletes the partition's unreadable segment rows, and resets invalid values of its summary. */
+    /** Deletes the partition's unreadable segment rows, and resets any invalid values in its summary. */
     public void discard(PartitionKey key) {
         List<UUID> ids = new ArrayList<>();
         for (Kept kept : Kept.values()) {

@@ -37,8 +37,8 @@ public final class JdbcBulkLoader implements BulkLoader {
     private static final int MAX_SEGMENTS_PER_LOAD = 100_000;
 
     /**
-     * Takes the claim unless another is still valid. Returns the claim that is in force afterwards, or no row if
-     * someone else has taken it at the same moment.
+     * Takes the claim unless someone else's is still valid. Returns the claim that is in force afterwards. If someone
+     * else takes the claim at the same moment, the result may be no row, or the expired claim.
      */
     private static final String CLAIM = """
             with taken as (

@@ -13,8 +13,8 @@ import org.postgresql.copy.CopyIn;
 import org.postgresql.core.Oid;
 
 /**
- * Writes live segments with COPY in the binary format, which the server need not parse. Each field is its length
- * followed by its value in network byte order, as the type's receive function expects it.
+ * Writes live segments with COPY in the binary format, which the server need not parse. Each field consists of its
+ * length, followed by its value in network byte order, as PostgreSQL's receive function for the type expects.
  */
 final class SegmentCopy implements AutoCloseable {
 

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes what PostgreSQL's {@code array_send} returns. The driver's own decoding boxes each element, and would account
- * for half the time of a load or an audit. Null counts as an empty array, because {@code array_agg} returns it for no
- * rows.
+ * for half the time of a load or an audit. Null counts as an empty array, because {@code array_agg} returns null when
+ * there are no rows.
  *
  * <p>The methods throw {@link IllegalArgumentException} if an array has nulls or several dimensions.
  */

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Writes commits. Each commit is a single statement in autocommit mode, so it is atomic and takes one round trip.
  *
  * <p>The statement's first part updates the summary if the partition still has the expected version and stamp, after
- * waiting for the row lock of any concurrent commit. It returns the partition's id as {@code head}. All other parts
- * select from {@code head}, so they do nothing if the version or the stamp does not match.
+ * waiting for the row lock of any concurrent commit. That part returns the partition's id as {@code head}. All other
+ * parts select from {@code head}, so they do nothing if the version or the stamp does not match.
  *
  * <p>At READ COMMITTED, the first part sees what the concurrent commit wrote, while the other parts see the snapshot
  * taken when the statement began. This is safe because the writer has already read the version that it expects. The
@@ -57,7 +57,7 @@ public final class CommitDao {
             """;
 
     /**
-     * The statement for any commit. A partition's first commit creates the partition.
+     * The general statement, which can apply any commit. A partition's first commit creates its summary.
      *
      * <p>The commit is also rejected if a segment that should be new already exists. {@code limit 1} makes this check a
      * single probe of the primary key for each segment, as in {@link PartitionDao#BY_ID}.
@@ -245,8 +245,9 @@ public final class CommitDao {
     }
 
     /**
-     * Leader epochs are passed as array literals, because an SQL array of arrays must be rectangular, and {@code unnest}
-     * would flatten it. Custom metadata is passed as hexadecimal text, because arrays of {@code bytea} cannot be bound.
+     * Binds the segments' columns. Leader epochs are passed as array literals, because an SQL array of arrays must be
+     * rectangular, and {@code unnest} would flatten it. Custom metadata is passed as hexadecimal text, because arrays
+     * of {@code bytea} cannot be bound.
      */
     private static void bindSegments(Columns<SegmentRecord> segments) {
         segments.ids("segmentId", SegmentRecord::segmentId)

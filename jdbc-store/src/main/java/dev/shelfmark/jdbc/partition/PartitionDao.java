@@ -24,10 +24,10 @@ import org.jdbi.v3.core.statement.Query;
  * Reads partitions. Each read is a single statement, so it takes one round trip and sees one snapshot, even at
  * PostgreSQL's default isolation level. The statement returns the summary, if there is one, and the selected segments.
  *
- * <p>The statements call the summary {@code head}, and materialise it so that its row is looked up only once. It
- * includes only the highest offsets that changed after the version {@code :since}, which is 0 unless the caller asks
- * for changes. If the partition has not changed since that version, the statement reads neither highest offsets nor
- * segments, and costs one index lookup.
+ * <p>The statements call the summary {@code head}, and materialise it so that its row is looked up only once. The
+ * summary includes only the highest offsets that changed after the version {@code :since}, which is 0 unless the caller
+ * asks for changes. If the partition has not changed since that version, the statement reads neither highest offsets
+ * nor segments, and costs one index lookup.
  */
 public final class PartitionDao {
 
@@ -65,7 +65,7 @@ public final class PartitionDao {
             join <schema>.segment s on s.partition_id = (select id from head) and s.deleted_at is null
             """;
 
-    /** Finished and unfinished segments are in separate indexes, so each kind has its own branch. */
+    /** Selects all live segments, in two branches, because finished and unfinished ones are in separate indexes. */
     public static final String ALL = SUMMARY + LIVE + "and s.state = 1 " + LIVE + "and s.state <> 1";
 
     public static final String CHANGES = SUMMARY + SEGMENTS + """
@@ -172,7 +172,7 @@ public final class PartitionDao {
     /** Rows per round trip within a transaction. In autocommit mode, the driver fetches all rows at once. */
     private static final int FETCH_SIZE = 1_000;
 
-    /** Below every version, because versions begin at 1. */
+    /** Lower than every real version, because versions begin at 1. */
     private static final long ANY_VERSION = 0;
 
     private static final Selection.Position START = new Selection.Position(-1, new UUID(0, 0));
@@ -183,7 +183,7 @@ public final class PartitionDao {
         this.database = database;
     }
 
-    /** The statement for a selection, with the operation's name for the listener. */
+    /** The statement for a selection, with its parameters and the operation name under which it is reported. */
     private record Select(String operation, String text, Map<String, Object> values) {}
 
     private static Select selectFor(Selection selection) {
@@ -283,7 +283,7 @@ public final class PartitionDao {
         });
     }
 
-    /** Returns the range of offsets in which a selection includes the finished segments. */
+    /** Returns the offset range whose finished segments the selection asks for. */
     private static Selection.Overlapping rangeOf(Selection.InSet selection) {
         if (selection instanceof Selection.Overlapping range) {
             return range;

@@ -31,7 +31,7 @@ public final class PurgeDao {
               and (deleted_from = :clusterId and deleted_at < now() - :retentionMillis * interval '1 millisecond') is true
             """;
 
-    /** Works like {@link #PURGE}, but needs no second check, because these rows never change. */
+    /** Deletes expired history rows like {@link #PURGE}, but needs no second check, because they never change. */
     public static final String PURGE_CHANGES = purgeOf("state_change");
 
     public static final String PURGE_GROUPS = purgeOf("state_change_group");
@@ -61,7 +61,7 @@ public final class PurgeDao {
         this.retentionMillis = retentionMillis;
     }
 
-    /** Deletes rows of deleted segments and returns their number. */
+    /** Purges up to {@code limit} expired rows of deleted segments, and returns how many were purged. */
     public int purgeDeleted(String clusterId, int limit) {
         // Declared as a read, because an unknown outcome does no harm: the next purge deletes whatever is left.
         return database.update(
@@ -72,7 +72,7 @@ public final class PurgeDao {
                         .bind("limit", limit));
     }
 
-    /** Deletes expired rows of the history and returns their number. */
+    /** Purges up to {@code limit} expired history rows, and returns how many were purged. */
     public int purgeHistory(int limit) {
         int purged = purgeHistory(PURGE_CHANGES, limit);
         return purged < limit ? purged + purgeHistory(PURGE_GROUPS, limit - purged) : purged;

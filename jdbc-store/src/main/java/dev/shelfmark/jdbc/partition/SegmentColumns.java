@@ -25,9 +25,9 @@ public final class SegmentColumns {
     private SegmentColumns() {}
 
     /**
-     * Reads the columns {@link #SELECTED}.
+     * Reads a segment from the columns in {@link #SELECTED}.
      *
-     * @throws IllegalArgumentException if they are inconsistent
+     * @throws IllegalArgumentException if the values are inconsistent
      */
     public static SegmentRecord read(ResultSet row) throws SQLException {
         int column = row.findColumn("segment_id");

@@ -97,7 +97,7 @@ public final class Grants {
 
     private record Held(String role, Privilege privilege) {}
 
-    /** One kind of user, either broker or auditor, with the privileges that it needs and the roles that it uses. */
+    /** A kind of user (broker or auditor), with the setting that lists its roles and the privileges that it needs. */
     private record Job(String title, String setting, String usualRole, List<Privilege> needs) {}
 
     /** The privileges that one role is about to get. */
@@ -134,7 +134,7 @@ public final class Grants {
                 .flatMap(privilege -> Stream.of(tables).map(table -> new Grant(privilege, table)));
     }
 
-    /** Returns the lines that {@link #apply} will return after a migration, and changes nothing. */
+    /** Returns the lines that {@link #apply} would return after a migration, without changing anything. */
     public List<String> pending() {
         return database.run(
                 Request.read("schema", schema.name()),

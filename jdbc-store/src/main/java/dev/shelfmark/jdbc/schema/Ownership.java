@@ -12,8 +12,8 @@ import java.util.List;
 /**
  * Makes sure that all objects of a catalogue belong to the owner of its schema.
  *
- * <p>PostgreSQL gives a new object to the login that creates it. That login may be just a member of the owner role,
- * such as an administrator or a temporary login from Vault. The owner would then be locked out, and
+ * <p>In PostgreSQL, a new object belongs to the login that creates it. That login may be just a member of the owner
+ * role, such as an administrator or a temporary login from Vault. The owner would then be locked out, and
  * {@code drop owned by} for that login would drop the catalogue.
  */
 final class Ownership {

@@ -108,7 +108,7 @@ public final class Roles {
         });
     }
 
-    /** Returns the steps of {@link #create}, and changes nothing. */
+    /** Returns the steps that {@link #create} would take, without changing anything. */
     public static List<String> pending(Database database) {
         return database.run(
                 Request.read("roles", ""),
@@ -135,7 +135,10 @@ public final class Roles {
         }
     }
 
-    /** Throws unless this login may create the tables, and the roles that the settings name exist. */
+    /**
+     * Throws if the tables do not exist yet and this login may not create them, or if {@code jdbc.grant.*} names a role
+     * that does not exist.
+     */
     public static void verifyOwner(Database database) {
         JdbcStoreConfig config = database.config();
         Optional<String> obstacle = database.run(

@@ -26,8 +26,8 @@ import org.jdbi.v3.core.JdbiException;
  * inconsistent or the schema already holds someone else's tables.
  *
  * <p>An advisory lock on the schema's name, held by a transaction on a separate connection, keeps two migrations from
- * running at once. Flyway's own lock is not enough, because it needs the history table, which does not exist before the
- * schema does.
+ * running at once. Flyway's own lock is not enough, because it needs the history table, which cannot exist until the
+ * schema has been created.
  */
 public final class SchemaMigrator {
 
@@ -164,8 +164,8 @@ public final class SchemaMigrator {
     }
 
     /**
-     * Returns the current version, or 0 if the schema has no tables. Throws if the schema is too old, has lost tables,
-     * or has tables but no migration history.
+     * Returns the schema's version, or 0 if no migration has been applied. Throws if the schema is too old, has lost
+     * tables, or has tables but no migration history.
      */
     private int readVersion(Session session) {
         List<String> tables = session.query(EXISTING_TABLES)

@@ -129,8 +129,8 @@ public final class StartupChecks {
     }
 
     /**
-     * Joins the values into one string. Binding an array would make the driver load twenty more classes, which delays
-     * the broker's start.
+     * Joins one field of each broker grant into a comma-separated string. Binding an array would make the driver load
+     * twenty more classes, which delays the broker's start.
      */
     private static String joinBrokerGrants(Function<Grants.Grant, String> part) {
         return String.join(",", Grants.OF_BROKERS.stream().map(part).toList());

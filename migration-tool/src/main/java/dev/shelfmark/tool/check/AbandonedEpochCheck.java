@@ -58,7 +58,9 @@ final class AbandonedEpochCheck {
         this.brokers = brokers;
     }
 
-    /** Notes a partition's epochs whose end is uncertain. The snapshot must contain all of the partition's rows. */
+    /**
+     * Collects the partition's epochs whose end is uncertain. The snapshot must contain all of the partition's rows.
+     */
     void add(PartitionSnapshot snapshot) {
         if (!snapshot.hasLeaderOffsets() || snapshot.isPaused()) {
             return;
@@ -104,7 +106,10 @@ final class AbandonedEpochCheck {
         }
     }
 
-    /** A topic that is deleted meanwhile makes the whole request fail, so we then ask again about the other topics. */
+    /**
+     * Returns the real end of each epoch that ended earlier than the rows suggest. If a topic has been deleted in the
+     * meantime, the whole request fails, so we ask again without that topic.
+     */
     private Map<TopicPartition, Long> askLeaders(List<UnprovedEnd> doubts) {
         if (doubts.isEmpty()) {
             return Map.of();

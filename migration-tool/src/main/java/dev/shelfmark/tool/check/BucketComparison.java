@@ -35,7 +35,7 @@ public final class BucketComparison implements AutoCloseable {
                 .orElse(null);
     }
 
-    /** Returns the warning for a command that continues without the bucket after the comparison has failed. */
+    /** Returns the warning to show when the comparison fails and the command continues without the bucket. */
     public static String whyNotExamined(CommandException failure) {
         return "did not look for missing or orphaned objects: " + failure.getMessage();
     }

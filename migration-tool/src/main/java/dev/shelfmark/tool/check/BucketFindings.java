@@ -44,7 +44,7 @@ public record BucketFindings(@Nullable Map<PartitionKey, List<Finding>> byPartit
         return new BucketFindings(byPartition, notExamined);
     }
 
-    /** Returns the result of a comparison that has failed. */
+    /** Returns the result of a failed comparison. */
     public static BucketFindings after(CommandException failure) {
         return new BucketFindings(null, List.of(BucketComparison.whyNotExamined(failure)));
     }

@@ -34,11 +34,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A listing of a bucket, grouped by partition. It is kept in a temporary file, and only one partition is in memory at a
- * time. On request, it also reads a segment's <em>description</em>, which is the metadata that can be recovered from
- * the objects themselves.
+ * time. On request, the index also reads a segment's <em>description</em>, which is the metadata that can be recovered
+ * from the objects themselves.
  *
- * <p>We list the bucket before we read the catalogue. Kafka writes a segment's row before it begins the upload, so in
- * this order a new object cannot look like an orphan.
+ * <p>We list the bucket before we read the segments' rows. Kafka writes a segment's row before it begins the upload, so
+ * this order keeps a new object from looking like an orphan.
  */
 public final class BucketIndex implements AutoCloseable {
 
@@ -197,7 +197,7 @@ public final class BucketIndex implements AutoCloseable {
         return file.keys();
     }
 
-    /** Reads the segments of a partition, by id. */
+    /** Loads a partition's segments from the temporary file, and returns them by id. */
     Map<UUID, Segment> segments(PartitionKey key) {
         Map<UUID, Segment> segments = new TreeMap<>();
         file.get(key).forEach(segment -> segments.merge(segment.id(), segment, this::preferReadable));
@@ -219,8 +219,9 @@ public final class BucketIndex implements AutoCloseable {
     }
 
     /**
-     * If the listing came from a bucket inventory, checks whether the segments without a live row still exist in the
-     * bucket. An inventory can be days old, so brokers have usually deleted these segments in the meantime.
+     * If the listing came from a bucket inventory, checks whether the segments without a live row still exist, and
+     * drops those that are gone from the snapshot. An inventory can be days old, so brokers have usually deleted these
+     * segments in the meantime.
      */
     void confirmInventory(PartitionSnapshot snapshot) {
         if (!bucket.hasInventory()) {
@@ -277,7 +278,8 @@ public final class BucketIndex implements AutoCloseable {
     /**
      * Reads the descriptions of segments whose listed sizes do not match their rows. A row has the uncompressed size,
      * so a mismatch is normal if the storage plugin compresses. Once we find an intact segment with a different size,
-     * we assume that its topic is compressed, and compare only rows whose custom metadata has the stored size.
+     * we assume that its topic is compressed, and from then on suspect a segment only if it has an empty object, or
+     * differs from the size in its custom metadata.
      */
     private void readSuspectSizes(PartitionSnapshot snapshot, Map<UUID, Segment> segments) {
         List<Segment> suspects = new ArrayList<>();

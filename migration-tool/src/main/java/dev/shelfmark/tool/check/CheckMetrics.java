@@ -56,7 +56,7 @@ final class CheckMetrics {
         this.scope = quick ? QUICK : FULL;
         this.partial = partial;
         List<String> earlier = linesOf(file);
-        // Up to 0.4.0, this line had no label, and the file did not say whether its check was partial.
+        // Up to 0.4.0, the completion metric had no label, and the file did not say whether its check was partial.
         String completion = earlier.stream()
                 .filter(line -> line.startsWith(COMPLETED))
                 .findFirst()

@@ -52,14 +52,14 @@ public final class CheckOptions {
     }
 
     /**
-     * Lets a check of some topics ignore the rest of the catalogue. Commands that change something must not call this, because
-     * they look for signs of lost rows in all topics.
+     * Lets a check of selected topics ignore the rest of the catalogue. Commands that change something must not call
+     * this, because they look for signs of lost rows in all topics.
      */
     public void listSelectedTopicsOnly() {
         selectedTopicsOnly = true;
     }
 
-    /** Returns the default options, but with this {@code --stalled-after}. */
+    /** Returns the default options, with {@code --stalled-after} set to the given limit. */
     public static CheckOptions stalledAfter(Duration limit) {
         CheckOptions options = new CheckOptions();
         options.stalledAfter = limit;

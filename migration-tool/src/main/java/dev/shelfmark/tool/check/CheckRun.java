@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Brokers keep writing while we read a partition, which can produce false findings. We therefore accept findings
  * only if the partition's version was the same before and after the read, and otherwise read it again. If it changes
  * during every read, we report only the findings that appeared each time. We then also drop any mismatch between the
- * summary and the rows, because these can be compared only at one version.
+ * summary and the rows, because the two can only be compared at the same version.
  */
 public final class CheckRun {
 
@@ -193,7 +193,7 @@ public final class CheckRun {
         if (latest.findings().isEmpty()) {
             return latest;
         }
-        // If objects are missing and brokers are writing, force a second read with version -1. We searched the bucket
+        // If objects are missing and brokers are writing, use version -1 to force a second read. We searched the bucket
         // after reading the rows, so a broker may have deleted the segment in between.
         long versionBefore = latest.missesObjects() && !first.isPaused() ? -1 : topics.version(first.key());
         Set<Object> inEveryRead = new HashSet<>(latest.identities());
@@ -257,8 +257,8 @@ public final class CheckRun {
     }
 
     /**
-     * Whether to fetch the log's offsets again before reporting a finding. A serious finding may be a false alarm,
-     * because the log's start or end has moved since the run began.
+     * Whether to fetch the log's offsets again before reporting a finding. A serious finding may be a false alarm if
+     * the log's start or end has moved since the run began.
      */
     private static boolean needsCurrentLog(Finding finding, PartitionSnapshot snapshot) {
         return switch (finding.cause().severity()) {
@@ -269,8 +269,9 @@ public final class CheckRun {
     }
 
     /**
-     * Returns a finding for each unreadable entry in the cluster's list of partitions. A finding gets the action that
-     * discards the entry only if the operator has selected that partition.
+     * Returns a finding for each unreadable entry in the cluster's list of partitions, unless the entry is out of scope
+     * or already reported. A finding gets the action that discards the entry only if the operator has selected that
+     * partition.
      */
     private List<Finding> unreadableSummaries(Set<PartitionKey> alreadyReported) {
         List<Finding> findings = new ArrayList<>();

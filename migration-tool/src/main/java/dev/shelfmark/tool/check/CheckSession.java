@@ -19,8 +19,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the connections and the console that one run of {@code check}, {@code repair} or {@code clean} uses, and closes
- * them at the end.
+ * Holds the connections and the console that one run of {@code check}, {@code repair} or {@code clean} uses. Closing
+ * the session disconnects from the brokers and the bucket, but leaves the store open.
  */
 public final class CheckSession implements AutoCloseable {
 

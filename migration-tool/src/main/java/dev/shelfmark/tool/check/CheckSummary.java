@@ -4,20 +4,23 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * How much of a cluster a run has examined, and what it had to leave out.
+ * How much of a cluster a run examined, and what it had to leave out.
  *
- * @param partitions the number of partitions with rows or objects
- * @param segments the number of rows
+ * @param partitions the number of examined partitions that have a summary or objects
+ * @param segments the number of segment rows read; for a copy of the metadata topic, only the live ones
  */
 public record CheckSummary(long partitions, long segments, Set<Omission> omissions) {
 
     /** The kinds of things that a run may be unable to examine. */
     public enum Unexamined {
-        /** Whether records are missing before the first segment of a partition, or after the last. */
+        /** Whether records are missing at either end of a partition, or as a result of an unclean election. */
         COVERAGE,
-        /** Whole partitions, because the brokers did not describe them. Their objects were left alone. */
+        /**
+         * Whole partitions, because they have no stable leader or the brokers hide their topic. Their objects are left
+         * alone.
+         */
         PARTITIONS,
-        /** The whole bucket, because its layout is unknown. */
+        /** The whole bucket, because its keys do not match the configured layout. */
         OBJECTS,
         /** Checks that need a size: either of a compressed object, or of a local log that is waiting to be uploaded. */
         SIZES,
@@ -58,7 +61,7 @@ public record CheckSummary(long partitions, long segments, Set<Omission> omissio
                 .toList();
     }
 
-    /** Returns the reasons of all omissions, sorted. */
+    /** Returns the distinct reasons for the omissions, sorted. */
     public List<String> warnings() {
         return omissions.stream().map(Omission::reason).distinct().sorted().toList();
     }

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a run has found in one partition.
+ * What a run found in one partition.
  *
  * @param omissions what the run could not examine in this partition
  * @param newestVersion the highest version found in the summary or in any row. A row can have the higher version if the

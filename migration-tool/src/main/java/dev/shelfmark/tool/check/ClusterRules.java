@@ -33,10 +33,9 @@ final class ClusterRules {
     private ClusterRules() {}
 
     /**
-     * Returns the findings.
+     * Returns the findings for a cluster that has a catalogue.
      *
-     * @param notes receives facts that are worth mentioning but are not findings, because the operator may have chosen
-     *     them
+     * @param notes receives facts that are worth mentioning but are not findings, because they may be intentional
      */
     static List<Finding> evaluate(
             ConsistencyChecker.Sources sources, Topics topics, Instant now, Consumer<String> notes) {
@@ -90,7 +89,10 @@ final class ClusterRules {
         return findings;
     }
 
-    /** Brokers that run Kafka's own manager have no heartbeats, journals or refusals, so we check only the topics. */
+    /**
+     * Returns the findings for a cluster that runs Kafka's own manager. Its brokers have no heartbeats, journals or
+     * refusals, so we report only the topics' settings and any problems with the copy of the metadata topic.
+     */
     static List<Finding> evaluateWithoutCatalogue(ConsistencyChecker.Sources sources, Topics topics, TopicCopy copy) {
         Finding.Place place = new Finding.Place(sources.clusterId(), "", "", null);
         List<Finding> findings = new ArrayList<>();
@@ -148,7 +150,7 @@ final class ClusterRules {
         }
     }
 
-    /** Returns what is wrong with a topic's settings. */
+    /** Returns a finding if a tiered topic combines an empty cleanup policy with a retention limit. */
     static Optional<Finding> ofSettings(String clusterId, UUID id, TopicInfo topic) {
         boolean hasRetention = topic.retentionMs() >= 0 || topic.retentionBytes() >= 0;
         if (!topic.tiered() || !topic.cleanupPolicy().isEmpty() || !hasRetention) {

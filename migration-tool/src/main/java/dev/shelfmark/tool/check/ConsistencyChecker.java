@@ -30,7 +30,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that a cluster's catalogue is consistent in itself, and that it agrees with the brokers' logs and with the
+ * Checks that a cluster's catalogue is internally consistent, and that it agrees with the brokers' logs and with the
  * bucket. Changes nothing.
  */
 public final class ConsistencyChecker {
@@ -48,7 +48,7 @@ public final class ConsistencyChecker {
             @Nullable Brokers brokers,
             BucketOwnership bucketOwnership) {
 
-        /** Creates the sources of a cluster that owns only the topics that its brokers or its catalogue know. */
+        /** Assumes that the cluster owns only the topics that its brokers or its catalogue know about. */
         public Sources(
                 String clusterId,
                 PartitionFilter filter,
@@ -98,12 +98,12 @@ public final class ConsistencyChecker {
         return context.now();
     }
 
-    /** The listing of the bucket, or null if none is compared. */
+    /** The listing of the bucket, or null if no bucket is being compared. */
     public @Nullable BucketIndex bucketIndex() {
         return index;
     }
 
-    /** Asks the catalogue and the brokers again which topics and partitions there are. */
+    /** Asks the catalogue and the brokers again which topics and partitions exist. */
     public void reloadTopics() {
         topics = Topics.read(sources, options, index == null ? Set.of() : index.partitions(), context.now());
     }
@@ -126,7 +126,7 @@ public final class ConsistencyChecker {
         reloadTopics();
     }
 
-    /** Says why a bucket that was given to {@link #listBucket} is left out of all runs; empty if it is compared. */
+    /** Returns why the bucket passed to {@link #listBucket} is left out of all runs; empty if it is compared. */
     Optional<String> whyBucketIsUnlisted() {
         return Optional.ofNullable(whyBucketIsUnlisted);
     }
@@ -177,7 +177,7 @@ public final class ConsistencyChecker {
                         != MarkerStatus.Kind.FINE;
     }
 
-    /** Reads which brokers refuse the whole catalogue, and why. */
+    /** Reads the brokers' current refusals from the store. */
     public Refusals refusals() {
         return Refusals.read(sources.administration(), sources.clusterId(), context.now(), sources.brokers());
     }
@@ -207,7 +207,7 @@ public final class ConsistencyChecker {
                 .orElseGet(() -> ClusterRules.evaluate(sources, topics, context.now(), notes::add));
     }
 
-    /** What {@link #clusterFindings} has noticed besides its findings, such as an untested version of Kafka. */
+    /** What {@link #clusterFindings} noticed besides its findings, such as an untested Kafka version. */
     Set<String> notes() {
         return notes;
     }
@@ -221,7 +221,7 @@ public final class ConsistencyChecker {
         Consumer<List<Finding>> found = reporting(reported);
         List<Finding> ofCluster = clusterFindings();
         if (isCopyOfMetadataTopic()) {
-            // Brokers deliberately do not use such a catalogue, and it lacks whatever they have done since the import.
+            // Brokers are not meant to use the catalogue in this state, and it lacks their changes since the import.
             found.accept(ofCluster.stream()
                     .filter(finding -> finding.cause() != FindingCause.CLOSED)
                     .toList());
@@ -236,19 +236,19 @@ public final class ConsistencyChecker {
             return checkPartitions(CheckScope.all(CatalogueMode.PAUSED), found);
         }
         if (state() != ClusterState.READY) {
-            // Brokers that do not use the catalogue upload nothing, and do not answer questions about timestamps.
+            // Brokers that do not use the catalogue upload nothing, and do not answer timestamp lookups.
             return checkPartitions(found);
         }
         StallCheck stalls = StallCheck.of(sources, topics, context.clock());
         return run(new CheckRun(this, CheckScope.all(CatalogueMode.IN_USE), stalls), found);
     }
 
-    /** Checks all selected partitions of a catalogue that is in use, without looking for stalled uploads. */
+    /** Checks all selected partitions of a catalogue that is in use, without looking for stalls or abandoned epochs. */
     public CheckSummary checkPartitions(Consumer<List<Finding>> found) {
         return checkPartitions(CheckScope.all(CatalogueMode.IN_USE), found);
     }
 
-    /** Checks the partitions of a scope, without looking for stalled uploads. */
+    /** Checks the partitions in a scope, without looking for stalls or abandoned epochs. */
     public CheckSummary checkPartitions(CheckScope scope, Consumer<List<Finding>> found) {
         return run(new CheckRun(this, scope, null), found);
     }
@@ -275,9 +275,9 @@ public final class ConsistencyChecker {
     }
 
     /**
-     * Kafka's metadata topic keeps the segments of a deleted topic forever, even after an operator has removed their
-     * objects. To let the alert end, we ignore such segments once the bucket shows that their objects are gone. A quick
-     * check does not list the bucket, so it always ignores them.
+     * Whether to show a finding to the operator. Kafka's metadata topic keeps the segments of a deleted topic forever,
+     * even after an operator has removed their objects. So that the alert can clear, we ignore such segments once the
+     * bucket shows that their objects are gone. A quick check does not list the bucket, so it always ignores them.
      */
     private boolean isWorthReporting(Finding finding) {
         if (finding.kind() != FindingType.LEFTOVER_SEGMENT

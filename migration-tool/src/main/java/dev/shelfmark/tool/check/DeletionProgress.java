@@ -53,12 +53,15 @@ record DeletionProgress(
      * Describes a partition's stalled deletions.
      *
      * @param segment the segment that the leader cannot delete
-     * @param since when the first attempt began
+     * @param since when the first attempt began, or the latest attempt if the history has no record of the first
      * @param detail the facts, without a full stop
      */
     record Stall(SegmentRecord segment, Instant since, String detail) {}
 
-    /** Returns the stall if deletions have made no progress for longer than {@code stalledAfter}; empty otherwise. */
+    /**
+     * Returns the stall if deletions have made no progress for longer than {@code stalledAfter}; empty otherwise.
+     * Without a history, a single failed attempt also counts as a stall, unless a deletion finished within that time.
+     */
     Optional<Stall> stall(Instant now, Duration stalledAfter) {
         long dueMs = now.minus(stalledAfter).toEpochMilli();
         // Ignore failed uploads. Kafka deletes them right away, so their deletion does not show that retention works.

@@ -15,7 +15,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that is wrong with a cluster, a partition or a segment.
+ * Something that is wrong with a cluster, a topic, a partition or a segment.
  *
  * @param segmentId in Kafka's textual form; null unless the finding is about one segment
  * @param startOffset the first affected offset, or null

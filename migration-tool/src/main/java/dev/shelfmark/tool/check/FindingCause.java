@@ -17,11 +17,11 @@ public enum FindingCause {
     CLOSED(FindingType.CLOSED, Severity.ERROR, Remedy.RECOVER),
     FOREIGN_BROKER(FindingType.FOREIGN_BROKER, Severity.ERROR, Remedy.BY_HAND),
     /**
-     * The broker, or another process with its id, has paused tiered storage. A process that was refused is still
-     * reported for up to five minutes after it has stopped.
+     * A broker, or another process with its id, has paused tiered storage, or the cluster's state keeps it paused. A
+     * process that was refused is still reported for up to five minutes after it has stopped.
      */
     CLOSED_BROKER(FindingType.BROKER_NOT_TIERING, Severity.ERROR, Remedy.BY_HAND),
-    /** The broker has not shut down, but writes no heartbeats. */
+    /** A broker has stopped writing heartbeats, although it has not shut down. */
     SILENT_BROKER(FindingType.BROKER_NOT_TIERING, Severity.ERROR, Remedy.BY_HAND),
     /**
      * Nothing keeps Kafka's own manager from using the outdated metadata topic. A broker that starts with its old
@@ -83,8 +83,8 @@ public enum FindingCause {
     /** An index does not match the records. Consumers may skip records, or see aborted ones. */
     DAMAGED_INDEX(FindingType.DAMAGED_SEGMENT, Severity.ERROR, Remedy.BY_HAND),
     /**
-     * Reading a segment failed, for example with a timeout, an archived object or an unknown key. The segment may be
-     * intact.
+     * Reading a segment failed, for example because of a timeout, an archived object or an unknown key. The segment may
+     * be intact.
      */
     SEGMENT_NOT_READ(FindingType.NOT_EXAMINED, Severity.WARNING, Remedy.BY_HAND),
     /**
@@ -139,7 +139,7 @@ public enum FindingCause {
          */
         RECOVER("shelfmark repair"),
         /**
-         * On the operator's request, a recovery retires the incorrect rows, and then restores them from their objects.
+         * At the operator's request, a recovery retires the incorrect rows, and then restores them from their objects.
          */
         REWRITE("shelfmark repair --rewrite"),
         /**
@@ -148,7 +148,7 @@ public enum FindingCause {
         RETIRE("shelfmark repair --retire TOPIC"),
         /** The objects are deleted, provided that every cluster is ready. */
         CLEAN("shelfmark clean"),
-        /** Objects are deleted, but only if the operator names the kind. */
+        /** Objects are deleted, but only if the operator names the finding's kind with {@code --include}. */
         CLEAN_IF_NAMED("shelfmark clean --include KIND"),
         /** No command repairs the finding, so the operator has to follow its advice. */
         BY_HAND("");

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Prints findings as a table. Unless {@code --each} is given, a partition's segments share a row if their findings have
- * the same cause and outcome. Below the table, it explains each kind and how to repair it.
+ * the same cause and outcome. The table is followed by an explanation of each kind of finding, with advice on how to
+ * repair it.
  */
 public final class FindingsTable implements AutoCloseable {
 
@@ -159,7 +160,7 @@ public final class FindingsTable implements AutoCloseable {
         return counts;
     }
 
-    /** Marks the table as complete. Call this after all findings of these runs have been added. */
+    /** Marks the table as complete, and collects the summaries' warnings. Call this after adding the last finding. */
     public void complete(List<CheckSummary> summaries) {
         summaries.forEach(summary -> warnings.addAll(summary.warnings()));
         if (!text || rows.rows() > 0) {

@@ -111,8 +111,8 @@ final class FinishedRowRules {
     private static Optional<Finding> compareWithObjects(PartitionSnapshot snapshot, SegmentRecord row) {
         BucketIndex.Segment objects = snapshot.objectsOf(row);
         if (snapshot.isLost(row)) {
-            // Do not retire such a recent row, because we may be looking at a replica of the bucket that has not caught
-            // up.
+            // This row was changed within --age, or reasonToRemove would have caught it. Do not retire it yet, because
+            // we may be looking at a replica of the bucket that is lagging behind.
             return Optional.of(withoutObjects(
                     snapshot, row, "; the segment is more recent than --age, so it cannot be retired yet"));
         }

@@ -82,8 +82,8 @@ final class GapRules {
     }
 
     /**
-     * The offset at which a range should begin, given where each epoch has ended so far. The first epoch may begin
-     * anywhere.
+     * Returns the offset at which a range should begin, given where each epoch ends so far. The first epoch may begin
+     * anywhere, which we express as {@code Long.MAX_VALUE}.
      */
     private static long expectedStart(NavigableMap<Integer, Long> ends, EpochRange range) {
         Long own = ends.get(range.epoch());
@@ -135,8 +135,8 @@ final class GapRules {
     }
 
     /**
-     * Whether we have checked both the leader and the bucket, and neither has the missing records. Only then do we
-     * advise moving consumers past the gap.
+     * Whether both the leader and the bucket are known to lack the missing records. Only then do we advise moving
+     * consumers past the gap.
      */
     private static boolean isProvedLost(PartitionSnapshot snapshot, SegmentCoverage coverage, Finding gap) {
         return gap.cause() != FindingCause.ONLY_LOCAL

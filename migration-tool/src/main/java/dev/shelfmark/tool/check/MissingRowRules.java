@@ -44,8 +44,8 @@ final class MissingRowRules {
     }
 
     /**
-     * Returns a finding for each row to restore, in the order of the uploads, because a lookup prefers the row that
-     * finished last.
+     * Finds the rows to restore, and the unfinished rows that contradict their objects. The rows to restore are listed
+     * in upload order, because a lookup prefers the row that finished last.
      *
      * @param finishedRows the segments that consumers can read now
      */
@@ -125,15 +125,15 @@ final class MissingRowRules {
     }
 
     /**
-     * Selects the unfinished and retired rows that should become finished, because they have records that no other
-     * segment has.
+     * Selects the unfinished and retired rows that should become finished, because they hold records that no other
+     * intact segment holds.
      */
     private static ExistingRows selectWithRow(
             PartitionSnapshot snapshot, List<SegmentRecord> candidates, SegmentCoverage coverage) {
         RecordSet covered = coverage.intactRecords();
         List<SegmentRecord> selected = new ArrayList<>();
         List<Finding> contradictions = new ArrayList<>();
-        // Of several attempts to upload the same records, the last one counts.
+        // If the same records were uploaded several times, prefer the last attempt.
         for (SegmentRecord segment : Lists.reverse(candidates)) {
             SegmentRecord row = snapshot.rows().find(segment.segmentId());
             if (row == null
@@ -156,8 +156,8 @@ final class MissingRowRules {
     }
 
     /**
-     * Whether a later upload replaced this unfinished upload, and may have expired since. Without the log start offset,
-     * expiry cannot be ruled out.
+     * Whether this unfinished upload was replaced by a later upload that may since have expired. We can rule out expiry
+     * only if we know the log start offset.
      */
     private static boolean mayHaveExpired(PartitionSnapshot snapshot, SegmentRecord row) {
         long highestFinished = snapshot.rows()

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which objects may be deleted. The later steps of {@code clean} can spare objects, but never add any.
  *
- * <p>Objects are an {@link FindingCause#ORPHAN} only if we can prove that nothing will read them again. Objects that
- * may be the last copy of their records get a different cause, and are deleted only if the operator asks for that kind
- * explicitly.
+ * <p>Objects count as an {@link FindingCause#ORPHAN} only if we can prove that nothing will read them again. Objects
+ * that may be the last copy of their records get a different cause, and are deleted only if the operator explicitly
+ * asks for that kind of finding.
  */
 public final class OrphanRules {
 
@@ -32,7 +32,7 @@ public final class OrphanRules {
     }
 
     /**
-     * Returns a finding for each segment whose objects no row needs.
+     * Classifies the objects that no row needs, and returns at most one finding per segment.
      *
      * @param coverage the segments that can be read once the partition is repaired
      * @param gaps the offsets that cannot be read even after the repair
@@ -48,7 +48,7 @@ public final class OrphanRules {
                 .toList();
     }
 
-    /** Whether a segment has a live row, is about to get one, or has just been changed by a broker. */
+    /** Whether a segment has a live row, is about to get one, or was recently changed by a broker. */
     private boolean isNeeded(BucketIndex.Segment objects) {
         if (coverage.contains(objects.id())) {
             return true;

@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.check;
 
-/** What a command has done about a finding, as shown in the column {@code result}. */
+/** What a command has done about a finding, as shown in the {@code result} column. */
 public enum Outcome {
     FOUND("found"),
     LEFT("left"),

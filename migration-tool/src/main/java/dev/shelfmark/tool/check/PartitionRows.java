@@ -25,13 +25,13 @@ import org.jspecify.annotations.Nullable;
  * One partition's summary and rows, as read from the catalogue.
  *
  * @param summary read after the rows, so at least as new as the rows
- * @param summaryError why the summary cannot be read or does not match its last commit, or null. After such an error,
- *     {@code summary} has only a version
+ * @param summaryError why the summary cannot be read or does not match its last commit, or null. If there is an error,
+ *     {@code summary} contains only a version
  * @param byId the live rows by start offset, then the deleted rows
  * @param byState the same rows in the same order, grouped by state
  * @param unreadable the error for each unreadable row, by segment id. An unreadable summary is listed under the empty
  *     string
- * @param excerpt what a quick check has read; null if these are all rows of the partition
+ * @param excerpt the part of the partition that a quick check read; null if the whole partition was read
  */
 public record PartitionRows(
         PartitionSummary summary,

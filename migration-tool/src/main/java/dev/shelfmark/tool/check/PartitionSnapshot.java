@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * @param tiered the offsets that the leader considers tiered, fetched before the rows were read;
  *     {@link TieredOffsets#UNKNOWN} if the brokers did not answer, null if they were not asked or do not tier the
  *     partition
- * @param onDisk the leader's local log; null unless a finding may depend on its size
+ * @param onDisk the leader's local log; null if it was not fetched. A check run fetches it only when a finding may
+ *     depend on its size
  * @param objects the segments in the bucket, listed before the rows were read; null if no bucket is configured
  * @param mode whether brokers may be writing to the partition
  */
@@ -85,7 +86,7 @@ record PartitionSnapshot(
         return Finding.Place.of(key, topic.name());
     }
 
-    /** Whether a time, in milliseconds since 1970, is within {@code --age}, or in the future. */
+    /** Whether a timestamp (in epoch milliseconds) is within {@code --age} of now, or in the future. */
     boolean isRecent(long timeMs) {
         return timeMs >= now.minus(options.age).toEpochMilli();
     }
@@ -145,7 +146,7 @@ record PartitionSnapshot(
                 .withDeletableBytes(storedBytes(row));
     }
 
-    /** The size of a row's objects; 0 if no bucket is configured. */
+    /** The size of a row's objects; 0 if it has none, or if no bucket is configured. */
     long storedBytes(SegmentRecord row) {
         BucketIndex.Segment found = objectsOf(row);
         return found == null ? 0 : found.stored().size();

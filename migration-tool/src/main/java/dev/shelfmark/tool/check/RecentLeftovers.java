@@ -4,7 +4,8 @@ import dev.shelfmark.store.SegmentRecord;
 import java.util.LongSummaryStatistics;
 
 /**
- * The unfinished uploads and deletions that are not findings yet, because they are younger than {@code --age}.
+ * The leftovers that cannot be cleaned up yet, because they are younger than {@code --age}: unfinished uploads and
+ * deletions, and objects without a live row.
  *
  * @param bytes the size of their objects; 0 if no bucket is configured
  */

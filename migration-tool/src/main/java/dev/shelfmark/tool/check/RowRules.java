@@ -24,7 +24,7 @@ final class RowRules {
                 .forEach((id, why) -> findings.add(Finding.of(FindingCause.UNREADABLE_ROW, place, why)
                         .withSegment(id.isEmpty() ? null : id)
                         .withAction(new Finding.DiscardUnreadable())));
-        // A summary can only be compared with all of its rows.
+        // We can compare the summary with the rows only if we have all of them.
         if (rows.unreadable().isEmpty() && !rows.isExcerpt()) {
             findings.addAll(SummaryRules.evaluate(rows, place));
         }

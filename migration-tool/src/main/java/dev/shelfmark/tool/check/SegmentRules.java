@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Runs the rules for one partition, which compare each segment's row, its objects and the brokers' log. These rules,
- * and all that they call, are pure functions of a snapshot.
+ * Runs the rules that compare one partition's rows with its objects and with the brokers' log. These rules, and
+ * everything they call, are pure functions of a snapshot.
  */
 final class SegmentRules {
 
-    /** What one step has found, and which segments can be read once these findings are repaired. */
+    /** The findings of one group of rules, and the segments that can be read once those findings are repaired. */
     record Step(List<Finding> findings, SegmentCoverage coverage) {}
 
     private SegmentRules() {}

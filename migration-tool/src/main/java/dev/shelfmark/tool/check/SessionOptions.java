@@ -69,7 +69,7 @@ public final class SessionOptions {
         }
     }
 
-    /** Which segments' descriptions are read from the bucket. */
+    /** Returns which segments should have their descriptions (manifests) read from the bucket. */
     public BucketIndex.Depth depth() {
         return compare ? BucketIndex.Depth.EVERY_SEGMENT : BucketIndex.Depth.AS_NEEDED;
     }

@@ -15,8 +15,8 @@ import java.util.OptionalLong;
 enum SizeComparison {
     FITS,
     /**
-     * The objects' total size differs from the size in the row's custom metadata or, if no size is recorded there, an
-     * object is empty.
+     * Either the objects' total size differs from the size in the row's custom metadata, or no size is recorded there
+     * and an object is empty.
      */
     DIFFERS,
     /** No object has the segment's size, which is normal if the storage plugin compresses or encrypts. */

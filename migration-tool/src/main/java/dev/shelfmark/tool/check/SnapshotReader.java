@@ -99,7 +99,8 @@ final class SnapshotReader {
     }
 
     /**
-     * Calls the action for each partition for which the store can provide an excerpt, and returns the other partitions.
+     * Calls the action with an excerpt of each partition, provided that an excerpt is enough and the store can supply
+     * one. Returns the partitions that must still be read in full.
      */
     private List<PartitionKey> readExcerpts(
             List<PartitionKey> keys,
@@ -136,8 +137,8 @@ final class SnapshotReader {
     }
 
     /**
-     * Asks for the segments that retention should have deleted, and for those that are still on the leader's disk.
-     * Without the latter, records that are already tiered would seem to be waiting for their upload.
+     * Builds a request for the segments that retention should have deleted, and for those that are still on the
+     * leader's disk. Without the latter, records that are already tiered would seem to be waiting for their upload.
      */
     private Excerpt.Request excerptRequest(PartitionKey key, @Nullable LogRange log, @Nullable TieredOffsets tiered) {
         long localStart = LongStream.of(earlierLocalStarts.applyAsLong(key), tiered == null ? -1 : tiered.localStart())
@@ -158,7 +159,7 @@ final class SnapshotReader {
         return index.topicName(objects);
     }
 
-    /** Reads a partition again, as an excerpt if the snapshot was one. */
+    /** Reads a partition's rows again. If the snapshot held only an excerpt, we ask for an excerpt again. */
     PartitionRows readAgain(PartitionSnapshot snapshot) {
         PartitionKey key = snapshot.key();
         Optional<Excerpt> excerpt = snapshot.rows().isExcerpt()

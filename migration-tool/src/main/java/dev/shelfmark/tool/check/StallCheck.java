@@ -42,7 +42,7 @@ final class StallCheck {
     private final Set<Integer> leadersCatchingUp = new HashSet<>();
     private boolean lackedSizes;
 
-    /** Asks the brokers, if there are any, for the logs of the selected topics. */
+    /** Creates a check after asking the brokers, if any are configured, about the logs of the selected topics. */
     static StallCheck of(ConsistencyChecker.Sources sources, Topics topics, Clock clock) {
         Brokers brokers = sources.brokers();
         Map<TopicIdPartition, PartitionLog> logs = brokers == null ? Map.of() : brokers.logs(topics.selectedNames());
@@ -139,8 +139,8 @@ final class StallCheck {
 
     /**
      * Returns the stalls of the partitions that have never begun an upload. Call this after all partitions have been
-     * checked. When tiering is turned on for a large topic, most partitions wait for hours while their leader uploads
-     * the backlog of a few.
+     * checked. When tiering is turned on for a large topic, most partitions wait for hours while their leader works
+     * through the backlog of a few others.
      *
      * @param queued true to get the partitions that are merely waiting for their turn; false to get those that are
      *     really stalled

@@ -46,7 +46,8 @@ public final class TopicCheck {
      * Prepares the check.
      *
      * @param logs empty if the brokers were not asked, or do not have the topic
-     * @param withBucket if a bucket was compared, its findings replace those that the rows alone suggest
+     * @param withBucket the findings from a comparison with the bucket. If such a comparison was made, they replace the
+     *     findings that the rows alone suggest
      */
     public TopicCheck(
             CatalogueListing listing,
@@ -83,8 +84,8 @@ public final class TopicCheck {
      * Reads and checks a partition.
      *
      * @param tiered the leader's offsets, fetched before this call; null if the leader did not answer
-     * @param isTiering false if the leader is known not to use this catalogue. We then skip the search for stalled
-     *     uploads, because such a leader does not answer requests for offsets by timestamp
+     * @param isTiering false if the leader is known not to use this catalogue. We then skip the search for stalls,
+     *     because such a leader does not answer requests for offsets by timestamp
      */
     public Checked check(PartitionKey key, @Nullable TieredOffsets tiered, boolean isTiering) {
         PartitionLog log = logs.get(key);
@@ -166,7 +167,10 @@ public final class TopicCheck {
         return brokers == null ? TopicExistence.ASSUMED : TopicExistence.ofDeletedTopic(rows.all(), options, now);
     }
 
-    /** Returns the partitions whose first upload waits for the backlogs of others. Call it after the last partition. */
+    /**
+     * Returns the partitions whose first upload is queued behind the backlog of other partitions. Call this after all
+     * partitions have been checked.
+     */
     public Set<Integer> queuedPartitions() {
         return stalls.neverStarted(true).stream()
                 .map(stall -> stall.place().key().partition())

@@ -202,7 +202,7 @@ public final class Topics {
     }
 
     /**
-     * Whether nothing is left of a deleted topic except summaries and the rows of deleted segments. Runs skip such
+     * Whether nothing is left of a deleted topic except summaries and the rows of deleted segments. We skip such
      * topics, because brokers will not read them again, and there is nothing to repair or to delete.
      */
     public boolean isDeletedCompletely(PartitionKey key) {
@@ -223,7 +223,7 @@ public final class Topics {
         }
         PartitionKey key = partition.key();
         TopicExistence existence = TopicExistence.ofDeletedTopic(rows, options, now);
-        // The partition that was changed last decides for the whole topic.
+        // The most recently changed partition determines the status of the whole topic.
         if (existence == TopicExistence.RECENTLY_DELETED || isOfDeletedTopic(key)) {
             put(key.topicId(), name(key), existence);
         }
@@ -283,7 +283,7 @@ public final class Topics {
         return quarantineStatus.quarantinesAt(key, version);
     }
 
-    /** Whether the brokers say that a partition's topic does not exist any more. */
+    /** Whether the brokers say that a partition's topic no longer exists. */
     boolean isDeleted(PartitionKey key) {
         Topic topic = topics.get(key.topicId());
         return topic != null && topic.existence().isDeleted();
@@ -297,7 +297,7 @@ public final class Topics {
         return partitions;
     }
 
-    /** The name of a partition's topic; empty if it is not known. */
+    /** The name of a partition's topic, or an empty string if the topic is unknown. */
     String name(PartitionKey key) {
         Topic topic = topics.get(key.topicId());
         return topic == null ? "" : topic.name();
@@ -318,7 +318,7 @@ public final class Topics {
      * or have quarantined, because the catalogue may have lost them.
      */
     List<PartitionKey> selected() {
-        // Keep the catalogue's order, because the partitions are then almost sorted already when a run sorts them.
+        // Keep the catalogue's order, which is almost sorted already and so makes the later sort cheap.
         Set<PartitionKey> keys = new LinkedHashSet<>(partitions.keySet());
         keys.addAll(tieredWithLeader());
         quarantineStatus.namedPartitions().stream()
@@ -366,8 +366,8 @@ public final class Topics {
     }
 
     /**
-     * Asks the leaders where logs begin and end. We identify the topics by id, because a name may have been reused for
-     * another topic.
+     * Asks the leaders where the partitions' logs begin and end. The request goes by topic name, and a name may have
+     * been reused, so we ask only about partitions that have a leader under the same topic id.
      */
     public Map<PartitionKey, LogRange> logs(Collection<PartitionKey> keys) {
         Map<TopicPartition, PartitionKey> led = new HashMap<>();

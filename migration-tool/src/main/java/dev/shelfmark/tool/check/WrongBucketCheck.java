@@ -15,9 +15,9 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Recognises that the operator has probably named the wrong bucket, before its missing objects are reported as losses.
- * A wrong bucket has no segments of the cluster at all, and an old copy lacks the newest ones. A real loss looks
- * different, because a lifecycle rule or a manual deletion leaves the later uploads in place.
+ * Detects when the operator has probably named the wrong bucket, before the objects that it lacks are reported as
+ * losses. A wrong bucket has no segments of the cluster at all, and an old copy lacks the newest ones. A real loss
+ * looks different, because a lifecycle rule or a manual deletion leaves the later uploads in place.
  */
 final class WrongBucketCheck {
 
@@ -123,8 +123,8 @@ final class WrongBucketCheck {
     }
 
     /**
-     * The candidates for the newest complete segment without a row. We take the last by key and the last by time,
-     * because only some layouts have the offset in their keys.
+     * Returns the candidates for the newest complete segment without a row. We take both the segment with the highest
+     * key and the segment that was written last, because only some layouts have the offset in their keys.
      */
     private static List<BucketIndex.Segment> newestWithoutRow(PartitionSnapshot snapshot) {
         List<BucketIndex.Segment> withoutRow = Objects.requireNonNull(snapshot.objects()).values().stream()

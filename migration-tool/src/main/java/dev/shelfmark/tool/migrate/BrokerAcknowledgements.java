@@ -66,7 +66,10 @@ final class BrokerAcknowledgements {
         this.route = route;
     }
 
-    /** Remembers the current heartbeats. {@link #objections} and {@link #awaitServing} require newer ones. */
+    /**
+     * Remembers the current heartbeats, so that {@link #objections} and {@link #awaitServing} can tell which brokers
+     * have written a new one since.
+     */
     void poll() {
         run.administration.heartbeats(run.clusterId).forEach(beat -> seenBefore.put(beat.brokerId(), pulse(beat)));
     }
@@ -202,7 +205,7 @@ final class BrokerAcknowledgements {
         };
     }
 
-    /** Whether the broker has written no heartbeat for several times its interval. */
+    /** Whether we have seen no new heartbeat from the broker for longer than a migration normally allows. */
     private boolean isSilent(int id) {
         Pulse last = pulses.get(id);
         return last != null && System.nanoTime() - last.nanos() > NO_CHANCE.toNanos();
@@ -259,7 +262,7 @@ final class BrokerAcknowledgements {
 
     /**
      * Waits until every active broker has acknowledged the record. Brokers that are down no longer matter at this
-     * point. Fails at once if the remaining brokers cannot acknowledge it without a restart.
+     * point. Fails at once if further waiting cannot help, for example because the remaining brokers need a restart.
      */
     void awaitServing(ClusterRecord record, Deadline deadline) {
         await(record, deadline, Question.OF_THOSE_THAT_SERVE);
@@ -309,7 +312,8 @@ final class BrokerAcknowledgements {
     /**
      * A reason to wait.
      *
-     * @param mayCome whether waiting can help; false if the broker first has to be restarted with different settings
+     * @param mayCome whether waiting can help; false if the broker has gone silent, or must first be restarted with
+     *     different settings
      * @param unasked the exception, if the request to the store or the brokers failed
      */
     private record Missing(
@@ -369,8 +373,8 @@ final class BrokerAcknowledgements {
 
     /**
      * Returns the inactive brokers that we still have to wait for, because they have not acknowledged the drain. A
-     * rollback needs all of them. A cutover waits only until their leases have expired, after which they cannot write.
-     * A broker that stopped after acknowledging the drain cannot write either.
+     * rollback waits for all of them to come back. A cutover waits only until their leases have expired, after which
+     * they cannot write. A broker that stopped after acknowledging the drain cannot write either.
      */
     private List<Missing> goneWithoutAcknowledgement(
             Map<Integer, BrokerHeartbeat> beats,

@@ -35,7 +35,7 @@ record BrokerFile(
         return new BrokerFile(path, patch.settings(), patch);
     }
 
-    /** Returns a setting with its placeholders resolved; empty if it is not set. */
+    /** Returns a setting with its placeholders resolved, or an empty string if it is not set. */
     String get(String key) {
         return new ConfigFile(path.toString(), settings).resolve(key, settings.getOrDefault(key, ""));
     }
@@ -54,7 +54,7 @@ record BrokerFile(
         return Utils.entriesWithPrefix(settings, prefix());
     }
 
-    /** Returns the settings as the plugin gets them, without those of Kafka's manager. */
+    /** Returns the settings as the plugin gets them, except for the settings of Kafka's own manager. */
     Map<String, String> forPlugin(String clusterId) {
         Map<String, String> own = new TreeMap<>(prefixed());
         // The plugin does not validate the settings of Kafka's manager, and their placeholders may refer to secrets
@@ -91,7 +91,7 @@ record BrokerFile(
                 .toList();
     }
 
-    /** Returns the broker's first log directory; empty unless this machine has it. */
+    /** Returns the broker's first log directory; empty if that directory is not on the local host. */
     Optional<Path> localLogDirectory() {
         return logDirectories().stream().findFirst().filter(first -> {
             Path meta = first.resolve("meta.properties");
@@ -100,8 +100,8 @@ record BrokerFile(
     }
 
     /**
-     * Whether a log directory belongs to a different broker than this file does. Brokers usually have identical paths,
-     * so the path alone does not tell.
+     * Whether a log directory belongs to a broker other than the one that this file configures. Brokers usually have
+     * identical paths, so we cannot tell from the path alone.
      */
     private boolean isOfAnotherBroker(Path meta) {
         Optional<Integer> local = Files.isReadable(meta) ? read(meta).brokerId() : Optional.empty();

@@ -7,7 +7,10 @@ import dev.shelfmark.tool.support.kafka.Brokers;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Ends a run of {@code migrate} or {@code rollback} when the operator stops it, or when uploads have paused for too long. */
+/**
+ * Ends a run of {@code migrate} or {@code rollback} when the operator stops it, or when a deadline passes, such as the
+ * limit on how long uploads may be paused.
+ */
 final class Cancellation {
 
     private final Brokers kafka;

@@ -173,8 +173,8 @@ final class Cutover implements Switchover.Work {
     }
 
     /**
-     * Fails unless the catalogue's contents were imported from this very topic, and the topic still extends as far as
-     * that import has read.
+     * Fails unless the catalogue's contents were imported from this same topic, and the topic still reaches the offsets
+     * at which that import stopped.
      */
     private void requireSameHistory(BulkLoader loader, MetadataTopic topic) {
         Map<Integer, Checkpoint> checkpoints = loader.checkpoints();

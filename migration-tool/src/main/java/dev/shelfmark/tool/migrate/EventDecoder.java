@@ -35,11 +35,11 @@ final class EventDecoder {
         this.observer = observer;
     }
 
-    /** A change, in Kafka's form and in the catalogue's. */
+    /** A change, in both Kafka's representation and the catalogue's. */
     record Decoded(RemoteLogMetadata metadata, MetadataEvent change) {}
 
     /**
-     * Decodes a record, or returns empty if the record describes no change.
+     * Decodes a record, or returns empty if the record describes no change, or is unreadable and may be skipped.
      *
      * @param ignored receives the reason if the record is a tombstone or a snapshot, neither of which belongs to a
      *     partition

@@ -15,8 +15,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
 
 /**
- * Finds tiered topics that an ACL hides from this login. Brokers silently leave a topic with a DENY rule out of every
- * list, so only the events in the metadata topic reveal its name.
+ * Finds tiered topics that an ACL hides from this login. If a topic has a DENY rule, brokers silently omit it from
+ * every list, so only the events in the metadata topic reveal its name.
  */
 final class HiddenTopics {
 

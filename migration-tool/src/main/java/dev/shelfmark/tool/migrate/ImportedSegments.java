@@ -25,9 +25,10 @@ import java.util.stream.Collectors;
  * one <em>load</em> (a batch of changes) per partition. The last step may still be in progress, so this class returns
  * what the store will contain once that step has been written.
  *
- * <p>Most events add a new segment, so we try not to look these up. If a partition was empty when we first saw it, it
- * can contain only what we have loaded since, and we remember those ids in a Bloom filter with a single hash function.
- * A false positive only costs a read. If someone else changes such a partition, the store rejects our next load.
+ * <p>Many events add a new segment, and we try to avoid looking up these new ids in the store. If a partition was empty
+ * when we first saw it, it can contain only what we have loaded since, and we remember those ids in a Bloom filter with
+ * a single hash function. A false positive only costs a read. If someone else changes such a partition, the store
+ * rejects our next load.
  *
  * <p>Not thread-safe. Discard it after a failed load.
  */
@@ -45,7 +46,7 @@ final class ImportedSegments {
     private final BitSet loadedIds = new BitSet();
 
     /**
-     * The current summaries of the partitions that started out empty, so that all their segments are in
+     * The current summaries of the partitions that started out empty. All segments of these partitions are recorded in
      * {@link #loadedIds}.
      */
     private final Map<PartitionKey, PartitionSummary> summaries = new HashMap<>();
@@ -58,8 +59,8 @@ final class ImportedSegments {
     }
 
     /**
-     * Finds out with a few requests which of these partitions are empty, so that we need not read them one by one. Does
-     * nothing if the store cannot check many partitions at once.
+     * Uses a few batched requests to find out which of these partitions are empty, so that we need not read them one by
+     * one. Does nothing if the store cannot check many partitions at once.
      */
     void findEmpty(String clusterId, Collection<PartitionKey> partitions) {
         if (!(store instanceof BatchVersionReader reader)) {

@@ -177,8 +177,8 @@ final class KafkaPatch {
     }
 
     /**
-     * Finds controllers that would inherit our mounts, but not our volumes. Kubernetes rejects such a pod, and by that
-     * time Strimzi has already deleted the old pod.
+     * Finds controllers that would inherit the patch's mounts, but not its volumes. Kubernetes rejects such a pod, and
+     * by that time Strimzi has already deleted the old pod.
      */
     private Optional<Obstacle> mountsWithoutVolumes(JsonNode pool) {
         Set<String> mounts = names(template(pool, "kafkaContainer").path("volumeMounts"));

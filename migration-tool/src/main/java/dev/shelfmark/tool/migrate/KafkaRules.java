@@ -26,7 +26,7 @@ final class KafkaRules {
     private static final String GRANT = "Grant it with kafka-acls.sh, or use another login (--command-config)";
 
     /**
-     * The default {@code batch.size} of producers, up to which a rollback fills its batches. The cutover marker is
+     * The producer's default {@code batch.size}. A rollback fills its batches up to this size. The cutover marker is
      * smaller.
      */
     private static final int BATCH_BYTES = 16_384;
@@ -114,7 +114,7 @@ final class KafkaRules {
                         + "' shows why"));
     }
 
-    /** Returns the obstacle for a login that should create the metadata topic, but lacks the permission. */
+    /** Returns the obstacle for a login that needs to create the metadata topic, but lacks the permission. */
     static Obstacle noCreateAcl() {
         return lacks(Kind.NO_CREATE_ACL, "Create on " + TOPIC + ", which --create-topic needs");
     }
@@ -284,7 +284,8 @@ final class KafkaRules {
     }
 
     /**
-     * Returns the obstacle for a broker that is down, because we cannot know whether it will come back with the plugin.
+     * Returns the obstacle for a broker that is down. We cannot know whether that broker will come back with the
+     * plugin.
      */
     static Obstacle brokerDown(int broker) {
         return Obstacle.error(

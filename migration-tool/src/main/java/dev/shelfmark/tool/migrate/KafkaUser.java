@@ -45,12 +45,12 @@ record KafkaUser(UserPrincipal user, GroupPrincipal group) {
     }
 
     /**
-     * Finds the user from the owner of the files in a log directory. Returns empty if there is nothing to check,
-     * because the broker runs as root or as this command's user, or because the file system has no owners.
+     * Infers the broker's user from the owner of the files in a log directory. Returns empty if the owner cannot be
+     * determined, or if there is nothing to check because the broker runs as root or as this command's user.
      */
     static Optional<KafkaUser> of(Path logDirectory) {
-        // Prefer the checkpoint, which the broker itself writes. The other file may date from when root formatted the
-        // directory.
+        // Prefer the checkpoint, which the broker itself writes. The owner of meta.properties may be root, if root
+        // formatted the directory.
         return Stream.of("recovery-point-offset-checkpoint", "meta.properties")
                 .map(logDirectory::resolve)
                 .filter(file ->

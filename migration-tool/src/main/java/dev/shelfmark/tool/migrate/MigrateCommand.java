@@ -153,8 +153,7 @@ public final class MigrateCommand extends ToolCommand {
     }
 
     /**
-     * Creates the run. It opens the store before it asks for the cluster id, so that Kafka's client has time to
-     * connect.
+     * Creates the run. We open the store before asking for the cluster id, so that Kafka's client has time to connect.
      */
     private Migration newRun(Brokers kafka) {
         StoreAdministration administration = target().schemaAdministration();
@@ -212,7 +211,10 @@ public final class MigrateCommand extends ToolCommand {
         progress().line("done     the migration is complete, and the brokers do not need another restart");
     }
 
-    /** Looks for obstacles, and sets the cluster to {@code importing} if its migration has not begun yet. */
+    /**
+     * Looks for obstacles, brings the schema up to date, and sets the cluster to {@code importing} if its migration has
+     * not begun yet.
+     */
     private void begin(Migration run, boolean hasSchema) {
         Optional<ClusterState> stored = hasSchema ? run.state.stored() : Optional.empty();
         if (stored.isPresent()) {

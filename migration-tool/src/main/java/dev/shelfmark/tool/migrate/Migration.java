@@ -84,7 +84,9 @@ final class Migration {
         return layout;
     }
 
-    /** Whether {@code init} was run instead of {@code migrate}, and no broker has used the catalogue yet. */
+    /**
+     * Whether {@code init} was run instead of {@code migrate}, and no broker has written metadata to the catalogue yet.
+     */
     boolean registeredByMistake() {
         return state.record().registeredAsNew()
                 && !store.listing().partitions(clusterId).iterator().hasNext()

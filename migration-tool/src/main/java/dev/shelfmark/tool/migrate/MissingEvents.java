@@ -33,9 +33,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>A segment that the catalogue no longer has is deleted from the cache.
  *   <li>A segment that the cache lacks is added, and one with an outdated state is updated. We go through the segments
  *       in the order in which they were finished, because Kafka's cache keeps the later of two overlapping segments.
- *   <li>The cache may lack a highest offset, if the segment was added and deleted while the catalogue was in use. We
- *       raise such an offset with a dummy segment of one offset and no objects, which is added, finished and deleted at
- *       once.
+ *   <li>The cache may lack a highest offset if the segment that set it was added and deleted while the catalogue was in
+ *       use. We raise such an offset with a dummy segment that spans one offset and has no objects. The dummy is added,
+ *       finished and then immediately deleted.
  * </ul>
  */
 final class MissingEvents {
@@ -58,10 +58,10 @@ final class MissingEvents {
     }
 
     /**
-     * Returns the missing events, in order. Call it once.
+     * Returns the missing events, in order. Call this only once.
      *
      * @param records the live segments of the partition in the catalogue
-     * @throws CommandException if the topic has something that the catalogue lacks
+     * @throws CommandException if the topic contains metadata that the catalogue lacks
      */
     List<RemoteLogMetadata> find(PartitionSummary summary, Collection<SegmentRecord> records) {
         boolean over = summary.deletion() == PartitionDeletion.DELETE_PARTITION_FINISHED;

@@ -8,10 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.TopicIdPartition;
 
-/**
- * Finds offsets that brokers have deleted from their disks because they were tiered, but for which the catalogue has no
- * segment.
- */
+/** Finds offsets that brokers count as tiered, but for which the catalogue has no segment. */
 final class MissingOffsets {
 
     private MissingOffsets() {}
@@ -20,7 +17,7 @@ final class MissingOffsets {
      * Fails if more offsets are missing than the operator has accepted.
      *
      * @param catchUp imports what brokers have tiered in the meantime. Offsets count as missing only if they are
-     *     missing both before and after that
+     *     missing both before and after it runs
      */
     static void requireNone(Migration run, Runnable catchUp) {
         Optional<Obstacle> missing = find(run, catchUp);

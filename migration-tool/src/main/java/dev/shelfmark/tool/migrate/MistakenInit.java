@@ -48,9 +48,9 @@ final class MistakenInit {
     }
 
     /**
-     * Returns the brokers that have ever registered, and have not acknowledged the pause yet. This includes brokers
-     * marked as stopped, because they may only be frozen. A broker that registers later is no danger, because it reads
-     * the cluster's record again before it uses the catalogue.
+     * Returns the brokers that have registered at some point and have not yet acknowledged the pause, except those
+     * given with {@code --absent}. Brokers marked as stopped are included, because they may merely be frozen. A broker
+     * that registers later is no danger, because it reads the cluster's record again before it uses the catalogue.
      */
     private static List<Integer> brokersNotYetPaused(Migration run) {
         Set<Integer> paused = run.administration.heartbeats(run.clusterId).stream()

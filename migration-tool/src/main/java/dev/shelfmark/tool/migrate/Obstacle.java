@@ -81,8 +81,8 @@ public record Obstacle(Kind kind, Severity severity, String problem, String cure
     }
 
     /**
-     * Returns the exception with which this obstacle stops a command. Its exit code says whether Kafka or the store is
-     * at fault.
+     * Returns the exception with which this obstacle stops a command. Its exit code distinguishes a missing Kafka ACL
+     * and an unusable store from all other obstacles.
      */
     CommandException toFailure(String message) {
         return switch (kind) {

@@ -108,8 +108,8 @@ final class PartitionComparison {
     }
 
     /**
-     * Looks up the offsets at which the answer can change: both ends of the segment's range in each epoch, and those
-     * next to them.
+     * Looks up the offsets at which the answer can change: both ends of the segment's range in each epoch, and the
+     * offsets just outside it.
      */
     private void compareAtBoundaries(RemoteLogSegmentMetadata segment) {
         LeaderEpochs epochs = LeaderEpochs.of(segment.segmentLeaderEpochs());

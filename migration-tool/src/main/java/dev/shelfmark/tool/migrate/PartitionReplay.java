@@ -40,7 +40,7 @@ final class PartitionReplay {
     /** A change to a tiered partition, together with the metadata topic's record that it came from. */
     record Event(MetadataRecord record, TopicIdPartition partition, MetadataEvent change) {
 
-        /** Whether it reports that a segment has reached this state. */
+        /** Whether the event is an update that moves a segment to the given state. */
         boolean reports(SegmentState state) {
             return change instanceof UpdateSegment update && update.state() == state;
         }
@@ -67,7 +67,7 @@ final class PartitionReplay {
 
     /**
      * Moves events from the queue until the load is full, and returns the ids of their segments. We overestimate the
-     * size, by counting a segment's metadata once for each of its events.
+     * load's size by counting a segment's metadata once for each of its events.
      */
     private Set<UUID> take(Queue<Event> pending, int mostSegments, long mostBytes) {
         Set<UUID> named = new HashSet<>();

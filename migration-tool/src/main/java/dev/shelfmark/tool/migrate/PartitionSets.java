@@ -30,7 +30,7 @@ final class PartitionSets {
     private final CatalogueStore store;
     private final Runnable beforeEachRequest;
 
-    /** @param beforeEachRequest may throw to stop the reading */
+    /** @param beforeEachRequest may throw to abort the read */
     PartitionSets(CatalogueStore store, Runnable beforeEachRequest) {
         this.store = store;
         this.beforeEachRequest = beforeEachRequest;

@@ -83,8 +83,8 @@ final class Preflight {
     }
 
     /**
-     * Fails if a rollback lacks an ACL on the topic that it has created. We cannot check this earlier, because brokers
-     * report the allowed operations only for an existing topic.
+     * Fails if this login lacks an ACL on the topic that the rollback has just created. We cannot check this earlier,
+     * because brokers report the allowed operations only for an existing topic.
      */
     static void requireAclsOnNewTopic(Migration run) {
         ClusterLayout layout = run.readLayout();
@@ -153,7 +153,7 @@ final class Preflight {
     }
 
     /**
-     * Checks Kafka on its own, and then whether its state and the catalogue's state allow the goal.
+     * Checks Kafka on its own, and then whether the goal can be reached from the cluster's current state.
      *
      * @param record null if the cluster is not registered
      */
@@ -250,7 +250,9 @@ final class Preflight {
                 : Optional.of(Obstacle.error(Kind.WRONG_STATE, StateChanges.describe(record), STATE));
     }
 
-    /** Always warns, because brokers do not try to start Kafka's own manager until a rollback has begun. */
+    /**
+     * Always warns, because brokers do not test whether they can start Kafka's own manager until a rollback has begun.
+     */
     private void checkBrokersForRollback() {
         found.add(Obstacle.warning(
                 Kind.NOT_IN_BRIDGE_MODE,

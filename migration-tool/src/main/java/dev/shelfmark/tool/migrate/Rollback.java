@@ -55,7 +55,10 @@ final class Rollback implements Switchover.Work {
     private Map<Integer, Long> compared = Map.of();
     private Deadline permitted = Deadline.in(Duration.ZERO);
 
-    /** The partitions that the latest export had to write, or that changed during it. The next export compares them. */
+    /**
+     * The partitions that the latest export could not verify, for example because it had to write events for them, or
+     * because they changed while it ran.
+     */
     private final Set<TopicIdPartition> uncompared = new HashSet<>();
 
     private boolean lifted;
@@ -83,7 +86,7 @@ final class Rollback implements Switchover.Work {
     }
 
     /**
-     * Appends another cutover marker. Commands look for the marker at the end of each partition, and the export has
+     * Appends another cutover marker. Commands look for the marker at the end of each partition, but the export has
      * added records after the previous marker.
      */
     @Override
@@ -136,7 +139,8 @@ final class Rollback implements Switchover.Work {
      * partition needs no events, we check that the cache and the catalogue give the same answers. Only the caches of
      * one metadata partition are in memory at a time.
      *
-     * @return whether nothing was missing, and no partition changed meanwhile
+     * @return whether the export is complete, which means that there was nothing left to write and no partition changed
+     *     in the meantime
      */
     boolean exportAndCompare(Verification verification) {
         MetadataTopic topic = run.topic.describe().from(afterFence);
@@ -147,7 +151,8 @@ final class Rollback implements Switchover.Work {
             if (DeletionMarks.isOn(listed)) {
                 liftDeletionMark(listed);
             }
-            // Kafka's cache tells partitions apart by the topic's name too, which the catalogue may not know.
+            // Kafka's cache identifies a partition by its topic name as well as its id, and the catalogue may not know
+            // that name.
             Uuid id = KafkaMapping.uuid(listed.key().topicId());
             String name = topics.containsKey(id) ? topics.get(id).name() : listed.topicName();
             TopicIdPartition partition = new TopicIdPartition(id, listed.key().partition(), name);
@@ -240,7 +245,7 @@ final class Rollback implements Switchover.Work {
 
     /**
      * Reports the comparison made while brokers are still writing. On a busy cluster it may have covered nothing,
-     * because every partition has changed since the first export. {@link #finish} compares all partitions later.
+     * because every partition may have changed since the first export. {@link #finish} compares all partitions later.
      */
     private void reportEarlyComparison(Verification verification) {
         if (verification.hasCompared() || uncompared.isEmpty()) {

@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 
 /**
  * {@code shelfmark rollback}: moves a cluster from the catalogue back to Kafka's metadata topic. If an earlier rollback
- * was interrupted, it starts again.
+ * was interrupted, the command undoes it and starts over.
  */
 @Command(
         name = "rollback",
@@ -70,8 +70,8 @@ public final class RollbackCommand extends ToolCommand {
     }
 
     /**
-     * Sets the number of partitions for the new topic to what the brokers expect. We refuse a different
-     * {@code --create-topic} now, because the brokers would only complain once the topic exists.
+     * Sets the number of partitions for the new topic to what the brokers expect. If {@code --create-topic} gives a
+     * different number, we refuse it now, because the brokers would only complain once the topic exists.
      */
     private void createTopicWith(int expected) {
         if (options.createTopic != null && options.createTopic != expected) {
@@ -117,7 +117,10 @@ public final class RollbackCommand extends ToolCommand {
         }
     }
 
-    /** Only warns if this fails, because the error that ended the rollback is the more important one. */
+    /**
+     * Returns the brokers to the long lease. A failure only causes a warning, because the error that ended the rollback
+     * matters more.
+     */
     private void tryToRestoreLongLease(Migration run) {
         try {
             run.state.restoreLongLease("shelfmark rollback: stopped");
@@ -152,7 +155,7 @@ public final class RollbackCommand extends ToolCommand {
                             + " copy. To recover, " + Migration.RECOVERY);
         }
         if (run.state.record().state() == ClusterState.IMPORTING) {
-            // The new revision ends a migration that still waits to cut over.
+            // The new revision ends any migration that is still waiting to cut over.
             run.state.move(ClusterState.IMPORTING, "shelfmark rollback");
         } else {
             new TopicManagers(run)

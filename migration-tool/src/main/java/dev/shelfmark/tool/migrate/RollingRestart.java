@@ -34,7 +34,7 @@ final class RollingRestart {
         NOT_YET_RESTARTED,
         /** Sends no heartbeat, and this login cannot tell whether the broker has the plugin. */
         UNKNOWN,
-        /** Is down, or not yet ready after its start. */
+        /** Is down, or not yet ready after starting. */
         WAITING,
         /** Runs the plugin, and cannot serve tiered data. */
         TROUBLE
@@ -52,14 +52,14 @@ final class RollingRestart {
     }
 
     /**
-     * For how many consecutive checks Kafka's own manager may fail to connect before we report trouble. The plugin
-     * starts before the broker's listener, and retries only every few seconds.
+     * The number of consecutive checks in which Kafka's own manager may fail to connect before we report trouble. The
+     * plugin starts before the broker's listener, and retries only every few seconds.
      */
     private static final int LOOKS_WHILE_CONNECTING = 3;
 
     private final Migration run;
 
-    /** For each broker, in how many consecutive calls of {@link #describe} it has looked faulty. */
+    /** For each broker, the number of consecutive calls to {@link #describe} in which it has looked faulty. */
     private final Map<Integer, Integer> faultyLooks = new TreeMap<>();
 
     RollingRestart(Migration run) {
@@ -69,7 +69,7 @@ final class RollingRestart {
     /**
      * Returns the lines to show, with the advice last. Call it every few seconds.
      *
-     * @param objections why brokers hold up the cutover, by broker id
+     * @param objections the reason why each broker is holding up the cutover, by broker id
      */
     List<String> describe(Map<Integer, String> objections) {
         Map<Integer, BrokerHeartbeat> beats = recentHeartbeats();

@@ -20,8 +20,8 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes skipped events to a file for review, one line of JSON each. The file is created with the first event. A
- * resumed import appends to it, and may repeat events if the earlier import was killed. Not thread-safe.
+ * Writes skipped events to a file for review, one line of JSON each. The file is only created once there is an event to
+ * write. A resumed import appends to it, and may repeat events if the earlier import was killed. Not thread-safe.
  */
 final class SkippedEvents {
 

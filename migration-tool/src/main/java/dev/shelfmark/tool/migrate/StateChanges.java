@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Changes the cluster's state on behalf of one run of {@code migrate} or {@code rollback}.
  *
  * <p>This is optimistic locking: the run remembers the cluster's record as it last saw it, and each write succeeds only
- * if that record is unchanged. So if two operators migrate at once, the first change by one of them stops the other at
- * its next write.
+ * if that record is unchanged. So if two operators migrate at once, the first run to change the record causes the other
+ * run's next write to fail.
  */
 final class StateChanges {
 
@@ -50,7 +50,7 @@ final class StateChanges {
         return records.find(clusterId).map(ClusterRecord::state);
     }
 
-    /** Registers the cluster as importing. */
+    /** Registers the cluster as importing, unless it is already registered. */
     void register() {
         boolean unused = records.registerIfUnknown(
                 clusterId, ClusterState.IMPORTING, CatalogueCondition.ORDINARY, "shelfmark migrate");
@@ -119,7 +119,10 @@ final class StateChanges {
                 + Formats.time(record.changedAt()) + ", by " + record.changedBy();
     }
 
-    /** Takes the claim, which is the lock that allows only one import at a time, for the cluster's current state. */
+    /**
+     * Takes the claim, which is the lock that allows only one import at a time. The returned loader can write only
+     * while the cluster stays in its current state.
+     */
     BulkLoader claim() {
         return records.claim(clusterId, record().state(), progress::line, cancellation::check);
     }

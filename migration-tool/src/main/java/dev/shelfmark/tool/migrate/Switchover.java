@@ -19,8 +19,8 @@ import java.util.Optional;
  * means that brokers finish their metadata writes and hold back new ones. We then copy the last changes to the new
  * source of truth, write or delete the cutover marker, and finally change the cluster's state.
  *
- * <p>If a step fails before the marker has changed, the cluster returns to its previous state. After that point, it
- * keeps draining until the command is run again, so that brokers never write to the topic while it is marked as
+ * <p>If a step fails before the marker has changed, the cluster returns to its previous state. After that point, the
+ * cluster keeps draining until the command is run again, so that brokers never write to the topic while it is marked as
  * outdated, or to the catalogue once the marker is gone.
  */
 final class Switchover {
@@ -78,9 +78,9 @@ final class Switchover {
     }
 
     /**
-     * Waits until every broker has acknowledged the cluster's record, and so holds the short lease, which makes it
-     * notice a drain within seconds. Every broker has to acknowledge, because here it is not enough to wait for its
-     * lease to expire. Returns whether we had to wait for any broker.
+     * Waits until every broker has acknowledged the cluster's record, and so holds the short lease, which ensures that
+     * it notices a drain within seconds. At this stage, an expired lease is no substitute for an acknowledgement.
+     * Returns whether we had to wait for any broker.
      *
      * @throws CommandException before a rollback, as soon as a broker cannot start Kafka's own manager
      */
@@ -178,8 +178,8 @@ final class Switchover {
             brokers.await(drained, deadline);
             run.progress.line("all brokers have stopped writing metadata");
             work.finish();
-            // A broker may have joined meanwhile, or may have restarted without the plugin. So each must write another
-            // heartbeat.
+            // A broker may have joined meanwhile, or may have restarted without the plugin, so every broker must write
+            // another heartbeat.
             brokers.await(drained, deadline);
             run.cancellation.check();
             // Start a new deadline, because giving up from here on would pause uploads even longer.
@@ -231,8 +231,8 @@ final class Switchover {
     }
 
     /**
-     * Returns why the brokers refuse the whole catalogue, for example after a failover. That explains why none of them
-     * acknowledges anything, and running this command again would not help.
+     * Returns why the brokers refuse the whole catalogue, as they may after a failover, or empty if they do not. A
+     * refusal explains the missing acknowledgements, and running this command again would not help.
      */
     private Optional<String> refusal() {
         try {
@@ -260,7 +260,7 @@ final class Switchover {
             if (!work.reversible()) {
                 return CommandException.as(failure, reason + nextStep);
             }
-            // A failover may have taken the cluster back already.
+            // A failover may already have returned the cluster to its previous state.
             if (!run.state.stored().equals(Optional.of(route.from()))) {
                 run.state.move(route.from(), "gave up: " + reason);
             }

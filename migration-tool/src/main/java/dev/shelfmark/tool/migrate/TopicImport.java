@@ -29,13 +29,13 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * Imports each metadata partition from its checkpoint to a given end. After a temporary failure it continues from the
- * checkpoints.
+ * Imports each metadata partition from its checkpoint to a given end offset. After a temporary failure it continues
+ * from the checkpoints.
  *
  * <p>Reading and writing overlap. The calling thread reads a batch of records, called a <em>window</em>, and computes
  * its <em>loads</em>, each of which is a batch of changes to one partition. A {@link WriteQueue} writes the loads in
  * <em>steps</em>, one after the other, so the loader is never used by two threads at once. While one step is being
- * written, the next can be waiting, and the window after that is already being read.
+ * written, the next step can wait in the queue, and a further window can be read.
  */
 final class TopicImport {
 
@@ -105,7 +105,7 @@ final class TopicImport {
     /**
      * Imports the records as {@link #run()} does, with a reader that stays open.
      *
-     * @param progress receives the number of records of each window that is imported
+     * @param progress receives the number of records in each imported window
      * @param dropped receives each segment whose deletion has finished. After a failure, it may receive a segment twice
      */
     void run(MetadataReader reader, LongConsumer progress, BiConsumer<PartitionKey, SegmentRecord> dropped) {
@@ -130,12 +130,12 @@ final class TopicImport {
     }
 
     /**
-     * Returns or throws only when no write is in flight. If both a write and a later read fail, the write's exception
-     * is thrown.
+     * Makes one attempt to import the rest of the topic, and returns or throws only when no write is in flight. If both
+     * a write and a later read fail, the write's exception is thrown.
      */
     private void attempt(MetadataReader reader) {
         ImportedSegments imported = new ImportedSegments(run.store);
-        // Read the progress now, because the writing thread owns the loader from the first write on.
+        // Read the progress now, because the writing thread owns the loader once the first write is queued.
         Map<Offsets, Map<PartitionKey, Long>> sources = new LinkedHashMap<>();
         for (Offsets offsets : rest().partitions()) {
             if (offsets.start() < offsets.end()) {
@@ -178,7 +178,7 @@ final class TopicImport {
             this.applied = applied;
             this.imported = imported;
             this.windowBegins = offsets.start();
-            // Make the windows equally large, because the store would be idle after a short one.
+            // Make the windows equally large, because a short window would leave the store idle.
             long records = offsets.end() - offsets.start();
             long windows = 1 + (records - 1) / limits.recordsPerWindow();
             this.windowSize = 1 + (records - 1) / windows;
@@ -239,7 +239,7 @@ final class TopicImport {
         }
 
         /**
-         * Waits until we can compute further loads. They are based on the store's contents plus the last step, so all
+         * Waits until we can compute further loads. Loads are based on the store's contents plus the last step, so all
          * earlier steps must have been written.
          */
         private void awaitEarlierSteps() {

@@ -21,7 +21,7 @@ final class TopicManagers {
     /** Long enough for a migrating broker to write several heartbeats, and to repeat a failed probe. */
     private static final Duration FOR_NEW_HEARTBEATS = Duration.ofSeconds(5);
 
-    /** The longest that a probe takes. A probe is a broker's test of whether Kafka's own manager could start. */
+    /** The maximum duration of a probe. A probe is a broker's test of whether Kafka's own manager could start. */
     private static final Duration FOR_A_PROBE = Duration.ofSeconds(15);
 
     private static final String SETTINGS = "rlmm.config.remote.log.metadata.";
@@ -121,7 +121,7 @@ final class TopicManagers {
     }
 
     /**
-     * Waits until the manager has read the topic on every broker that still runs the plugin.
+     * Waits until Kafka's own manager has read the topic on every broker that still runs the plugin.
      *
      * @throws CommandException if a broker cannot start the manager, or the deadline passes
      */

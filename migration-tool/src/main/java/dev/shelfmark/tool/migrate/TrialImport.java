@@ -61,8 +61,8 @@ public final class TrialImport implements AutoCloseable {
      *
      * @param scratch an empty store that no broker uses
      * @param deleted receives each segment that the import drops because its deletion has finished
-     * @param observer sees each event, in the order of its metadata partition. After a failed read, it may see an event
-     *     twice
+     * @param observer sees each event, in offset order within each metadata partition. After a failed read, it may see
+     *     an event twice
      */
     public TrialImport(
             Brokers kafka,
@@ -75,7 +75,7 @@ public final class TrialImport implements AutoCloseable {
         this.decoder = new EventDecoder(this::skip, observer);
         this.deleted = deleted;
         run.state.register();
-        // Checks compare a catalogue with the brokers' logs only if it is the source of truth.
+        // The checks compare a catalogue with the brokers' logs only if the catalogue is the source of truth.
         run.state.move(ClusterState.READY, "a copy in memory");
     }
 
@@ -97,8 +97,8 @@ public final class TrialImport implements AutoCloseable {
     }
 
     /**
-     * Returns the obstacles to a migration in a cluster's layout. Missing Write and Delete ACLs do not count, because
-     * the real migration may use a different login.
+     * Returns the obstacles to a migration that the cluster's layout reveals. Missing Write and Delete ACLs do not
+     * count, because the real migration may use a different login.
      *
      * @throws CommandException if the metadata topic cannot be read, or this login lacks DescribeConfigs on a topic in
      *     the layout
@@ -180,7 +180,10 @@ public final class TrialImport implements AutoCloseable {
                         : "");
     }
 
-    /** Imports one metadata partition. If retention overtakes the reader, it continues at the partition's new start. */
+    /**
+     * Imports one metadata partition. If retention overtakes the reader, the import continues at the partition's new
+     * start.
+     */
     private void importPartition(MetadataTopic topic, Offsets offsets, LongConsumer progress) {
         long start = offsets.start();
         while (start < offsets.end()) {
@@ -235,7 +238,7 @@ public final class TrialImport implements AutoCloseable {
                                 + " missing from it. Do not delete objects just because this command finds no segment for them");
     }
 
-    /** Returns the number of events that changed nothing, such as the deletion of an unknown segment. */
+    /** Returns the number of events that the import skipped, such as the deletion of an unknown segment. */
     public long skippedEvents() {
         return skipped.count();
     }
@@ -250,7 +253,7 @@ public final class TrialImport implements AutoCloseable {
         return Optional.ofNullable(imported).map(MetadataTopic::settings).flatMap(KafkaRules::retention);
     }
 
-    /** Returns an obstacle if the import has met records that cannot be read. */
+    /** Returns an obstacle if the import encountered records that cannot be read. */
     public Optional<Obstacle> unreadableRecords() {
         if (unreadable.isEmpty()) {
             return Optional.empty();
@@ -264,8 +267,8 @@ public final class TrialImport implements AutoCloseable {
     }
 
     /**
-     * Returns an obstacle if some tiered offsets have no segment. Every tiered partition must have a leader that runs
-     * Kafka 3.9 or newer.
+     * Returns an obstacle if some tiered offsets have no segment. Call this only if every tiered partition has a leader
+     * that runs Kafka 3.9 or newer.
      */
     public Optional<Obstacle> missingOffsets() {
         return MissingOffsets.find(run, this::catchUp)

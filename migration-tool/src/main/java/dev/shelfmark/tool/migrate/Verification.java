@@ -38,7 +38,7 @@ final class Verification {
     private final EventDecoder decoder;
     private final Runnable checkCancelled;
 
-    /** The first unexpected difference of each partition. */
+    /** One unexpected difference for each partition that has any. */
     private final Map<PartitionKey, String> different = new LinkedHashMap<>();
 
     /** Partitions that have events in the wrong metadata partition, where Kafka does not look for them. */
@@ -52,7 +52,7 @@ final class Verification {
     /**
      * Prepares a comparison of the catalogue with the metadata topic.
      *
-     * @param checkCancelled is called often, and throws to end the comparison
+     * @param checkCancelled is called often, and may throw to abort the comparison
      */
     Verification(Migration run, EventDecoder decoder, Runnable checkCancelled) {
         this.run = run;
@@ -173,7 +173,7 @@ final class Verification {
                 .toList();
     }
 
-    /** Compares one partition, and adds to the results. */
+    /** Compares one partition, and adds the outcome to the results. */
     void compare(KafkaCache cache, TopicIdPartition partition, PartitionIndex catalogue) {
         checkCancelled.run();
         PartitionKey key = run.key(partition);

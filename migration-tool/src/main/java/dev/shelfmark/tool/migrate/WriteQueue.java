@@ -29,7 +29,7 @@ final class WriteQueue {
         this.imported = imported;
     }
 
-    /** Adds a write without waiting. Its result is the number of records by which it has moved a checkpoint. */
+    /** Adds a write without waiting. The write returns the number of records by which it advanced a checkpoint. */
     void add(LongSupplier write) {
         CompletableFuture<Long> before = writes.isEmpty() ? CompletableFuture.completedFuture(0L) : writes.getLast();
         writes.add(before.thenApplyAsync(unused -> write.getAsLong(), NEW_THREAD));

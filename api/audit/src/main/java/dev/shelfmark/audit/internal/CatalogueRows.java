@@ -38,8 +38,8 @@ import java.util.stream.Stream;
  * Reads a listing's rows as an audit must see them: with the deletion mark applied, and with every unreadable row
  * reported.
  *
- * @param beforeEachRequest may show progress, or throw to stop
- * @param unreadable is called for each row that is left out, and may throw to stop
+ * @param beforeEachRequest may show progress, or throw to abort the read
+ * @param unreadable is called for each row that is left out, and may throw to abort the read
  */
 public record CatalogueRows(CatalogueListing listing, Runnable beforeEachRequest, Consumer<UnreadableRow> unreadable) {
 
@@ -121,7 +121,7 @@ public record CatalogueRows(CatalogueListing listing, Runnable beforeEachRequest
 
     /**
      * Returns each partition, in the given order, with its live segments and optionally its deleted ones. The live
-     * segments come first, so that a segment that is deleted meanwhile is not missed.
+     * segments come first, so that we do not miss a segment that is deleted during the scan.
      */
     public Iterator<PartitionRows> segments(List<ListedPartition> partitions, boolean withDeleted) {
         List<PartitionKey> keys = partitions.stream().map(ListedPartition::key).toList();
@@ -167,8 +167,8 @@ public record CatalogueRows(CatalogueListing listing, Runnable beforeEachRequest
     }
 
     /**
-     * Returns those of the given segments that the store still has. If one of them is unreadable, reports that and
-     * returns an empty map.
+     * Returns the segments with these ids that the store still has. If a read meets an unreadable row, the row is
+     * reported, and all segments of that read are left out.
      */
     Map<UUID, SegmentRecord> segmentsById(PartitionKey key, Set<UUID> ids) {
         Map<UUID, SegmentRecord> segments = new HashMap<>();

@@ -40,7 +40,8 @@ final class Conditions {
     }
 
     /**
-     * Converts a time to milliseconds, clamping values such as {@link Instant#MAX} that do not fit into a {@code long}.
+     * Converts a time to epoch milliseconds, clamping values such as {@link Instant#MAX} that do not fit into a
+     * {@code long}.
      */
     static long millis(Instant time) {
         if (time.isAfter(Instant.ofEpochMilli(Long.MAX_VALUE))) {
@@ -57,7 +58,7 @@ final class Conditions {
         return topics;
     }
 
-    /** Returns the key of the selected partition, if the filter names one number and a topic's id. */
+    /** Returns the key of the selected partition, if the filter names a topic id and exactly one partition. */
     Optional<PartitionKey> onlyKey(String clusterId) {
         return topics.flatMap(TopicPattern::id)
                 .filter(id -> filter.partitions().size() == 1)

@@ -19,7 +19,7 @@ final class LazyStreams {
 
     /**
      * Returns the items of each part, one part after the other, and translates the store's failures. {@link Stream#flatMap}
-     * would not do, because it reads a whole part into memory if the consumer uses {@link Stream#iterator}.
+     * is unsuitable, because it reads a whole part into memory if the consumer uses {@link Stream#iterator}.
      */
     static <P, T> Stream<T> flatten(Iterator<P> parts, Function<P, Iterator<T>> itemsOf) {
         return StreamSupport.stream(new Flattened<>(parts, itemsOf), false);
@@ -81,7 +81,7 @@ final class LazyStreams {
         return flatten(List.of(items).iterator(), Iterable::iterator);
     }
 
-    /** Returns the items in lists of at most this size. */
+    /** Groups the items into lists of at most the given size. */
     static <T> Iterator<List<T>> batches(Iterator<T> items, int size) {
         return new Iterator<>() {
             @Override

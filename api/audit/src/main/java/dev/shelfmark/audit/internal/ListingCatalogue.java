@@ -56,8 +56,8 @@ public final class ListingCatalogue implements Catalogue {
     private final AtomicBoolean closed;
 
     /**
-     * Creates a catalogue that reads its segments from {@code rows}. The store only provides the brokers' status for
-     * the warnings, and is closed with the catalogue.
+     * Creates a catalogue that reads its segments from {@code rows}. The store is used only for the warnings, and is
+     * closed with the catalogue.
      */
     public ListingCatalogue(CatalogueStore store, CatalogueRows rows, Clock clock) {
         this(store, rows, clock, new AtomicBoolean());
@@ -75,8 +75,8 @@ public final class ListingCatalogue implements Catalogue {
     }
 
     /**
-     * We check this ourselves, because a closed store would report that it is unavailable, and so invite a pointless
-     * retry.
+     * Fails if the catalogue is closed. We check this ourselves, because a closed store would report that it is
+     * unavailable, and so invite a pointless retry.
      */
     private static void requireOpen(AtomicBoolean closed) {
         if (closed.get()) {

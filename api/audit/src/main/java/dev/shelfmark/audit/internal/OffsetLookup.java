@@ -24,16 +24,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks up an offset or a time, and explains the result. The same index that brokers use selects the answer, and this
- * class adds why the other segments do not qualify.
+ * Looks up an offset or a time, and explains the result. For an offset, the answer comes from the same index that
+ * brokers use, and this class explains why the other segments do not qualify.
  */
 record OffsetLookup(CatalogueListing listing, Partition partition) {
 
     private static final Lookup NOTHING = new Lookup(List.of());
 
     /**
-     * Returns the segments that hold an offset, the answers first. If no epoch is given, each segment is tried with the
-     * epoch that it has at that offset.
+     * Returns the segments that hold an offset, beginning with those that a broker would read. If no epoch is given,
+     * each segment is tried with the epoch that it has at that offset.
      */
     Lookup ofOffset(long offset, @Nullable Integer epoch) {
         if (offset < 0 || (epoch != null && epoch < 0)) {
@@ -88,7 +88,7 @@ record OffsetLookup(CatalogueListing listing, Partition partition) {
 
     /**
      * Finds the same segment as Kafka's RemoteLogManager: the first finished segment, by leader epoch and start offset,
-     * that has a record of this time or later and ends at or after an offset.
+     * that has a record with this timestamp or a later one, and ends at or after the given offset.
      */
     Lookup ofTimestamp(Instant time, long offset) {
         PartitionKey key = Values.key(partition);
@@ -116,7 +116,7 @@ record OffsetLookup(CatalogueListing listing, Partition partition) {
         return new Lookup(List.of(candidate(first, true, why)));
     }
 
-    /** The epoch of the segment's first record at or after an offset. */
+    /** Returns the epoch of the segment's first record at or after the given offset. */
     private static int epochFrom(SegmentRecord segment, long offset) {
         LeaderEpochs epochs = segment.leaderEpochs();
         int i = 0;

@@ -40,9 +40,9 @@ public final class SettingsFile {
     private final Map<String, String> settings;
 
     /**
-     * Wraps settings that were read before.
+     * Wraps settings that have already been read.
      *
-     * @param name names the file in messages
+     * @param name what to call the file in messages
      */
     public SettingsFile(String name, Map<String, String> settings) {
         this.name = name;
@@ -103,10 +103,10 @@ public final class SettingsFile {
     }
 
     /**
-     * Returns the validated settings of a store, and refuses a key with the store's prefix that the store does not know.
+     * Returns a store's validated settings. Fails if a key has the store's prefix but is unknown to the store.
      *
-     * @param overrides replace the file's values, whose placeholders are then not resolved, because their config provider may
-     *     exist only on the brokers
+     * @param overrides values that replace those in the file. Placeholders in the replaced values are not resolved,
+     *     because their config provider may exist only on the brokers
      */
     public Map<String, Object> storeSettings(StoreProvider provider, Map<String, String> overrides) {
         Map<String, String> own = new TreeMap<>(pluginSettings());
@@ -130,7 +130,7 @@ public final class SettingsFile {
         }
     }
 
-    /** Resolves the placeholders of one setting, and trims it as Kafka does. */
+    /** Resolves the placeholders in one setting's value, and trims the result as Kafka does. */
     public String resolve(String key, String value) {
         return Objects.requireNonNull(resolve(Map.of(key, value)).get(key)).trim();
     }
@@ -173,7 +173,7 @@ public final class SettingsFile {
     private void requireClass(String provider, Map<String, String> wanted) {
         String className = settings.get(PROVIDERS + "." + provider + ".class");
         if (className == null) {
-            // Kafka leaves the placeholders of such a provider unresolved, and the caller then rejects them.
+            // If a provider has no class, Kafka leaves its placeholders unresolved, and the caller rejects them.
             return;
         }
         try {

@@ -27,7 +27,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Converts the values of the store's interface to those of the API. Enum constants correspond by name. */
+/** Converts between the store's types and those of the audit API. Enum constants are matched by name. */
 public final class Values {
 
     private Values() {}

@@ -53,8 +53,8 @@ record Warnings(CatalogueStore store, ClusterRecord cluster, Filter filter, Inst
     }
 
     /**
-     * Returns the brokers' current refusals. A refusal of an earlier catalogue id is ignored, because a recovery has
-     * replaced that id.
+     * Returns the brokers' current refusals. A refusal in a process's registration counts only if it blames the
+     * catalogue and names the current catalogue id, because a recovery replaces the id.
      */
     private Stream<String> refusals(CoordinationState state) {
         Instant storeTime = now.plus(store.clockOffset());

@@ -37,16 +37,16 @@ public final class IndexEditor {
 
     private long scannedChunks;
 
-    /** Adds a segment or replaces the one with its id. A deleted segment is removed. */
+    /** Adds a segment, or replaces the segment with the same id. A deleted segment is removed. */
     public void put(SegmentRecord segment) {
         pending.put(segment.segmentId(), segment);
-        // A merge visits every segment. We let the batches grow with the partition, so that a load takes linear time.
+        // A merge may scan every segment. We let the batches grow with the partition, so that a load takes linear time.
         if (pending.size() >= Math.max(MIN_BATCH, size / 4)) {
             merge();
         }
     }
 
-    /** Returns the live segment with an id, if there is one. */
+    /** Returns the live segment with this id, if there is one. */
     public Optional<SegmentRecord> find(UUID id) {
         merge();
         int first = firstChunkReaching(lastFoundOffset);
@@ -69,7 +69,7 @@ public final class IndexEditor {
         return new PartitionIndex(summary, chunks.toArray(new SegmentChunk[0]), size);
     }
 
-    /** Returns how many chunks were searched for ids so far. */
+    /** Returns how many chunks have been searched for ids so far. */
     long scannedChunks() {
         return scannedChunks;
     }
@@ -145,7 +145,7 @@ public final class IndexEditor {
         for (SegmentChunk chunk : chunks) {
             size += chunk.size();
         }
-        // A new map, because clear() would keep the large table.
+        // Create a new map, because clear() would keep the large hash table.
         pending = new LinkedHashMap<>();
     }
 
@@ -163,7 +163,7 @@ public final class IndexEditor {
         return next.startOffset() <= following.firstStartOffset() && compare(next, following.segment(0)) < 0;
     }
 
-    /** Makes chunks of equal size, so that insertions into a full chunk do not each split off a tiny chunk. */
+    /** Makes chunks of about equal size, so that insertions into a full chunk do not each split off a tiny chunk. */
     private static List<SegmentChunk> split(List<SegmentRecord> segments) {
         List<SegmentChunk> parts = new ArrayList<>();
         int from = 0;

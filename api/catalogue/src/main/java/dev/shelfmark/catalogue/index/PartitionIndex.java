@@ -40,7 +40,7 @@ public final class PartitionIndex {
         }
     }
 
-    /** Returns the summary as the store has it. */
+    /** Returns the summary exactly as it is stored. */
     public PartitionSummary summary() {
         return summary;
     }
@@ -80,9 +80,9 @@ public final class PartitionIndex {
     }
 
     /**
-     * Finds the finished segment to read an offset from. If several segments hold the offset in this epoch, we choose
-     * the one that finished last. Any of them would be correct, because an epoch and an offset identify a record, but
-     * the newest is the least likely to be deleted soon.
+     * Finds the finished segment from which to read an offset. If several segments hold the offset in this epoch, we
+     * choose the one that finished last. Any of them would be correct, because an epoch and an offset identify a
+     * record, but the newest is the least likely to be deleted soon.
      */
     public <T> Optional<T> lookup(int epoch, long offset, Function<SegmentRecord, T> mapper) {
         SegmentChunk bestChunk = null;
@@ -141,8 +141,7 @@ public final class PartitionIndex {
     }
 
     /**
-     * Returns the total size in bytes of the segments that have the epoch, in any state. Each counts with its whole
-     * size.
+     * Returns the total size in bytes of the segments that have the epoch, in any state. Each segment counts in full.
      */
     public long sizeInBytes(int epoch) {
         long sum = 0;

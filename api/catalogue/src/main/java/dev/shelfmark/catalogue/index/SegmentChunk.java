@@ -130,7 +130,7 @@ final class SegmentChunk {
         return minEpoch <= epoch && epoch <= maxEpoch;
     }
 
-    /** Whether a finished segment may have a transaction index. */
+    /** Whether any finished segment in this chunk may have a transaction index. */
     boolean anyTxnIndex() {
         return anyTxnIndex;
     }
@@ -178,7 +178,7 @@ final class SegmentChunk {
     /**
      * Returns how many segments have one of these ids.
      *
-     * @param lowerHalves the lower halves of the ids, sorted; they rule out most segments cheaply
+     * @param lowerHalves the lower 64 bits of each id, sorted; they rule out most segments cheaply
      */
     int countAmong(Set<UUID> ids, long[] lowerHalves) {
         int count = 0;
@@ -223,7 +223,7 @@ final class SegmentChunk {
         return floor(startOffset, offset);
     }
 
-    /** Returns the last position of an ascending array whose value is at most the offset, or -1. */
+    /** Returns the last position in an ascending array whose value is at most the offset, or -1. */
     static int floor(long[] offsets, long offset) {
         int low = 0;
         int high = offsets.length - 1;

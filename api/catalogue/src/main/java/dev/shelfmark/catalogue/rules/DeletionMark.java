@@ -21,8 +21,8 @@ import java.util.function.Function;
  *       withdraws the highest offsets and begins a {@linkplain Generations generation}.
  *   <li>A marked partition accepts no uploads, so the mark never covers a newer segment.
  *   <li>Brokers refuse to answer for a marked partition. Other readers pass each record through {@link #applyTo}.
- *   <li>Any process may {@link #lift} the mark, because that only writes the state into the rows that the mark already
- *       gives them.
+ *   <li>Any process may {@link #lift} the mark, because lifting only stores in each row the state that the mark already
+ *       implies.
  * </ul>
  */
 public final class DeletionMark {
@@ -59,13 +59,13 @@ public final class DeletionMark {
     }
 
     /**
-     * Writes DELETE_SEGMENT_STARTED into the records that the mark covers, and removes the mark in the last of these
-     * commits. It can be interrupted and repeated at any point.
+     * Writes DELETE_SEGMENT_STARTED into the records that the mark covers, in one or more commits, and removes the mark
+     * in the last commit. It is safe to interrupt this method at any point and call it again.
      *
      * @param segments all live segments of the partition, as of the marked summary
-     * @param brokerId the broker to name in the records and the history
+     * @param brokerId the broker id to store in the records and the history
      * @param maxCommits the number of commits after which to return, even if the partition is still marked
-     * @param commit commits an update and returns the summary after it; throws if the partition has changed
+     * @param commit commits an update and returns the resulting summary; throws if the partition has changed
      * @return the summary after the last commit
      */
     public static PartitionSummary lift(

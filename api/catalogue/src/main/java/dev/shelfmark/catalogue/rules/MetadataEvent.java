@@ -33,11 +33,12 @@ public sealed interface MetadataEvent {
      * segment's custom metadata.
      *
      * @param segmentId the segment
-     * @param state the target state, any but COPY_SEGMENT_STARTED
+     * @param state the target state, which may be anything except COPY_SEGMENT_STARTED
      * @param customMetadata the RemoteStorageManager's bytes, or null
      * @param brokerId the broker that reports the update
-     * @param eventTimestampMs that broker's clock, in milliseconds since 1970
-     * @param reason why the segment is being deleted, or null. It is used only for the history
+     * @param eventTimestampMs the time by that broker's clock, in milliseconds since 1970
+     * @param reason why the segment is changing, or null. The reason is recorded in the history, and TOPIC_DELETION
+     *     also tells the catalogue that the partition's tiering is ending
      */
     record UpdateSegment(
             UUID segmentId,
@@ -57,7 +58,7 @@ public sealed interface MetadataEvent {
             this(segmentId, state, customMetadata, brokerId, eventTimestampMs, null);
         }
 
-        /** Returns this update with the given reason. */
+        /** Returns a copy of this update with the given reason. */
         public UpdateSegment because(@Nullable StateChangeReason why) {
             return new UpdateSegment(segmentId, state, customMetadata, brokerId, eventTimestampMs, why);
         }
@@ -73,9 +74,9 @@ public sealed interface MetadataEvent {
      * The deletion of all segments begins, because the topic was deleted or its tiering was turned off. This event sets
      * the {@link DeletionMark}, and is refused unless it names all of the partition's live segments.
      *
-     * @param segmentIds the segments that Kafka has reported as DELETE_SEGMENT_STARTED. They are found fastest if they
-     *     are in list order
-     * @param eventTimestampMs the broker's clock, in milliseconds since 1970
+     * @param segmentIds the segments that Kafka has reported as DELETE_SEGMENT_STARTED. The event is applied fastest if
+     *     they are in list order
+     * @param eventTimestampMs the time by the broker's clock, in milliseconds since 1970
      */
     record MarkSegments(List<UUID> segmentIds, long eventTimestampMs) implements MetadataEvent {
         public MarkSegments {
@@ -86,9 +87,9 @@ public sealed interface MetadataEvent {
     /**
      * The deletion of a partition reaches its next state.
      *
-     * @param state the target state, one of Kafka's
+     * @param state the target state, which must be one of Kafka's three deletion states
      * @param brokerId the broker that reports it
-     * @param eventTimestampMs that broker's clock, in milliseconds since 1970
+     * @param eventTimestampMs the time by that broker's clock, in milliseconds since 1970
      */
     record DeletePartition(PartitionDeletion state, int brokerId, long eventTimestampMs) implements MetadataEvent {
         public DeletePartition {

@@ -51,7 +51,7 @@ public final class PartitionUpdate {
      *
      * @param summary the summary, with all highest offsets
      * @param stored returns a segment's record at the summary's version, or null. It may return null for a deleted segment
-     *     whose record the store still has; the store then rejects the commit
+     *     whose record the store still has; if the events add that segment again, the store rejects the commit
      */
     public PartitionUpdate(PartitionSummary summary, Function<UUID, @Nullable SegmentRecord> stored) {
         this.base = summary;
@@ -200,9 +200,9 @@ public final class PartitionUpdate {
     }
 
     /**
-     * Withdraws the highest offsets if the last change has deleted the last segment because the topic's tiering has
-     * ended. If tiering is turned on again later, the leader will then upload everything that it still has on disk. A
-     * deletion mark would already have withdrawn the offsets. Call this after the last event.
+     * Withdraws the highest offsets if the last change deleted the last live segment because the topic's tiering ended.
+     * If tiering is turned on again later, the leader will then upload everything that it still has on disk. A deletion
+     * mark would already have withdrawn the offsets. Call this after the last event.
      */
     public void withdrawOffsetsIfTieringEnded() {
         if (liveSegments == 0
@@ -215,7 +215,7 @@ public final class PartitionUpdate {
     }
 
     private void endTiering(long timestampMs) {
-        // Rounded up, so that the generation is later than an upload in the same second.
+        // Round up, so that the generation is later than an upload in the same second.
         withdrawOffsets(
                 Generations.begin(version, Instant.ofEpochMilli(timestampMs).plusSeconds(1)));
     }
@@ -240,11 +240,11 @@ public final class PartitionUpdate {
     }
 
     /**
-     * Drops the record that the events have produced for a segment, so that later events start from the stored records
+     * Drops the record that the events produced for a segment, so that later events start from the stored records
      * again. The summary keeps its version, count and highest offsets. This is for a bulk load, which keeps no deleted
      * segments and writes {@link #summary} and {@link #segments}. Do not {@link #commit} afterwards.
      *
-     * @return the record; null if no event has changed the segment
+     * @return the dropped record, or null if no event changed the segment
      */
     public @Nullable SegmentRecord forget(UUID segmentId) {
         return changed.remove(segmentId);
@@ -259,14 +259,14 @@ public final class PartitionUpdate {
         return base;
     }
 
-    /** Returns the segments whose finished upload the events have reported, in order, including repeated updates. */
+    /** Returns the segments that the events reported as finished, in order, even if a report was a repeat. */
     public List<SegmentRecord> finishedUploads() {
         return List.copyOf(finishedUploads);
     }
 
     /**
-     * Returns the segments that the events have deleted as part of a whole partition's deletion, including repeated
-     * updates.
+     * Returns the segments whose deletion the events began or finished as part of deleting the whole partition, even if
+     * an update was a repeat.
      */
     public List<SegmentRecord> partitionDeletions() {
         return List.copyOf(partitionDeletions);
@@ -277,7 +277,7 @@ public final class PartitionUpdate {
         return List.copyOf(outcomes);
     }
 
-    /** Returns the last record of each segment that the events have changed, in the order of their first changes. */
+    /** Returns the latest record of each changed segment, in the order in which the segments first changed. */
     public List<SegmentRecord> segments() {
         return List.copyOf(changed.values());
     }

@@ -12,7 +12,7 @@ final class RaisedOffsets {
     private final PartitionSummary base;
     private final NavigableMap<Integer, Long> raised = new TreeMap<>();
 
-    /** Starts from a summary with all its highest offsets. */
+    /** Starts from a summary, which must include the highest offsets of all epochs. */
     RaisedOffsets(PartitionSummary base) {
         this.base = base;
     }
@@ -27,7 +27,7 @@ final class RaisedOffsets {
         }
     }
 
-    /** Raises an epoch's highest offset. Returns false if it is that high already. */
+    /** Raises an epoch's highest offset. Returns false if it is already at least that high. */
     boolean raise(int epoch, long offset) {
         Long highest = raised.getOrDefault(epoch, base.storedOffsets().get(epoch));
         boolean isHigher = highest == null || offset > highest;
@@ -37,13 +37,13 @@ final class RaisedOffsets {
         return isHigher;
     }
 
-    /** Withdraws the highest offset of every epoch. A segment that finishes later raises them again. */
+    /** Withdraws the highest offset of every epoch. A segment that finishes later raises its epochs' offsets again. */
     void withdrawAll() {
         raised.putAll(base.highestOffsets());
         raised.replaceAll((epoch, offset) -> PartitionSummary.WITHDRAWN);
     }
 
-    /** Returns the raised and withdrawn offsets only. */
+    /** Returns only the offsets that were raised or withdrawn. */
     NavigableMap<Integer, Long> byEpoch() {
         return raised;
     }

@@ -16,7 +16,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which changes of a segment are legal, and computes the resulting record. All methods are pure functions.
+ * Decides which changes to a segment are legal, and computes the resulting record. All methods are pure functions.
  *
  * <p>The transitions are those of Kafka's {@code RemoteLogSegmentState.isValidTransition}. Kafka's own manager drops an
  * illegal change and reports success. We report success only if what RemoteLogManager does next is harmless:
@@ -37,7 +37,7 @@ public final class SegmentLifecycle {
 
     private SegmentLifecycle() {}
 
-    /** The record to write, or empty if nothing changes, and the outcome to report. */
+    /** The record to write (empty if nothing changes) and the outcome to report. */
     public record Decision(Optional<SegmentRecord> next, WriteOutcome outcome) {
 
         private static Decision put(SegmentRecord next) {
@@ -88,7 +88,8 @@ public final class SegmentLifecycle {
     }
 
     /**
-     * Applies the start of an upload. If it is repeated before the upload has finished, it replaces every field.
+     * Applies the start of an upload. If the event is repeated before the upload has finished, the repeat replaces
+     * every field.
      *
      * @param current the segment's record, or null if it is unknown
      * @param version the version to give the record if it changes

@@ -9,7 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Selects the segments of an {@link Excerpt} from all segments of a partition. */
+/** Selects the segments of an {@link Excerpt} from all of a partition's segments. */
 final class Excerpts {
 
     private Excerpts() {}

@@ -26,7 +26,7 @@ public class InMemoryAdministration implements StoreAdministration {
         this.database = database;
     }
 
-    /** Runs before each request to the database. A subclass may throw to simulate a server's error. */
+    /** Runs before each request to the database. A subclass may throw to simulate a server error. */
     protected void connect() {}
 
     private InMemoryCluster of(String clusterId) {

@@ -41,9 +41,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reference implementation of the SPI, for tests and {@code shelfmark assess}. Several stores on one
- * {@link Database} behave like several brokers on one server. The data is lost with the {@link Database}, so brokers
- * cannot be configured to use this store.
+ * The reference implementation of the SPI, for tests and for commands that run without a database, such as
+ * {@code shelfmark assess}. Several stores on one {@link Database} behave like several brokers on one server. The data
+ * is lost with the {@link Database}, so brokers cannot be configured to use this store.
  */
 public final class InMemoryCatalogueStore implements CatalogueStore, CatalogueListing {
 
@@ -54,7 +54,7 @@ public final class InMemoryCatalogueStore implements CatalogueStore, CatalogueLi
     private final StoreListener listener;
     private volatile boolean closed;
 
-    /** Opens a store on a database in memory, which several stores may share. */
+    /** Opens a store on an in-memory database, which several stores may share. */
     public InMemoryCatalogueStore(Database database, Retention retention, StoreListener listener) {
         this.database = database;
         this.retention = retention;
@@ -66,7 +66,7 @@ public final class InMemoryCatalogueStore implements CatalogueStore, CatalogueLi
         final Map<String, InMemoryCluster> clusters = new ConcurrentSkipListMap<>();
         final Clock clock;
 
-        /** Creates an empty database. The clock provides the times of deletions and of the history. */
+        /** Creates an empty database. The clock is used for deletion times, the history and claims. */
         public Database(Clock clock) {
             this.clock = clock;
         }

@@ -43,7 +43,7 @@ final class InMemoryCluster {
     final Map<Integer, BrokerRecord> brokers = new ConcurrentSkipListMap<>();
     final Map<Integer, Checkpoint> checkpoints = new ConcurrentHashMap<>();
 
-    /** For each source, how far its partitions have been loaded beyond its checkpoint. */
+    /** For each source of an import, how far its partitions have been loaded beyond its checkpoint. */
     final Map<Integer, Map<PartitionKey, Long>> loaded = new HashMap<>();
 
     Optional<InMemoryBulkLoader> claim = Optional.empty();
@@ -63,7 +63,7 @@ final class InMemoryCluster {
         final Map<UUID, SegmentRecord> segments = new LinkedHashMap<>();
         final Map<UUID, Instant> deletedAt = new HashMap<>();
 
-        /** The changes, and when each expires. */
+        /** The recorded state changes, each with its expiry time. */
         final Map<RecordedChange, Instant> history = new LinkedHashMap<>();
     }
 
@@ -73,8 +73,8 @@ final class InMemoryCluster {
     }
 
     /**
-     * Returns up to {@code count} partitions, keyed by their position in a listing. With a null position, it starts
-     * from the beginning.
+     * Returns up to {@code count} partitions, keyed by their position in a listing. They start after the position
+     * {@code after}, or at the beginning if that is null.
      */
     synchronized NavigableMap<String, ListedPartition> partitionsAfter(@Nullable String after, int count) {
         NavigableMap<String, ListedPartition> found = new TreeMap<>();

@@ -62,7 +62,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
     private final RollbackReadiness readiness;
     private final ConfirmedWrites confirmedWrites;
 
-    /** The last poll that a read has timed out waiting for. */
+    /** The last poll that a read gave up waiting for. */
     private volatile @Nullable CompletableFuture<ClusterSnapshot> overduePoll;
 
     /** The last poll that named the topic as the source of truth. Only the polling thread uses this field. */
@@ -73,7 +73,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
     /**
      * The parts of the plugin through which the bridge reaches the catalogue.
      *
-     * @param segmentCount estimates a partition's segments, for the heap that a rollback needs
+     * @param segmentCount counts a partition's segments, to estimate how much heap a rollback needs
      */
     public record Catalogue(
             ClusterWatch watch,
@@ -84,7 +84,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
             ToLongFunction<TopicIdPartition> segmentCount) {}
 
     /**
-     * Creates the bridge. The caller must pass it every poll.
+     * Creates the bridge. The caller must pass the results of the polls to {@code observed}.
      *
      * @param loader finds the class of Kafka's own manager
      */
@@ -235,7 +235,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
     /**
      * Reads from Kafka's own manager.
      *
-     * @throws ReplicaNotAvailableException if it is not running
+     * @throws ReplicaNotAvailableException if that manager is not running
      */
     public <T> T readTopic(TopicCall<T> question) throws RemoteStorageException {
         return topic.read(question);
@@ -259,12 +259,12 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
     private ClusterSnapshot awaitPoll() {
         Optional<String> known = catalogue.watch().failing();
         if (known.isPresent()) {
-            // The last poll has failed, and waiting for the next one would most likely just delay the same error.
+            // The last poll failed, and waiting for the next one would most likely just delay the same error.
             throw unreadable(known.get());
         }
         CompletableFuture<ClusterSnapshot> next = catalogue.watch().nextPoll();
         if (next == overduePoll && !next.isDone()) {
-            // The previous poll is still stuck, and the one that we have already waited for has not even begun.
+            // The previous poll is still stuck, and the poll that an earlier read gave up on has not even begun.
             throw unreadable("the database has not answered");
         }
         long waitMs = BrokerThread.STATE_WAIT.toMillis();

@@ -32,12 +32,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes updates during a migration, when the source of truth can change at any moment. An update is acknowledged only
- * after a poll of the cluster's record that began after the write and still names the same source of truth. If the
- * source of truth has changed, the update is also written to the new one and confirmed in the same way. This stays
- * correct however long a thread pauses before it writes.
+ * once a poll of the cluster's record, begun after the write, still names the same source of truth. If the source of
+ * truth has changed, the update is also written to the new one and confirmed in the same way. This stays correct
+ * however long a thread pauses before it writes.
  *
- * <p>For example, a broker writes the end of an upload to Kafka's topic, and the cutover finishes just then. The next
- * poll names the catalogue, which may have been imported without that upload. So the broker writes the upload to the
+ * <p>For example, a broker records a finished upload in Kafka's topic, and the cutover finishes just then. The next
+ * poll names the catalogue, but the import may have missed that upload. So the broker writes the upload to the
  * catalogue as well, and only then acknowledges it to Kafka.
  *
  * <p>One thread sends the updates in order, and handles the results. Updates that cannot be sent yet wait until their
@@ -55,10 +55,10 @@ final class ConfirmedWrites {
     private final ScheduledExecutorService thread;
     private final PendingWrites pendingWrites;
 
-    /** Updates that are not sent yet. This and the following fields are used by {@link #thread} only. */
+    /** Updates that have not been sent yet. This and the following fields are used by {@link #thread} only. */
     private final Deque<Write> held = new ArrayDeque<>();
 
-    /** Updates that are written but not confirmed by a poll. */
+    /** Updates that have been written, but that their first poll could not confirm. */
     private final List<Written> unconfirmed = new ArrayList<>();
 
     private boolean retrying;
@@ -152,8 +152,7 @@ final class ConfirmedWrites {
         CompletableFuture<Void> answer;
         try {
             if (permit.source() == SourceOfTruth.TOPIC) {
-                // A manager that has not read the partition yet would write the update, but then fail because it cannot
-                // read it back.
+                // A manager that has not read the partition yet would write the update, but then fail to read it back.
                 Optional<RemoteLogMetadataManager> manager = topic.readyFor(pending.request.partition());
                 if (manager.isEmpty()) {
                     return retryLater(permit);

@@ -32,7 +32,7 @@ final class HeapEstimate {
     private final Map<TopicIdPartition, Long> counts = new HashMap<>();
     private final LogThrottle warnings = new LogThrottle(Duration.ofMinutes(10));
 
-    /** @param liveSegments reads a partition's number of segments from the store */
+    /** @param liveSegments reads the number of live segments in a partition from the store */
     HeapEstimate(ToLongFunction<TopicIdPartition> liveSegments, PluginEnvironment environment) {
         this.liveSegments = liveSegments;
         this.environment = environment;

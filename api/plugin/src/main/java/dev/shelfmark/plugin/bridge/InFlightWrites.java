@@ -24,10 +24,13 @@ final class InFlightWrites {
     private volatile ClusterSnapshot snapshot = ClusterSnapshot.beforeFirstPoll(0);
     private Acknowledgement acknowledged = Acknowledgement.NOTHING;
 
-    /** The last poll that has read the cluster's record. */
+    /** The poll that first read the current version of the cluster's record. */
     private ClusterSnapshot lastRead = snapshot;
 
-    /** How often the cluster's record has changed. Its revision is no substitute, because a failover can lower it. */
+    /**
+     * How many changes to the cluster's record this process has seen. The revision is no substitute, because a failover
+     * can lower it.
+     */
     private long changes;
 
     InFlightWrites(Ticker ticker) {
@@ -38,7 +41,7 @@ final class InFlightWrites {
      * Permission for one write.
      *
      * @param source where to write
-     * @param changes how many changes of the cluster's record this broker had seen
+     * @param changes how many changes to the cluster's record this process had seen when it issued the permit
      */
     record Permit(SourceOfTruth source, long changes) {}
 
@@ -48,8 +51,7 @@ final class InFlightWrites {
             return;
         }
         if (next.revision() <= lastRead.revision()) {
-            // A failover has lost revisions, so the number that we have acknowledged may be reused for a different
-            // state.
+            // A failover has lost revisions, so the number that we acknowledged may be reused for a different state.
             acknowledged = Acknowledgement.NOTHING;
         }
         lastRead = next;
@@ -61,15 +63,15 @@ final class InFlightWrites {
         return snapshot;
     }
 
-    /** Returns a permit if the last poll allows writes and its lease is valid. Release it with {@link #end}. */
+    /** Returns a permit if the last poll allows writes and its lease is valid. Release the permit with {@link #end}. */
     synchronized Optional<Permit> begin() {
         boolean allowed = snapshot.writable() != SourceOfTruth.NOWHERE && !snapshot.expired(ticker.nanoTime());
         return allowed ? Optional.of(count()) : Optional.empty();
     }
 
     /**
-     * Returns a permit for a write to the catalogue if the cluster is ready and no rollback is being prepared.
-     * Unlike {@link #begin}, this leaves the check of the lease to {@code ClusterGate}. Release the permit with {@link #end}.
+     * Returns a permit for a write to the catalogue if the cluster is ready and no rollback is being prepared. Unlike
+     * {@link #begin}, this leaves the lease check to {@code ClusterGate}. Release the permit with {@link #end}.
      */
     synchronized Optional<Permit> beginIfSettled() {
         return snapshot.settled() ? Optional.of(count()) : Optional.empty();
@@ -93,7 +95,7 @@ final class InFlightWrites {
      * Returns the latest revision that this broker can acknowledge, which requires that all writes from earlier
      * revisions have ended.
      *
-     * @param obstacle what else keeps the broker from acting on the last poll; may be empty
+     * @param obstacle what else keeps the broker from acting on the last poll, or an empty string if nothing does
      */
     synchronized Acknowledgement acknowledgement(String obstacle) {
         long earlier = underWay.entrySet().stream()

@@ -23,16 +23,15 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
- * Tests whether Kafka's own manager could use the metadata topic. It describes the topic with the settings of each of
- * the manager's clients (the admin client, the consumer and the producer), which it gets from Kafka's own configuration
- * class.
+ * Tests whether Kafka's own manager could use the metadata topic. The probe describes the topic using the settings of
+ * the manager's admin client, consumer and producer, which it gets from Kafka's own configuration class.
  */
 public final class KafkaTopicProbe implements TopicProbe {
 
     private static final String TOPIC = "__remote_log_metadata";
     private static final Duration LIMIT = Duration.ofSeconds(8);
 
-    /** The settings of one of the manager's clients, and what it does with the topic. */
+    /** The settings of one of the manager's clients, and the operations that this client performs on the topic. */
     private record Client(Map<String, Object> settings, Set<AclOperation> operations) {}
 
     @Override
@@ -66,7 +65,7 @@ public final class KafkaTopicProbe implements TopicProbe {
         }
     }
 
-    /** Merges clients that have the same connection settings, as they usually do. */
+    /** Returns the manager's clients, merging those with the same connection settings. Usually only one is left. */
     private static List<Client> distinctClients(Object config) throws ReflectiveOperationException {
         List<Client> all = List.of(
                 new Client(adminSettings(config), EnumSet.of(AclOperation.DESCRIBE)),

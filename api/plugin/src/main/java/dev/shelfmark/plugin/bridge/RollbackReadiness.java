@@ -39,7 +39,7 @@ final class RollbackReadiness {
         this.thread = environment.scheduler(brokerId, "topic-probe");
     }
 
-    /** Starts a probe in the background if one is due. Call it with each poll of a rollback. */
+    /** Starts a probe in the background if one is due. Call this after each poll during a rollback. */
     synchronized void refresh(ClusterSnapshot snapshot) {
         long polled = snapshot.revision();
         if (polled != revision) {
@@ -86,7 +86,7 @@ final class RollbackReadiness {
         }
     }
 
-    /** Ends a probe that is under way, without waiting for it. */
+    /** Interrupts any probe that is under way, without waiting for it to end. */
     void close() {
         thread.shutdownNow();
     }

@@ -38,8 +38,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Kafka's class exists only on the broker's class path, so we load it by name. The manager shuts the whole broker
  * down if it cannot reach a broker in time, or if the topic has an unexpected number of partitions. We therefore create
- * it only after a {@link TopicProbe} has succeeded. Before the probe, we wait for the broker's listener, because
- * brokers from 4.2 on report that they are ready only to Kafka's manager, and not to this plugin.
+ * it only after a {@link TopicProbe} has succeeded. Before the probe, we wait for the broker's listener, because this
+ * plugin is never told when the broker is ready: from 4.2 on, a broker tells only Kafka's own manager.
  */
 final class TopicManager {
 
@@ -118,7 +118,7 @@ final class TopicManager {
         }
     }
 
-    /** Returns the partitions of which this broker has a replica. Kafka's manager caches the segments of all of them. */
+    /** Returns the partitions that this broker leads or follows. Kafka's manager caches all their segments. */
     synchronized Set<TopicIdPartition> partitions() {
         return Set.copyOf(partitions);
     }
@@ -127,7 +127,7 @@ final class TopicManager {
         return Optional.ofNullable(current);
     }
 
-    /** Reads from Kafka's manager. If it is starting or closing, throws an exception that Kafka retries. */
+    /** Reads from Kafka's manager. If the manager is starting or closing, throws an exception that Kafka retries. */
     <T> T read(TopicCall<T> question) throws RemoteStorageException {
         RemoteLogMetadataManager manager = current()
                 .orElseThrow(
@@ -172,7 +172,7 @@ final class TopicManager {
         }
     }
 
-    /** Returns the progress of the manager that {@link #open} has requested. */
+    /** Returns the status of the manager requested by {@link #open}. */
     TopicManagerStatus status() {
         RemoteLogMetadataManager manager;
         Set<TopicIdPartition> assigned;
@@ -195,8 +195,8 @@ final class TopicManager {
     }
 
     /**
-     * Finds out whether a manager could start now, and logs the reason whenever a new obstacle appears. May wait for
-     * several seconds.
+     * Finds out whether a manager could start now. If a broker is reachable, any new obstacle is logged as a warning.
+     * May wait for several seconds.
      */
     TopicManagerStatus probe() {
         if (!isBrokerReachable()) {
@@ -221,7 +221,7 @@ final class TopicManager {
         return result.status();
     }
 
-    /** Starts a manager in the background, unless there is one or it is being started. */
+    /** Starts a manager in the background, unless one is already running or starting. */
     synchronized void open() {
         if (wanted == 0 && !closed) {
             openAfter(0);
@@ -229,7 +229,7 @@ final class TopicManager {
     }
 
     private synchronized void openAfter(long delayMs) {
-        // Scheduling can fail, for example if no thread can be created. The next call of open() must then try again.
+        // Scheduling can fail, for example if no thread can be created. The next call to open() must then try again.
         wanted = 0;
         long opening = ++openings;
         Future<?> unused = thread.schedule(() -> openWhenReachable(opening), delayMs, TimeUnit.MILLISECONDS);
@@ -271,7 +271,7 @@ final class TopicManager {
             found = TopicManagerStatus.START_FAILED;
             LOG.error("Kafka's own metadata manager cannot be started; trying again", e);
         } finally {
-            // Retry even if logging the failure has thrown.
+            // Retry even if logging the failure throws.
             synchronized (this) {
                 if (isWanted(opening) && current == null) {
                     notStarted = found;
@@ -281,7 +281,10 @@ final class TopicManager {
         }
     }
 
-    /** Whether a broker listens at one of the addresses. Also true for a malformed one, so that Kafka reports it. */
+    /**
+     * Whether a broker is listening at one of the bootstrap addresses. Also true if an address is malformed, so that
+     * Kafka gets to report the mistake.
+     */
     private boolean isBrokerReachable() {
         for (String listed : settings.getOrDefault(BOOTSTRAP, "").toString().split(",", -1)) {
             String address = listed.strip();
@@ -358,9 +361,9 @@ final class TopicManager {
         try {
             current().ifPresent(callback);
         } catch (RuntimeException | Error e) {
-            // Kafka reports each change only once, so this manager might never load or release the partition, and we
-            // replace it. We log in the background, because logging can fail too, and the caller is the broker's
-            // metadata thread.
+            // Kafka reports each change only once, so this manager might never load or release the partition. We
+            // therefore replace the manager. We log in the background, because logging can fail too, and the caller is
+            // the broker's metadata thread.
             thread.execute(() ->
                     LOG.error("Kafka's own metadata manager failed in a leadership callback; it will be replaced", e));
             drop();

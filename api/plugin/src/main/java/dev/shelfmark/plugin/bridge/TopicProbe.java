@@ -8,14 +8,14 @@ import java.util.Map;
 public interface TopicProbe {
 
     /**
-     * Tries the metadata topic with the manager's settings. Changes nothing, and waits for a bounded time.
+     * Tests access to the metadata topic with the manager's settings. Changes nothing, and waits for a bounded time.
      *
      * @param loader finds the classes of Kafka's own manager
      */
     Result probe(Map<String, Object> settings, ClassLoader loader);
 
     /**
-     * What a probe has found.
+     * The result of a probe.
      *
      * @param status {@code STARTABLE} or a failure
      * @param detail the cause of a failure, for the broker's log

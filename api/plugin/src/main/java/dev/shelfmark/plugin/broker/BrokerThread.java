@@ -8,8 +8,8 @@ import java.time.Duration;
  * The kind of broker thread that calls the plugin. Kafka's interface does not tell us why a method is called, and
  * different tasks call the same method. For example, a lookup can come from remote-log-reader threads, which may wait,
  * and from replica fetchers, which must not. Only the thread's name tells them apart. A thread with an unknown name is
- * treated with the most caution: it never waits long, and we assume that it may be the copy task or be deleting a
- * partition. Only {@link RetentionCycles} needs a known name.
+ * treated with the most caution: it never waits long, and we assume that it may be running the copy task or deleting a
+ * partition. The only safeguard that needs a known name is {@link RetentionCycles}.
  *
  * <p>Other packages do not check the kind directly, but use methods such as {@link #mayStartAReplica}.
  */
@@ -53,7 +53,7 @@ public enum BrokerThread {
      */
     public static final Duration STATE_WAIT = Duration.ofMillis(300);
 
-    /** The same delay with which Kafka's own manager fails a call for a partition that is not ready. */
+    /** Kafka's own manager waits just as long before it fails a call for a partition that is not ready. */
     static final Duration FAILURE_DELAY = Duration.ofMillis(100);
 
     /**
@@ -106,8 +106,9 @@ public enum BrokerThread {
     }
 
     /**
-     * Returns how long such a thread may wait for the store. Kafka's background tasks bypass the circuit breaker,
-     * because one slow read would otherwise fail the tasks of thousands of partitions.
+     * Returns the policy for this kind of thread, including how long it may wait for the store. Kafka's background
+     * tasks bypass the circuit breaker, because one slow read would otherwise fail the tasks of thousands of
+     * partitions.
      */
     ReadPolicy readPolicy() {
         return switch (this) {

@@ -6,7 +6,7 @@ package dev.shelfmark.plugin.broker;
  */
 public record EpochOffset(int epoch, long offset) {
 
-    /** Stands for no offset, and is below every real one. */
+    /** Represents the absence of an offset, and is below every real offset. */
     public static final EpochOffset NONE = new EpochOffset(-1, -1);
 
     public boolean isAbove(EpochOffset other) {

@@ -12,8 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Answers a follower's poll with at most one read. Kafka asks for the highest offset of each leader epoch in turn,
  * starting with the latest, until it gets an answer. All these calls are answered from the first call's read. That is
- * safe because highest offsets only rise while a topic is tiered, and a follower that knows a lower offset only keeps
- * more on its disk.
+ * safe because highest offsets only rise while a topic is tiered, and a follower that knows a lower offset merely keeps
+ * more data on its disk.
  *
  * <p>For example, a partition is in epoch 9, and its last upload was in epoch 6. Kafka then asks for epochs 9, 8, 7 and
  * 6, and only the first of these four calls reads the catalogue.

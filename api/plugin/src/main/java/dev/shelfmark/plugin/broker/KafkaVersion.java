@@ -18,7 +18,7 @@ public record KafkaVersion(String text) {
 
     private static final Logger LOG = LoggerFactory.getLogger(KafkaVersion.class);
 
-    /** The releases of Apache Kafka on which the assumptions of this package were tested. */
+    /** The Apache Kafka releases against which this package's assumptions were tested. */
     private static final List<String> TESTED = List.of("3.9", "4.0", "4.1", "4.2", "4.3", "4.4");
 
     /** Reads the version from Kafka's properties file, because the class that exposes it has moved between releases. */
@@ -34,7 +34,7 @@ public record KafkaVersion(String text) {
         return new KafkaVersion(properties.getProperty("version", "unknown"));
     }
 
-    /** Returns a note for operators unless Shelfmark was tested with this release of Kafka, at any patch level. */
+    /** Returns a note for operators if Shelfmark was not tested with this Kafka release. The patch level is ignored. */
     public Optional<String> untestedNote() {
         if (TESTED.contains(text.replaceFirst("\\.[0-9]+$", ""))) {
             return Optional.empty();

@@ -3,7 +3,10 @@ package dev.shelfmark.plugin.broker;
 import dev.shelfmark.store.PartitionKey;
 import java.io.IOException;
 
-/** Reads a broker's logs as Kafka's own files describe them, independently of the catalogue and the journal. */
+/**
+ * Reads the state of a broker's logs from Kafka's own files and metrics, independently of the catalogue and the
+ * journal.
+ */
 public interface LocalLogs {
 
     /**
@@ -24,9 +27,9 @@ public interface LocalLogs {
     /**
      * A log start offset.
      *
-     * @param isExact false if the offset comes from the file of leader epochs. Such an offset is too high if the broker
-     *     was killed and restarted with an older log start offset, and too low in a replica that was built from the
-     *     remote tier. Either error lasts until the log start offset moves again
+     * @param isExact false if the offset comes from the leader epoch checkpoint file. Such an offset is too high if the
+     *     broker was killed and restarted with an older log start offset, and too low in a replica that was built from
+     *     the remote tier. Either error lasts until the log start offset moves again
      */
     record LogStart(long offset, boolean isExact) {}
 }

@@ -43,9 +43,9 @@ public final class LogDirectories implements LocalLogs {
     }
 
     /**
-     * Returns the log directory that contains a path, if there is one. The path need not exist. This matters because
-     * Kafka treats every folder in a log directory as a partition, and refuses to start if a folder is not named like
-     * one.
+     * Returns the log directory that contains a path, if there is one. The path need not exist. Our state directory
+     * must not be a subfolder of a log directory, because Kafka treats every folder in a log directory as a partition,
+     * and refuses to start if a folder is not named like one.
      */
     public Optional<Path> containing(Path path) {
         if (path.equals(first)) {
@@ -101,7 +101,8 @@ public final class LogDirectories implements LocalLogs {
     /**
      * {@inheritDoc}
      *
-     * <p>Kafka's metric has the exact offset. If a JMX filter hides it, we use the start of the first leader epoch.
+     * <p>Kafka's LogStartOffset metric has the exact offset. If a JMX filter hides it, we use the start of the first
+     * leader epoch.
      */
     @Override
     public LogStart logStart(String topic, PartitionKey key) throws IOException {
@@ -202,8 +203,8 @@ public final class LogDirectories implements LocalLogs {
     }
 
     /**
-     * Counts the logs that have tiered data, because their saved start offset is below their first local segment.
-     * Unlike {@link #lastRemoteOffset}, this needs no list of the tiered partitions.
+     * Counts the logs whose oldest data exists only in the remote tier, as shown by a saved start offset below the
+     * first local segment. Unlike {@link #lastRemoteOffset}, this needs no list of the tiered partitions.
      *
      * @throws IOException if one of Kafka's files cannot be read
      */

@@ -29,7 +29,10 @@ public final class LogStartProtection {
 
     private LogStartProtection() {}
 
-    /** Sorts the list by descending offset if the caller may delete the partition, so the lowest segment goes last. */
+    /**
+     * Returns the segments by descending offset if the caller might be deleting the partition, so that the lowest
+     * segment is deleted last. Other callers get the original order.
+     */
     public static Iterator<RemoteLogSegmentMetadata> highestFirst(Iterator<RemoteLogSegmentMetadata> segments) {
         if (!BrokerThread.METADATA.mayBeCalling()) {
             return segments;

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Recognises the deletion of a whole partition, which Kafka's interface does not distinguish from retention. The
  * difference matters because only such a deletion withdraws the highest offsets, which makes a leader upload its local
- * records again. Kafka deletes partitions on its metadata thread. That thread also announces leaderships, so we can
- * recognise it even if Kafka renames it. Thread-safe.
+ * records again. Kafka deletes partitions on its metadata thread. That thread also announces leadership changes, so we
+ * can recognise it even if Kafka renames it. Thread-safe.
  */
 public final class MetadataThread {
 

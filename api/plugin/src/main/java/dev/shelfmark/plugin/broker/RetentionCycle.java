@@ -25,15 +25,15 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
  *       towards the size, but Kafka does not subtract them when it selects them for deletion. With 20 segments and a
  *       limit of 16, a cycle expires 4, and if their deletion fails, the next cycle expires 4 more.
  *   <li><b>The broker does not know the highest tiered offset</b>, so segments that are both local and tiered count
- *       twice. Before Kafka 4.4 (KAFKA-20732), a restarted leader learns that offset only from its copy task. On every
- *       version, a former follower relies on its last poll until then.
+ *       twice. Before Kafka 4.4 (KAFKA-20732), a restarted leader learns that offset only from its copy task. In every
+ *       version, a newly elected leader relies on its last poll as a follower until its copy task runs.
  * </ul>
  *
  * <p>In both situations the cycle sees only the <i>leftovers</i>: the segments that Kafka deletes without moving the
  * log start offset. A shortened list must hold nothing else, because Kafka would move that offset past the hidden
  * segments too.
  *
- * <p>Not thread-safe. Kafka runs the cycles of a partition one after the other.
+ * <p>Not thread-safe. Kafka runs a partition's cycles one after the other.
  */
 final class RetentionCycle {
 
@@ -55,7 +55,10 @@ final class RetentionCycle {
      */
     private final Set<RemoteLogSegmentId> ignored;
 
-    /** Whether an earlier cycle has added up sizes. Newer Kafka versions reveal that only once per leadership. */
+    /**
+     * Whether an earlier cycle has added up sizes. We have to remember this, because newer Kafka versions reveal it
+     * only once per leadership.
+     */
     private final boolean hasAddedUpSizesBefore;
 
     private final int earlierWaits;
@@ -87,8 +90,8 @@ final class RetentionCycle {
     /**
      * Creates the cycle that follows {@code previous}.
      *
-     * @param logStartOffset if this is too low, fewer segments count as leftovers, and Kafka behaves as with its own
-     *     manager
+     * @param logStartOffset the log's start offset. If this is too low, fewer segments count as leftovers, and Kafka
+     *     behaves as with its own manager
      */
     RetentionCycle(RetentionCycle previous, long logStartOffset, long toldOffset) {
         this.expiresSegmentsInDeletion = previous.expiresSegmentsInDeletion;
@@ -133,7 +136,7 @@ final class RetentionCycle {
                 .iterator();
     }
 
-    /** Records that Kafka asks for the list of an epoch, whether or not that list can be read. */
+    /** Records that Kafka has asked for an epoch's list, whether or not that list can be read. */
     void onListing(int epoch) {
         // With retention by size, Kafka lists each epoch twice: to add up the sizes, and to select segments. A repeat
         // after a deletion does not count, because Kafka then lists the epochs below the new log start offset.

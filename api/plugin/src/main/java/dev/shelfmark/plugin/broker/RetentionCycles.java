@@ -32,10 +32,16 @@ public final class RetentionCycles {
 
     private static final Logger LOG = LoggerFactory.getLogger(RetentionCycles.class);
 
-    /** After this many cycles without the highest tiered offset we warn, because the copy task seems not to run. */
+    /**
+     * We warn after this many cycles without the highest tiered offset, because the copy task does not seem to be
+     * running.
+     */
     private static final int WAITS_UNTIL_WARNING = 10;
 
-    /** The {@code toldOffset} of a leader that has asked once, and is up to date because it makes all later uploads. */
+    /**
+     * The {@code toldOffset} of a leader that has asked for the highest tiered offset. That leader stays up to date,
+     * because it makes all later uploads itself.
+     */
     private static final long EVERY_OFFSET = Long.MAX_VALUE;
 
     private final String clusterId;
@@ -62,7 +68,10 @@ public final class RetentionCycles {
     private final class Leadership {
         private volatile RetentionCycle lastCycle = new RetentionCycle(expiresSegmentsInDeletion);
 
-        /** Whether the broker has asked for the highest tiered offset since its election. Its uploads then keep it current. */
+        /**
+         * Whether the broker has asked for the highest tiered offset since its election. From then on, its own uploads
+         * keep that offset current.
+         */
         private volatile boolean hasAsked;
 
         /** A warning for operators about the partition's retention, or null if there is none. */
@@ -164,7 +173,8 @@ public final class RetentionCycles {
     }
 
     /**
-     * Returns the warning. It is logged only occasionally, because a JMX filter affects every partition in every cycle.
+     * Returns a warning that a partition's log start offset is uncertain. We log it only occasionally, because a JMX
+     * filter affects every partition in every cycle.
      */
     private String warnOfUnknownLogStart(TopicIdPartition partition, String cause) {
         String warning = "the plugin cannot be sure of the log start offset of " + partition.topicPartition() + " ("
@@ -173,7 +183,7 @@ public final class RetentionCycles {
         return warning;
     }
 
-    /** Whether the calling thread has listed this whole partition, which the copy task never does. */
+    /** Whether the calling thread's current task has listed this whole partition, which the copy task never does. */
     public boolean isRunningOn(TopicIdPartition partition) {
         return taskOver(partition).isPresent();
     }
@@ -196,7 +206,7 @@ public final class RetentionCycles {
         Optional.ofNullable(currentTask.get()).map(Task::cycle).ifPresent(RetentionCycle::onReadFailure);
     }
 
-    /** Ends the calling thread's cycle, if it has one, because the thread begins another task. */
+    /** Ends the calling thread's cycle, if it has one, because the thread is starting another task. */
     public void end() {
         currentTask.remove();
     }

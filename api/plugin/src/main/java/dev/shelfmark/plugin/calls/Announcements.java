@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * Forwards Kafka's leadership callbacks to every part of the plugin that needs to know which partitions this broker
- * leads or follows. Never blocks.
+ * Forwards Kafka's leadership callbacks to the parts of the plugin that work with the catalogue, so that they know
+ * which partitions this broker leads or follows. Never blocks.
  */
 public final class Announcements {
 

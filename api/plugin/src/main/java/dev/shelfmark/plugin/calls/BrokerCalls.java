@@ -23,9 +23,9 @@ import org.apache.kafka.server.log.remote.storage.RemotePartitionDeleteMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 
 /**
- * The entry point for all of Kafka's calls. Each method implements one call for both sources of truth, and the
- * {@link Bridge} chooses between them. Lists also pass through {@link RetentionCycles} and {@link LogStartProtection},
- * which keep Kafka from deleting too much. Thread-safe.
+ * The entry point for Kafka's reads, writes and leadership callbacks. Each method implements one call for both sources
+ * of truth, and the {@link Bridge} chooses between them. Lists also pass through {@link RetentionCycles} and
+ * {@link LogStartProtection}, which keep Kafka from deleting too much. Thread-safe.
  */
 public final class BrokerCalls {
 

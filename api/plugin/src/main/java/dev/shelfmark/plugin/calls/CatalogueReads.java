@@ -33,8 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The path of a read from the catalogue. It checks each call with the gate, converts the answer to Kafka's types, and
- * records metrics. A read that cannot be answered now throws {@link ReplicaNotAvailableException}, which Kafka retries.
+ * The catalogue's read path. It checks each call with the gate, converts the answer to Kafka's types, and records
+ * metrics. A read that cannot be answered now throws {@link ReplicaNotAvailableException}, which Kafka retries.
  * Thread-safe.
  */
 public final class CatalogueReads {

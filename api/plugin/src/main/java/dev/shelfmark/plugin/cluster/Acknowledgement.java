@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The revision of the cluster's record that this broker follows, as reported in its heartbeat.
  *
- * @param state the state of that revision, or null if there is none
- * @param revision the revision, or 0
+ * @param state the cluster's state at that revision, or null if nothing is acknowledged
+ * @param revision the revision, or 0 if nothing is acknowledged
  * @param waitingFor what keeps the broker from acknowledging a later revision, for display; may be empty
  * @param topicManager the status of Kafka's own metadata manager
  */

@@ -17,7 +17,7 @@ import org.apache.kafka.common.TopicIdPartition;
  *   <tr><th>condition<th>decided by<th>reads<th>writes
  *   <tr><td>a recent poll has accepted the database, and names the catalogue as the source of truth
  *       <td>{@link CatalogueGuard}, {@link ClusterGate}<td>fail<td>fail
- *   <tr><td>the server is still the one that this poll has examined<td>{@link StoreTrust}<td>fail<td>wait
+ *   <tr><td>the server is still the one that this poll examined<td>{@link StoreTrust}<td>fail<td>wait
  *   <tr><td>no other process can be working as this broker<td>{@link CatalogueGuard}<td>go ahead<td>wait
  * </table>
  *
@@ -66,7 +66,7 @@ public final class CallGate {
 
     /**
      * Returns the reason for rejecting a call when the last poll named no source of truth. If tiered storage has
-     * resumed in the meantime, the reason says so.
+     * resumed in the meantime, the reason says that the state has just changed.
      */
     public String whyThereIsNoSource(long nowNanos) {
         return readRefusal(nowNanos).orElse("the cluster's state has just changed");

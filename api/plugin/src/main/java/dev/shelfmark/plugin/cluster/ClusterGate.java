@@ -27,7 +27,8 @@ public final class ClusterGate {
     /**
      * Creates a gate that refuses calls until a poll has succeeded.
      *
-     * @param whenChanged runs when the revision of the cluster's record has changed, to drop what was read before
+     * @param whenChanged runs when the revision of the cluster's record has changed, to discard data that was cached
+     *     before the change
      */
     public ClusterGate(String clusterId, Runnable whenChanged) {
         this.clusterId = clusterId;

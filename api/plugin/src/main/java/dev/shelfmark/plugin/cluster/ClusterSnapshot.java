@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * The result of a poll of the cluster's record.
  *
  * @param state the cluster's state, or null if the record is missing, unreadable or refused
- * @param reason why the state is null
- * @param revision the revision of the cluster's record, or 0
+ * @param reason why the state is null, or an empty string if the state is known
+ * @param revision the revision of the cluster's record, or 0 if it is not known
  * @param migrating whether the last record that was read, even a refused one, is {@link ClusterRecord#migrating}
  * @param lease how long the broker may act on this poll: the short lease if migrating, otherwise the long one
  * @param seenAtNanos when the poll began, by the broker's monotonic clock
@@ -28,7 +28,7 @@ public record ClusterSnapshot(
         return new ClusterSnapshot(null, "the database has not been reached yet", 0, false, Duration.ZERO, nowNanos);
     }
 
-    /** Returns a copy whose state is unknown, for a poll that has not found a usable record. */
+    /** Returns a copy whose state is unknown, for a poll that failed to read the record. */
     ClusterSnapshot unknown(String why, long polledAtNanos) {
         return new ClusterSnapshot(null, why, revision, migrating, lease, polledAtNanos);
     }

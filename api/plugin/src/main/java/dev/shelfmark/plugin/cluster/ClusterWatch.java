@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Polls the cluster's record on a thread of its own, and writes this broker's heartbeat. Because this happens in the
- * background, Kafka's threads do not wait for it, and the plugin recovers by itself when the store becomes available.
+ * background, Kafka's threads do not normally wait for a poll, and the plugin recovers by itself when the store becomes
+ * available.
  */
 public final class ClusterWatch implements AutoCloseable {
 
@@ -91,9 +92,12 @@ public final class ClusterWatch implements AutoCloseable {
         }
     }
 
-    /** Receives the polls, on the watch's thread. */
+    /** Receives the results of the polls, on the watch's thread. */
     public interface ClusterObserver {
-        /** Called after every poll, even if nothing has changed. */
+        /**
+         * Called after each poll, even if nothing has changed. The exception is an outage, during which the last known
+         * state is kept and this method is not called.
+         */
         void observed(ClusterSnapshot snapshot);
 
         /** Returns what this broker's heartbeat may acknowledge. */
@@ -139,7 +143,7 @@ public final class ClusterWatch implements AutoCloseable {
         scheduledPoll = thread.schedule(this::pollAgain, nanos, TimeUnit.NANOSECONDS);
     }
 
-    /** Polls at once if a request has reached a different server than the last poll did. Never blocks. */
+    /** Triggers an immediate poll if a request has reached a different server than the last poll did. Never blocks. */
     public void pollIfServerChanged() {
         long serverChanges = store.serverChanges();
         if (serverChanges != polledServerChanges) {
@@ -252,7 +256,7 @@ public final class ClusterWatch implements AutoCloseable {
         try {
             guard.publishRecord(admitted);
         } catch (StoreException e) {
-            // The next poll tries again. This poll has still succeeded, so its callers must not get an error.
+            // The next poll tries again. This poll succeeded regardless, so its callers must not get an error.
             LOG.debug("Cluster {}: this broker's progress cannot be recorded yet", clusterId, e);
         }
     }
@@ -263,7 +267,10 @@ public final class ClusterWatch implements AutoCloseable {
         snapshot = next;
     }
 
-    /** Handles a failed poll. We keep the last known state, which stays valid until its lease expires. */
+    /**
+     * Handles a poll that could not reach the store, or failed unexpectedly. We keep the last known state, which stays
+     * valid until its lease expires.
+     */
     private void unreachable(ClusterObserver observer, String reason) {
         guard.onStoreFailure();
         ClusterSnapshot before = snapshot;
@@ -276,8 +283,8 @@ public final class ClusterWatch implements AutoCloseable {
     }
 
     /**
-     * Publishes the final counter and ends this broker's registration. We wait only briefly, so that a silent store
-     * cannot hold up the shutdown.
+     * Publishes this broker's record one last time, and ends its registration. We wait only briefly, so that a silent
+     * store cannot hold up the shutdown.
      */
     private void leave() {
         try {

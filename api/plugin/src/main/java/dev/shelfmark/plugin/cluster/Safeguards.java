@@ -8,8 +8,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Collects which of this broker's safeguards are off, for its heartbeat. The parts of the plugin are asked after every poll,
- * so a warning ends by itself once its cause is gone. Thread-safe.
+ * Finds out which of this broker's safeguards are off, for its heartbeat. The registered parts of the plugin are asked
+ * again before each heartbeat, so a warning clears itself once its cause is gone. Thread-safe.
  */
 public final class Safeguards {
 

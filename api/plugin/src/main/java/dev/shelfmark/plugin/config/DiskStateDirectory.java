@@ -20,9 +20,9 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * A state directory on the broker's disk. If the broker may not enter the directory, for example because a new volume
- * belongs to root, we treat it as empty so that tiering continues. However, it may contain a journal after all. If a
- * file turns up once the permissions are corrected, we therefore do not overwrite it, but leave it for the next start
- * to read. Thread-safe.
+ * belongs to root, we treat it as empty so that tiering continues. However, the directory may contain a journal after
+ * all. So if a file turns up once the permissions are corrected, we leave it for the next start to read rather than
+ * overwrite it. Thread-safe.
  */
 final class DiskStateDirectory implements StateDirectory {
 

@@ -50,7 +50,7 @@ public interface PluginEnvironment {
         return directories;
     }
 
-    /** Estimates the free heap, from the usage after the last garbage collections. */
+    /** Estimates the free heap, from each memory pool's usage after its last garbage collection. */
     default long freeHeapBytes() {
         long live = ManagementFactory.getMemoryPoolMXBeans().stream()
                 .filter(pool -> pool.getType() == MemoryType.HEAP)

@@ -29,7 +29,7 @@ public final class PluginThreads implements ThreadFactory {
         return pool;
     }
 
-    /** Returns a single thread for tasks and timers. After a shutdown it discards new and delayed tasks. */
+    /** Returns a single-threaded executor for tasks and timers. After a shutdown it discards new and delayed tasks. */
     public ScheduledExecutorService scheduler() {
         ScheduledThreadPoolExecutor thread =
                 new ScheduledThreadPoolExecutor(1, this, new ThreadPoolExecutor.DiscardPolicy());

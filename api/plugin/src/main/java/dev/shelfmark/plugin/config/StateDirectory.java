@@ -13,7 +13,7 @@ public interface StateDirectory {
     /** Returns the lines of a file, or empty if the file is missing or the directory cannot be entered. */
     Optional<List<String>> read(String name) throws IOException;
 
-    /** Replaces a file atomically and durably, so a crash leaves the old or the new one. */
+    /** Replaces a file atomically and durably, so a crash leaves either the old file or the new one. */
     void write(String name, List<String> lines) throws IOException;
 
     /** Appends lines to an existing file, and syncs it. After a crash, the lines may be only partly written. */

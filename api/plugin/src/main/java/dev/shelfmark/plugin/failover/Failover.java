@@ -64,7 +64,7 @@ public final class Failover {
     private Deadline nextUpkeep;
 
     /**
-     * Reads no files. The caller must {@link #attach} the catalogue before the first poll.
+     * Builds the parts without reading any files. The caller must {@link #attach} the catalogue before the first poll.
      *
      * @param mayWrite whether the database is trusted, and no other process can be working as this broker
      */
@@ -141,8 +141,8 @@ public final class Failover {
     }
 
     /**
-     * Makes sure that a partition's watermark covers the records that Kafka has deleted from the disk. Only the first
-     * call reads files.
+     * Makes sure that a partition's watermark covers the records that Kafka has deleted from the disk. Usually only the
+     * first call for a partition reads files.
      */
     public void compareWithLocalLog(PartitionKey key, String topic) {
         logComparison.compareOnce(key, topic);
@@ -153,7 +153,8 @@ public final class Failover {
     }
 
     /**
-     * Binds the journal to a catalogue, and drops the entries of any other catalogue. The first call reads its file.
+     * Binds the journal to a catalogue, and drops the entries of any other catalogue. The first call reads the
+     * journal's file.
      *
      * @throws IOException if the file cannot be read, or is another broker's
      */
@@ -222,16 +223,18 @@ public final class Failover {
     }
 
     /**
-     * Writes an epoch's highest offset to the journal, and waits until it is on disk.
+     * Makes sure that the journal covers an epoch's highest offset, and waits for the journal to be synced.
      *
-     * @throws StoreException if its rows cannot be read, in which case Kafka must not be told the offset
+     * @throws StoreException if the rows up to that offset cannot be read, in which case Kafka must not be told the
+     *     offset
      */
     public void syncBeforeAnswering(PartitionKey key, int epoch, long highestOffset) {
         writer.beforeAnswering(key, epoch, highestOffset);
     }
 
     /**
-     * Does the same for a segment that a follower has looked up in order to start its local log after it.
+     * Makes sure that the journal covers a segment after which a follower may start its local log, and waits for the
+     * journal to be synced. Does nothing on the leader.
      *
      * @throws StoreException if the rows cannot be read, in which case Kafka must not be told about the segment
      */
@@ -241,7 +244,9 @@ public final class Failover {
         }
     }
 
-    /** Records that Kafka has begun to delete a partition's segments. The deletion ends when Kafka stops it. */
+    /**
+     * Records that Kafka has begun to delete a partition's segments. The deletion ends when Kafka stops the partition.
+     */
     public void onDeletionBegun(PartitionKey key) {
         assignments.onDeletionBegun(key);
     }
@@ -271,7 +276,7 @@ public final class Failover {
         return (assignments.isLed(key) && scheduler.quarantines().containsKey(key)) || locks.isLocked(key);
     }
 
-    /** Returns this broker's partitions that wait for a repair, the most serious cause first. */
+    /** Returns this broker's partitions that are waiting for a repair, with the most serious cause first. */
     public List<QuarantinedPartition> quarantinedPartitions() {
         Map<PartitionKey, Quarantine> causes = new HashMap<>();
         catalogue().damagedPartitions().stream()
@@ -306,7 +311,7 @@ public final class Failover {
                 () -> journalFailure().isEmpty() ? 1 : 0);
     }
 
-    /** Stops the replay, and waits for the journal's last lines. */
+    /** Stops the replay, and waits for the journal's last lines to be written. */
     public void close() {
         replayThread.shutdownNow();
         logComparison.close();

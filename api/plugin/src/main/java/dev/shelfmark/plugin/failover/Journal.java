@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A broker's own record of what it has acknowledged to Kafka, from which lost commits are detected and replayed. It
- * holds each partition's watermark, and the recent entries that have led to it. Everything is kept in memory, so reads
+ * holds each partition's watermark, and the recent entries that led up to it. Everything is kept in memory, so reads
  * never touch the disk, and a {@link JournalFile} preserves it for the next start. Thread-safe.
  */
 final class Journal {
@@ -67,9 +67,9 @@ final class Journal {
         private volatile Watermark watermark = Watermark.NONE;
 
         /**
-         * The highest offset that the watermark has ever had. We keep it even after Kafka has stopped the partition.
-         * Kafka also stops a partition when its tiering is turned off, and Kafka's files may then still show offsets
-         * that were deleted on purpose.
+         * The highest offset that the journal has ever recorded for this replica, which may be above the watermark. We
+         * keep it even after Kafka has stopped the partition. Kafka also stops a partition when its tiering is turned
+         * off, and Kafka's files may then still show offsets that were deleted on purpose.
          */
         private EpochOffset highestRecorded = EpochOffset.NONE;
 
@@ -121,8 +121,8 @@ final class Journal {
     private void restore(JournalFile.Content saved) {
         saved.lines().forEach(line -> apply(line.key(clusterId), line));
         for (Partition partition : partitions.values()) {
-            // If the file is damaged, the offset may have been on a lost line, so treat the offset that we have as
-            // known.
+            // If the file is damaged, the highest recorded offset may have been on a lost line, so treat the value that
+            // we do have as known.
             partition.knowsHighestRecorded |= partition.watermark.generation() == 0 || saved.isDamaged();
         }
         catalogueId = saved.catalogueId();
@@ -218,7 +218,7 @@ final class Journal {
         partition.lastWrite = file.append(line);
     }
 
-    /** Waits until the entries of a partition are on disk, unless the file cannot be written now. */
+    /** Waits until a partition's entries are on disk, unless the file cannot be written now. */
     void awaitSync(PartitionKey key) {
         Future<?> write = lastWrite(key);
         if (write != null && file.failure().isEmpty()) {

@@ -11,16 +11,16 @@ import java.util.UUID;
 /** One record of a broker's {@link Journal}, about one partition. */
 sealed interface JournalEntry {
 
-    /** Returns the watermark that the partition has at least reached once this entry is written. */
+    /** Returns a lower bound for the partition's watermark once this entry is written. */
     Watermark watermark();
 
     /**
-     * A rise of the watermark, together with the rows between its old and its new position.
+     * A rise in the watermark, together with the rows between its old and its new position.
      *
      * @param from for each epoch, the offset just below these rows. The rows can be replayed without leaving a gap only
      *     if the catalogue has reached these offsets
-     * @param segments the finished segments between {@code from} and the watermark, by ascending offset. Those that
-     *     retention had deleted already are missing
+     * @param segments the finished segments between {@code from} and the watermark, by ascending offset. Segments that
+     *     retention had already deleted are left out
      */
     record Uploads(Watermark watermark, Map<Integer, Long> from, List<SegmentRecord> segments)
             implements JournalEntry {}
@@ -28,10 +28,10 @@ sealed interface JournalEntry {
     /**
      * One commit in the deletion of a whole partition, after its topic was deleted or its tiering was turned off.
      *
-     * @param watermark the start of the new generation if this commit has set the deletion mark or deleted the last
+     * @param watermark the start of the new generation if this commit set the deletion mark or deleted the last
      *     segment; otherwise {@link Watermark#NONE}
      * @param generation the generation in which the segments were deleted
-     * @param firstOffset the lowest start offset of these segments
+     * @param firstOffset the lowest start offset among the segments in this commit
      * @param states the state that each segment has reached, by its id
      */
     record Deletions(Watermark watermark, long generation, long firstOffset, Map<UUID, SegmentState> states)
@@ -44,7 +44,7 @@ sealed interface JournalEntry {
     }
 
     /**
-     * A watermark without rows. It keeps a partition's watermark when its other entries have expired.
+     * A watermark without rows. It preserves a partition's watermark after the partition's other entries have expired.
      *
      * @param highestRecorded the highest offset that the journal has ever recorded for this replica, or empty if this
      *     entry does not say

@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>A sync is slow. Callers stop waiting, but their lines are still queued, and are written as soon as the disk answers.
- *   <li>A write fails, and may have left half a line. The whole file is then rewritten every few seconds until that succeeds.
+ *   <li>A write fails, and may have left half a line. We then try every few seconds to rewrite the whole file, until we
+ *       succeed.
  * </ul>
  *
  * <p>Thread-safe.
@@ -46,7 +47,10 @@ final class JournalFile {
 
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
 
-    /** The file is compacted when the appended lines exceed both its size after the last rewrite and this minimum. */
+    /**
+     * The file is compacted when the appended lines exceed both this minimum and the file's size after the last
+     * rewrite.
+     */
     private static final long MIN_APPENDED_BYTES = 1 << 20;
 
     private static final Future<?> DONE = CompletableFuture.completedFuture(true);
@@ -103,7 +107,7 @@ final class JournalFile {
     }
 
     /**
-     * Returns what the file holds, or empty if there is none.
+     * Returns what the file holds, or empty if there is no file.
      *
      * @throws IOException if it cannot be read, or is not this broker's journal; the message says which
      */
@@ -192,9 +196,7 @@ final class JournalFile {
         }
     }
 
-    /**
-     * Stops adding lines to a batch. Returns false if an earlier write has failed, so that the batch must be skipped.
-     */
+    /** Stops adding lines to a batch. Returns false if the batch must be skipped because an earlier write failed. */
     private synchronized boolean begin(Batch batch) {
         next = null;
         if (batch.rewritesFile) {
@@ -238,7 +240,9 @@ final class JournalFile {
         }
     }
 
-    /** Reports a slow sync, unless it has just finished, in which case no later batch might clear the report. */
+    /**
+     * Reports a slow sync, unless it has just finished, because there might then be no later batch to clear the report.
+     */
     private synchronized void onSlowSync() {
         if (unfinishedBatches > 0) {
             report("a sync has taken more than " + SYNC_LIMIT.toSeconds() + " s");
@@ -278,7 +282,7 @@ final class JournalFile {
         return Optional.ofNullable(failure);
     }
 
-    /** Tries once more if the last write has failed, and waits until the queued lines are written. */
+    /** Tries once more if the last write failed, and waits a limited time for the queued lines to be written. */
     void close() {
         try {
             await(submitLastWrite());

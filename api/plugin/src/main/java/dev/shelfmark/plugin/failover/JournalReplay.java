@@ -46,8 +46,8 @@ import java.util.stream.Stream;
  * that offsets 50 to 99 are missing.
  *
  * <p>Every commit is conditional on the state that it is based on, so a replay can be interrupted and repeated at any
- * point. Each method throws a {@link StoreException} if the store fails or another writer comes first. Not thread-safe,
- * except for {@link #changesReplayed}.
+ * point. Each method throws a {@link StoreException} if the store fails or another writer commits first. Not
+ * thread-safe, except for {@link #changesReplayed}.
  */
 final class JournalReplay {
 
@@ -93,7 +93,7 @@ final class JournalReplay {
 
     /**
      * Replays uploads until the catalogue has reached the watermark, or no further entry can be applied. Returns the
-     * summary afterwards.
+     * resulting summary.
      */
     PartitionSummary replayUploads(PartitionKey key, Watermark watermark, PartitionSummary start) {
         List<JournalEntry.Uploads> entries = journal.uploads(key);
@@ -111,14 +111,14 @@ final class JournalReplay {
     /**
      * What one commit replays.
      *
-     * @param highestOffsets all highest offsets of the partition after it
+     * @param highestOffsets all of the partition's highest offsets after that commit
      */
     private record Batch(List<SegmentRecord> segments, Map<Integer, Long> highestOffsets) {}
 
     /**
      * Selects the rows for the next commit. We use an entry only if the catalogue has all offsets before it, so that we
      * never cover up a gap. We skip rows below the catalogue's highest offsets, so that we never bring back a segment
-     * that was deleted since.
+     * that has since been deleted.
      */
     private Batch nextBatch(List<JournalEntry.Uploads> entries, PartitionSummary summary) {
         Batch batch = new Batch(new ArrayList<>(), new TreeMap<>(summary.storedOffsets()));
@@ -165,14 +165,15 @@ final class JournalReplay {
                         new MetadataEvent.AddSegment(
                                 segment.toBuilder().state(COPY_SEGMENT_STARTED).build()));
             }
-            // If retention has deleted the segment since, this is refused, but the highest offsets are still raised.
+            // If retention has since deleted the segment, this event is refused, but the highest offsets are still
+            // raised.
             update.apply(topic, event(segment, COPY_SEGMENT_FINISHED, segment.eventTimestampMs()));
         }
         update.raiseHighestOffsets(topic, batch.highestOffsets());
         return update;
     }
 
-    /** Writes the deletion mark's state into the next few batches of rows, and removes the mark after the last. */
+    /** Writes DELETE_SEGMENT_STARTED into the next few batches of rows, and removes the mark once no rows are left. */
     void liftMark(PartitionKey key, PartitionSummary marked) {
         DeletionMark.lift(
                 marked,
@@ -187,8 +188,7 @@ final class JournalReplay {
      * Replays this broker's deletion of a whole partition, and returns the resulting summary.
      *
      * <p>We delete only the segments that the journal names, because tiering may have been turned on again, and another
-     * leader may have uploaded since. In that case the partition stays below the generation that the deletion had
-     * begun.
+     * leader may have uploaded since. In that case we do not restore the generation that the deletion began.
      */
     PartitionSummary replayDeletions(PartitionKey key, PartitionSummary start) {
         if (start.version() == 0 && !assignments.isAssigned(key)) {
@@ -217,7 +217,10 @@ final class JournalReplay {
         return summary;
     }
 
-    /** Returns the partition's first offset when its tiering ended. Retention had already deleted all below it. */
+    /**
+     * Returns the partition's first offset when its tiering ended. Retention had already deleted everything below that
+     * offset.
+     */
     private static long firstOffset(List<JournalEntry.Deletions> entries, JournalEntry.Deletions end) {
         return entries.stream()
                 .filter(entry -> entry.equals(end) || entry.states().containsValue(DELETE_SEGMENT_STARTED))
@@ -226,7 +229,7 @@ final class JournalReplay {
                 .orElseThrow();
     }
 
-    /** Reads the live segments of a partition that must still have this summary. */
+    /** Reads a partition's live segments. Throws if the partition has changed since {@code expected} was read. */
     private Map<UUID, SegmentRecord> readAll(PartitionKey key, PartitionSummary expected) {
         Map<UUID, SegmentRecord> stored = new LinkedHashMap<>();
         if (!read(key, new Selection.All(), stored).lastCommit().matches(expected.lastCommit())) {
@@ -235,7 +238,10 @@ final class JournalReplay {
         return stored;
     }
 
-    /** Commits the events of each segment together, and keeps {@code stored} current. Returns the summary afterwards. */
+    /**
+     * Commits the events in batches, without splitting any segment's events across commits, and keeps {@code stored}
+     * current. Returns the resulting summary.
+     */
     private PartitionSummary commitInBatches(
             PartitionKey key,
             PartitionSummary start,
@@ -254,14 +260,15 @@ final class JournalReplay {
         return summary;
     }
 
-    /** Returns the events that delete a row again, for each row whose deletion was lost. */
+    /** For each row whose deletion was lost, returns the events that delete it again. */
     private List<List<MetadataEvent>> lostDeletions(
             List<JournalEntry.Deletions> entries, long firstOffset, Collection<SegmentRecord> rows) {
         Map<UUID, SegmentState> states = new HashMap<>();
         entries.forEach(entry -> states.putAll(entry.states()));
         long now = environment.clock().millis();
         List<List<MetadataEvent>> lost = new ArrayList<>();
-        // Delete the highest first, so that an interrupted replay keeps the row that tells Kafka where the log starts.
+        // Start with the highest offsets, so that an interrupted replay keeps the row that tells Kafka where the log
+        // starts.
         for (SegmentRecord row : rows.stream()
                 .sorted(Comparator.comparingLong(SegmentRecord::startOffset).reversed())
                 .toList()) {

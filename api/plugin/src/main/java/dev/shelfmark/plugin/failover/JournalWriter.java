@@ -84,7 +84,7 @@ final class JournalWriter {
         journal.awaitSync(key);
     }
 
-    /** Usually an upload starts right at the watermark, so we can journal it without reading any other rows. */
+    /** An upload usually starts right after the watermark, so we can journal it without reading any other rows. */
     private void journalUpload(PartitionKey key, SegmentRecord upload, PartitionSummary summary) {
         int epoch = lastEpochOf(upload);
         Map<Integer, Long> from = watermarkUpTo(epoch, journal.watermark(key));
@@ -104,9 +104,9 @@ final class JournalWriter {
     }
 
     /**
-     * Returns the watermark's offset from which an epoch continues, or an empty map if there is none. The map is also
-     * empty if a new epoch follows several earlier ones, because an unclean election may have truncated one of them,
-     * and we cannot tell which.
+     * Returns the watermark entry (epoch and offset) that the given epoch continues from, or an empty map if there is
+     * none. The map is also empty if a new epoch follows several earlier ones, because an unclean election may have
+     * truncated one of them, and we cannot tell which.
      */
     private static Map<Integer, Long> watermarkUpTo(int epoch, Watermark watermark) {
         Long inSameEpoch = watermark.offsets().get(epoch);
@@ -202,7 +202,10 @@ final class JournalWriter {
                         .toList());
     }
 
-    /** Maps each epoch in which a row holds the offset to that offset. Only an unclean election leaves several. */
+    /**
+     * Returns the epochs in which some row holds the offset, each mapped to that offset. The result has more than one
+     * epoch only after an unclean election.
+     */
     private static Map<Integer, Long> epochsAt(long offset, List<SegmentRecord> rows) {
         Map<Integer, Long> offsets = new TreeMap<>();
         rows.stream()

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the journal with Kafka's own files, once for each partition after a start. A journal may be missing or
+ * Compares the journal with Kafka's own files, once per partition after the broker starts. A journal may be missing or
  * outdated, but Kafka's files always show which records a replica has deleted from its disk. Thanks to this comparison,
  * losing the journal can make a repair necessary, but cannot lose records. {@link Journal#raiseToLocalLog} contains the
  * rule.
@@ -30,7 +30,7 @@ final class LogComparison {
     private final Journal journal;
     private final Assignments assignments;
 
-    /** The partitions whose folder was read, or could not be read since the last {@link #retryFailures}. */
+    /** The partitions whose folders we have tried to read. {@link #retryFailures} removes those that failed. */
     private final Set<PartitionKey> tried = ConcurrentHashMap.newKeySet();
 
     /**
@@ -49,8 +49,8 @@ final class LogComparison {
     }
 
     /**
-     * Returns once the partition's watermark covers its local log. If the log cannot be read, we rely on the journal
-     * alone.
+     * Makes sure that the partition's watermark covers the records that Kafka has deleted from the disk. If the log
+     * cannot be read, we rely on the journal alone.
      */
     void compareOnce(PartitionKey key, String topic) {
         if (tried.contains(key)) {
@@ -92,13 +92,16 @@ final class LogComparison {
         tried.removeAll(returned);
     }
 
-    /** Reads the folders of the {@linkplain #returned returned} partitions a last time, before the broker stops. */
+    /** Reads the folders of the {@linkplain #returned returned} partitions one last time, before the broker stops. */
     void close() {
         repeatForReturned();
         returned.forEach(key -> compareOnce(key, assignments.topicNameOf(key)));
     }
 
-    /** Whether a partition's folder is gone, as it is after its topic was deleted. */
+    /**
+     * Whether a partition's folder is gone, for example because its topic was deleted. An unreadable folder counts as
+     * gone.
+     */
     boolean isGone(PartitionKey key, String topic) {
         try {
             logs.lastRemoteOffset(topic, key);
@@ -131,7 +134,7 @@ final class LogComparison {
         failures.remove(key);
     }
 
-    /** Returns why the comparison has failed for one of this broker's partitions, or empty if none has failed. */
+    /** Returns why the comparison failed for one of this broker's partitions, or empty if there is no failure. */
     Optional<String> failure() {
         return failures.entrySet().stream()
                 .filter(failure -> assignments.isAssigned(failure.getKey()))

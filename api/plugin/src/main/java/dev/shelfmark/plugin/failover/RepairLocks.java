@@ -13,7 +13,10 @@ final class RepairLocks {
 
     private volatile Map<PartitionKey, Quarantine> locks = Map.of();
 
-    /** Locks that no longer apply, because a repair finished their partitions but was killed before unlocking them. */
+    /**
+     * Locks that no longer apply, because the repair has finished with their partitions but has not unlocked them, for
+     * example because it was killed.
+     */
     private final Map<PartitionKey, Quarantine> ended = new ConcurrentHashMap<>();
 
     /** Replaces the locks with those that a poll has read. */

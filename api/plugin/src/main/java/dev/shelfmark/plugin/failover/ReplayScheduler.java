@@ -38,13 +38,13 @@ import org.slf4j.LoggerFactory;
  *   <li>If Kafka's deletion was interrupted, its deletion mark is lifted by the broker that set it, or by a leader that
  *       needs the partition again.
  *   <li>A leader whose replay does not reach the watermark quarantines the partition, until a repair or a leader
- *       change. So does a follower if the catalogue has gone back to an earlier generation, because new uploads cannot
- *       restore a generation.
+ *       change. A follower does the same if the catalogue has gone back to an earlier generation, because new uploads
+ *       cannot restore a generation.
  * </ul>
  *
  * <p>For example, broker 1 has uploaded offsets 100 to 199, and a failover loses that commit. If broker 1 still leads
- * the partition, it replays the upload. If broker 2 has taken over and has never learned of the upload, broker 2
- * uploads these offsets again from its own disk, while broker 1 waits as a follower.
+ * the partition, it replays the upload. If broker 2 has taken over and never learned of the upload, broker 2 uploads
+ * these offsets again from its own disk, while broker 1 waits as a follower.
  *
  * <p>Thread-safe.
  */
@@ -71,7 +71,7 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
 
     private final Map<PartitionKey, Quarantine> quarantines = new ConcurrentHashMap<>();
 
-    /** The deleted partitions whose deletion we have found in the catalogue, each with the time of its next check. */
+    /** The partitions whose deletion we have confirmed in the catalogue, each with the time of its next check. */
     private final Map<PartitionKey, Deadline> confirmedDeletions = new ConcurrentHashMap<>();
 
     private final AtomicBoolean isScheduled = new AtomicBoolean();
@@ -120,7 +120,10 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
         this.ticker = ticker;
     }
 
-    /** Queues a partition in which a read has found lost commits. Returns whether this broker will replay them. */
+    /**
+     * Queues a partition in which a read found lost commits, unless another broker is responsible for it or it is
+     * already quarantined. Returns whether this broker will replay the commits.
+     */
     @Override
     public boolean onLostCommits(PartitionKey key, Watermark watermark, PartitionSummary summary) {
         if (!isResponsible(key, watermark, summary) || quarantines.containsKey(key)) {
@@ -144,15 +147,15 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
         return assignments.isLed(key) || (assignments.isAssigned(key) && summary.version() < watermark.minVersion());
     }
 
-    /** Compares these partitions with the catalogue, without waiting for Kafka to read them. */
+    /** Schedules these partitions for comparison with the catalogue, without waiting for Kafka to read them. */
     void examineSoon(Collection<PartitionKey> partitions) {
         due.addAll(partitions);
         schedule();
     }
 
     /**
-     * Checks that the catalogue still has the deletions in the journal. We have to look for ourselves, because none of
-     * Kafka's reads would reveal that a deletion was lost.
+     * Schedules a check that the catalogue still has the deletions recorded in the journal. We have to check
+     * explicitly, because none of Kafka's reads would reveal that a deletion was lost.
      *
      * <p>If a partition's log is gone, we repeat the check only after a failover, and before the partition's entries
      * expire. Other partitions are checked every time, because their tiering may be turned on again, and we cannot tell
@@ -167,11 +170,11 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
 
     /** Whether every partition that was due has been examined. */
     boolean isIdle() {
-        // We check the set twice, because a partition leaves it while being examined, and may be put back.
+        // We check the set twice, because a partition is removed from it while being examined, and may be put back.
         return due.isEmpty() && !isExamining && due.isEmpty();
     }
 
-    /** Retries failed examinations, and checks whether a repair has ended a quarantine or a lock. */
+    /** Schedules a retry of failed examinations, and a check of whether a repair has ended a quarantine or a lock. */
     void onPoll() {
         isReviewDue.set(true);
         schedule();
@@ -201,7 +204,7 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
     /** Examines a partition that is due. If that fails, the next poll tries again. */
     private void examineDue(PartitionKey key) {
         isExamining = true;
-        // Remove it first, so that a loss that a read finds during our examination queues the partition again.
+        // Remove it first, so that a read that finds a loss during our examination can queue the partition again.
         due.remove(key);
         boolean isDone = false;
         try {
@@ -328,14 +331,15 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
     }
 
     /**
-     * Ends the quarantine of a partition whose role has changed. The next read will quarantine it again if necessary.
+     * Ends a partition's quarantine after this broker has stopped leading or hosting it. The next read will quarantine
+     * it again if necessary.
      */
     void onRoleChanged(PartitionKey key) {
         confirmedDeletions.remove(key);
         quarantines.remove(key);
     }
 
-    /** Ends all quarantines, because another catalogue was accepted. */
+    /** Ends all quarantines, because the broker has accepted a different catalogue. */
     void clear() {
         quarantines.clear();
     }

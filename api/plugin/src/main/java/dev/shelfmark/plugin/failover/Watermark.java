@@ -11,15 +11,15 @@ import java.util.TreeMap;
 
 /**
  * The highest tiered offset of a partition that the plugin has acknowledged to this broker. The broker may have dropped
- * its local copy of all records up to there, so the catalogue must cover them.
+ * its local copy of all records up to that offset, so the catalogue must cover them.
  *
  * <p>For example, a leader has uploaded offsets up to 199 in epoch 4, so its watermark is {@code {4=199}}. After a
- * failover the catalogue ends at offset 99 of that epoch. It has not reached the watermark, so lookups fail until the
- * broker has replayed the lost upload from its journal.
+ * failover the catalogue ends at offset 99 of that epoch. The catalogue is then below the watermark, so lookups fail
+ * until the broker has replayed the lost upload from its journal.
  *
  * @param minVersion the first version of the {@linkplain Generations generation} in which the offset was acknowledged
- * @param offsets the highest acknowledged offset of the latest leader epoch; empty for none. If an unclean election has
- *     brought an earlier epoch back since, its offset is here too. Unmodifiable
+ * @param offsets the highest acknowledged offset of the latest leader epoch; empty if there is none. If an unclean
+ *     election has since brought back an earlier epoch, that epoch's offset is included too. Unmodifiable
  * @param raisedAtSeconds when an offset was last acknowledged, in seconds since 1970 like a generation's number
  */
 record Watermark(long minVersion, NavigableMap<Integer, Long> offsets, long raisedAtSeconds) {
@@ -35,7 +35,9 @@ record Watermark(long minVersion, NavigableMap<Integer, Long> offsets, long rais
         return new Watermark(minVersion, Collections.emptyNavigableMap(), 0);
     }
 
-    /** Returns the watermark of an offset that is acknowledged now, in a partition at this version. */
+    /**
+     * Returns the watermark for an offset that is being acknowledged now, while the partition is at the given version.
+     */
     static Watermark of(long version, int epoch, long offset, Instant now) {
         return new Watermark(
                 Generations.firstVersionOf(version), new TreeMap<>(Map.of(epoch, offset)), now.getEpochSecond());
@@ -61,14 +63,15 @@ record Watermark(long minVersion, NavigableMap<Integer, Long> offsets, long rais
         return Generations.of(minVersion);
     }
 
-    /** Whether this offset was acknowledged already. */
+    /** Whether this offset has already been acknowledged. */
     boolean covers(int epoch, long offset) {
         return reach(offsets, Map.of(epoch, offset));
     }
 
     /**
-     * Returns the higher of two watermarks. A later epoch replaces the earlier epochs, because the catalogue has no gap
-     * below it, and after an unclean election an earlier epoch may never reach its old offset again.
+     * Merges two watermarks, keeping the higher offset in each epoch. A later epoch replaces the earlier epochs,
+     * because the catalogue has no gap below it, and after an unclean election an earlier epoch may never reach its old
+     * offset again.
      */
     Watermark raisedTo(Watermark other) {
         Watermark before = inGenerationOf(other.minVersion);

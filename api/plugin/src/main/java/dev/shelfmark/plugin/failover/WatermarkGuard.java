@@ -9,8 +9,8 @@ import dev.shelfmark.store.StoreException;
 import java.util.Optional;
 
 /**
- * Compares each state of a partition that is about to be used with the partition's {@link Watermark}. If the database has
- * lost commits of the partition, the guard refuses every answer that a missing row could make wrong.
+ * Compares a partition's state with its {@link Watermark} before that state is used. If the database has lost commits
+ * of the partition, the guard refuses every answer that a missing row could make wrong.
  *
  * <p>For example, the watermark is at offset 199, but after a failover the catalogue ends at offset 99. A lookup of offset 150
  * would find no segment, and Kafka would tell the consumer that the offset is out of range. The guard makes that lookup fail
@@ -25,9 +25,12 @@ final class WatermarkGuard implements PartitionGuard {
     private final RepairLocks locks;
     private final Listener listener;
 
-    /** Receives the partitions that the guard refuses. */
+    /** A callback for partitions that have lost commits or have the deletion mark. */
     interface Listener {
-        /** Returns whether this broker will replay the commits, so that a retry can succeed. Never blocks. */
+        /**
+         * Called for a partition that has lost commits. Returns whether this broker will replay them, so that a retry
+         * can succeed. Never blocks.
+         */
         boolean onLostCommits(PartitionKey key, Watermark watermark, PartitionSummary summary);
 
         /** Called for a partition that has the deletion mark. Never blocks. */

@@ -75,11 +75,11 @@ final class AdmissionRules {
     }
 
     /**
-     * Decides for a process that has started without a checkpoint. Such a <em>newcomer</em> has nothing to compare the
-     * catalogue with, so it relies on the other brokers' objections. For example, a broker with new disks must not use
-     * an empty database that the rest of its cluster refuses.
+     * Decides whether a process that started without a checkpoint may use the catalogue. Such a <em>newcomer</em> has
+     * nothing to compare the catalogue with, so it relies on the other brokers' objections. For example, a broker with
+     * new disks must not use an empty database that the rest of its cluster refuses.
      *
-     * @param seen what the process has seen since its start, or null if it has not been admitted yet
+     * @param seen what the process has seen since it started, or null if it has not been admitted yet
      */
     static Admission admitNewcomer(@Nullable CatalogueCheckpoint seen, Observation now) {
         Admission admission = admit(seen, now);
@@ -138,7 +138,10 @@ final class AdmissionRules {
                         refusal.catalogueId().equals(now.coordination().catalogueId()));
     }
 
-    /** Returns a refusal if the database holds a different catalogue than the checkpoint names, or an older state. */
+    /**
+     * Returns a refusal if the database holds a different catalogue from the one in the checkpoint, or an older state
+     * of it.
+     */
     private static Optional<Refusal> contradiction(CatalogueCheckpoint seen, Observation now) {
         CoordinationState coordination = now.coordination();
         boolean isSame = coordination.catalogueId().equals(seen.catalogueId());
@@ -182,7 +185,10 @@ final class AdmissionRules {
         return !seen.address().equals(now.address());
     }
 
-    /** Returns the source of truth to save in the checkpoint. If it was the catalogue, it stays so during a restore. */
+    /**
+     * Returns the source of truth to save in the checkpoint. During a restore, the catalogue remains the source of
+     * truth if it was before.
+     */
     static SourceOfTruth sourceOfTruth(@Nullable CatalogueCheckpoint seen, Observation now) {
         SourceOfTruth source = now.cluster().state().sourceOfTruth();
         boolean wasCatalogue = seen != null && seen.authoritative();
@@ -196,7 +202,7 @@ final class AdmissionRules {
     /**
      * Whether a starting broker's disks are an older copy, such as a snapshot or a clone for a staging cluster. A
      * broker saves its counter in the checkpoint before it publishes the counter, so a higher counter in the database
-     * reveals a copy. The exception is a state directory that was merely unused while the broker ran from a different
+     * reveals a copy. The exception is a state directory that simply sat unused while the broker ran from a different
      * one.
      */
     static boolean hasOlderDisks(int brokerId, CatalogueCheckpoint seen, CoordinationState coordination) {

@@ -50,7 +50,10 @@ final class BrokerRecordWriter {
                 coordination.statusOf(id).withPause(refusal));
     }
 
-    /** Writes the status of an admitted broker, and raises its counter if it has committed since the last call. */
+    /**
+     * Writes an admitted broker's status, and raises its counter if the broker has committed anything since the last
+     * call.
+     */
     void writeRecord(CoordinationState coordination, QuarantineNotice notice) {
         if (hasUncountedCommits.getAndSet(false)) {
             checkpoints.raiseCounter();

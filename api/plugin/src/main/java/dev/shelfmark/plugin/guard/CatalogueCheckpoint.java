@@ -26,14 +26,14 @@ import java.util.TreeSet;
  * </pre>
  *
  * @param catalogueId the catalogue's id
- * @param replaced the ids of the catalogues that it replaced
+ * @param replaced the ids of the catalogues that this one replaced
  * @param source the source of truth; the file says {@code yes} for the catalogue, {@code no} for Kafka's metadata
  *     topic, and {@code unknown} for neither
  * @param revision the revision of the cluster's record
  * @param address where the catalogue was, from {@link dev.shelfmark.store.CatalogueStore#address}
- * @param counter this broker's counter
- * @param directoryId a random id of the directory that holds the file; empty if the file does not say
- * @param serverId the id of the server that had the catalogue; empty if it is not known
+ * @param counter this broker's counter, which rises as the broker commits; used to detect an older copy of its disks
+ * @param directoryId a random id for the directory that holds the file; empty if the file contains none
+ * @param serverId the id of the database server that held the catalogue; empty if it is not known
  */
 record CatalogueCheckpoint(
         String catalogueId,

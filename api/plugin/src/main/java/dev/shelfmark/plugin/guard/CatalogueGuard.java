@@ -28,17 +28,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides with each poll whether this broker may use the database. It asks two questions, in this order:
+ * Decides at each poll whether this broker may use the database. It asks two questions, in this order:
  *
  * <ol>
  *   <li>Is this the catalogue that the broker knows? ({@link AdmissionRules}, {@link UnimportedData})
  *   <li>Is this process the broker, and not a copy? ({@link IdentityCheck})
  * </ol>
  *
- * <p>Whether the catalogue has lost commits is a question for each partition, and {@link Failover} answers it.
+ * <p>Lost commits are detected separately, for each partition, by {@link Failover}.
  *
- * <p>The answer is a {@link Verdict}, and docs/design/refusals.md describes each refusal.
- * Only the polling thread calls this class, except where a method says otherwise.
+ * <p>The result of a poll is a {@link Verdict}, and docs/design/refusals.md describes each refusal. Only the polling
+ * thread calls this class, except where a method says otherwise.
  */
 public final class CatalogueGuard {
 
@@ -67,7 +67,7 @@ public final class CatalogueGuard {
     /**
      * Tiered storage is paused until the first successful {@link #check}.
      *
-     * @param trust is granted while the broker is admitted
+     * @param trust granted by this guard while the broker is admitted
      * @param stateDirectory where the checkpoint is kept
      */
     public CatalogueGuard(
@@ -96,7 +96,7 @@ public final class CatalogueGuard {
     }
 
     /**
-     * Examines the database.
+     * Examines the database, and returns whether this broker may use it.
      *
      * @param cluster the cluster's record as just read, or null if there is none
      * @param serverChanges the store's count of server changes before that read
@@ -302,7 +302,7 @@ public final class CatalogueGuard {
         }
     }
 
-    /** Ends the thread that writes the checkpoint. Thread-safe. */
+    /** Shuts down the thread that writes the checkpoint. Thread-safe. */
     public void close() {
         checkpointWriter.shutdown();
     }
@@ -318,8 +318,8 @@ public final class CatalogueGuard {
     }
 
     /**
-     * Whether the server has changed since the broker was admitted, so that the next poll has to examine the new one.
-     * Thread-safe.
+     * Whether the server has changed since the broker was admitted, in which case the next poll must examine the new
+     * server. Thread-safe.
      */
     public boolean awaitsExamination() {
         return verdict instanceof Verdict.Admitted && !trust.isGranted();
@@ -330,12 +330,12 @@ public final class CatalogueGuard {
         return checkpoints.writeFailure();
     }
 
-    /** Returns a note if the state directory has not survived the last restart. Only for the polling thread. */
+    /** Returns a note if the state directory did not survive the last restart. Only for the polling thread. */
     public Optional<String> lostStateNote() {
         return identity.lostStateNote();
     }
 
-    /** Whether another process may be working as this broker, so that this process must not write a heartbeat. */
+    /** Whether another process may be working as this broker, in which case this process must not write a heartbeat. */
     public boolean isContested() {
         return duplicates.isContested();
     }

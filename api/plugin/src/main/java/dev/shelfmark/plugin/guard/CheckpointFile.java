@@ -38,7 +38,7 @@ final class CheckpointFile {
     }
 
     /**
-     * Returns the lines of the content, or empty if there is no file.
+     * Returns the lines between the header and the end marker, or empty if there is no file.
      *
      * @throws IOException if the file cannot be read, is damaged, or belongs to another broker; the message says which
      */

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * Keeps this broker's {@link CatalogueCheckpoint} in memory and in a file. If the file cannot be written, the broker
  * logs a warning and continues with the copy in memory. Only the polling thread calls this class. The file is written
  * on another thread, because a disk that hangs would otherwise stop the polls, and with them the heartbeat that reports
- * the disk.
+ * the problem.
  */
 final class Checkpoints {
 
@@ -81,7 +81,10 @@ final class Checkpoints {
         return file.path();
     }
 
-    /** Returns what this broker has seen of the catalogue, or null if nothing. The first call reads the file. */
+    /**
+     * Returns what this broker has seen of the catalogue, or null if it has no checkpoint. The first call reads the
+     * file.
+     */
     @Nullable
     CatalogueCheckpoint load() throws UnusableFileException {
         if (!isLoaded) {
@@ -108,7 +111,7 @@ final class Checkpoints {
         isLoaded = false;
     }
 
-    /** Whether this process has started without a checkpoint. */
+    /** Whether this process started without a checkpoint. */
     boolean isNewcomer() {
         return isNewcomer;
     }
@@ -117,7 +120,7 @@ final class Checkpoints {
         return directoryId;
     }
 
-    /** Saves what a poll has found in a database that the broker has accepted. */
+    /** Saves what a poll found, once the broker has accepted the database. */
     void saveTrusted(Observation now) {
         CoordinationState coordination = now.coordination();
         Set<String> replaced = new TreeSet<>(coordination.replaces());
@@ -198,7 +201,7 @@ final class Checkpoints {
         }
     }
 
-    /** Returns why the file is out of date; empty if the last write has succeeded. */
+    /** Returns why the file is out of date; empty if the last write succeeded. */
     Optional<String> writeFailure() {
         return Optional.ofNullable(writeFailure);
     }

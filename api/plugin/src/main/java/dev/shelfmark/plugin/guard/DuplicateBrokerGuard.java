@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Ensures that only one process writes as this broker. A process that finds the broker registered to another process
- * asks whether that process is still running ({@link LivenessProbe}), and may only read meanwhile. Kafka has
+ * asks whether that process is still running ({@link LivenessProbe}), and may only read in the meantime. Kafka has
  * <em>accepted</em> a process once it has assigned partitions to it. With a poll every 5 s:
  *
  * <table>
@@ -69,7 +69,10 @@ final class DuplicateBrokerGuard {
         return isRegistered;
     }
 
-    /** Whether another process may be working as this broker, so that this process must not write in its name. */
+    /**
+     * Whether another process may be working as this broker, in which case this process must not write in the broker's
+     * name.
+     */
     boolean isContested() {
         return probe.isWaiting() || rivalry != Rivalry.NONE;
     }
@@ -78,7 +81,7 @@ final class DuplicateBrokerGuard {
      * Registers this process, asks whether the registered process is still running, or answers such a question.
      * This can take several polls, and {@link #isRegistered} says whether it has succeeded.
      *
-     * @return why a rival keeps the registration; empty while no rival is known
+     * @return why this process is refused in favour of a rival; empty as long as no rival is known to be running
      */
     Optional<String> register(String directoryId) {
         boolean mayTry =
@@ -124,7 +127,10 @@ final class DuplicateBrokerGuard {
         isRegistered = true;
     }
 
-    /** Counts the answer to the last question, if any, and asks again unless the rival is proved to be running. */
+    /**
+     * Counts the answer to the last question, if any, and asks again unless the answers prove that the rival is
+     * running.
+     */
     private void askRival(BrokerRegistration found) {
         isRegistered = false;
         rival = found.process();

@@ -46,7 +46,10 @@ final class IdentityCheck {
         return olderDisks(seen, now).or(() -> duplicateBroker(now)).or(() -> aloneAtNewAddress(seen, now));
     }
 
-    /** Checks whether the disks are an older copy. One pass is enough, because this process then owns the counter. */
+    /**
+     * Checks whether the disks are an older copy. The disks need to pass only once, because from then on this process
+     * owns the counter.
+     */
     private Optional<Refusal> olderDisks(@Nullable CatalogueCheckpoint seen, Observation now) {
         if (hasCheckedDisks) {
             return Optional.empty();

@@ -5,9 +5,9 @@ import dev.shelfmark.retry.Ticker;
 import java.time.Duration;
 
 /**
- * Keeps track of the questions with which this process finds out whether another process is still running. The two cannot
- * reach each other directly, so this process writes a <em>question</em> into the other's registration, and the other answers
- * at its next poll by removing the question. Not thread-safe.
+ * Tracks this process's attempts to find out whether another process is still running. The two cannot reach each other
+ * directly, so this process writes a <em>question</em> into the other's registration, and the other answers at its next
+ * poll by removing the question. Not thread-safe.
  */
 final class LivenessProbe {
 
@@ -53,7 +53,7 @@ final class LivenessProbe {
         restartWait();
     }
 
-    /** Records that a poll has found no question. That counts as an answer if we had asked on the same server. */
+    /** Records that a poll found no question. This counts as an answer if we asked on the same server. */
     void onNoQuestion(String serverId) {
         if (isWaiting && serverId.equals(askedServerId)) {
             answers++;

@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a cluster from splitting between a database and a copy of it. If a broker's settings name a new address, the
- * broker writes a question into each other broker's registration there. It then waits until they have all removed their
- * questions, which proves that they use the same database.
+ * broker writes a question into every other broker's registration at that address. It then waits until they have all
+ * removed their questions, which proves that they use the same database.
  *
- * <p>For example, somebody restores a dump on a new server, and changes the URL of only one broker. Without this check, that
- * broker would record its uploads in the copy alone. Its journal could replay the last four hours into the original, but not more.
- * Only the polling thread calls this class.
+ * <p>For example, somebody restores a dump on a new server, and changes the URL of only one broker. Without this check,
+ * that broker would record its uploads in the copy alone. Its journal could replay the last four hours into the
+ * original, but nothing older. Only the polling thread calls this class.
  */
 final class NewAddressCheck {
 
@@ -31,7 +31,10 @@ final class NewAddressCheck {
         this.broker = broker;
     }
 
-    /** Returns why this broker must not use the address yet; empty if the address is not new, or all others have answered. */
+    /**
+     * Returns why this broker must not use the address yet; empty if the address is not new, or all other brokers have
+     * answered.
+     */
     Optional<String> objection(@Nullable CatalogueCheckpoint seen, Observation now) {
         if (seen == null || !seen.isAbout(now.coordination()) || !AdmissionRules.hasOtherAddress(seen, now)) {
             return Optional.empty();
@@ -48,9 +51,9 @@ final class NewAddressCheck {
     }
 
     /**
-     * If the server's id differs, stopped brokers must answer too, because they may have started on the original database since
-     * it was copied. If the id is the same, running brokers must still answer, because a snapshot of the server's disks has the
-     * same id.
+     * Returns the brokers that must answer. If the server's id differs from the one in the checkpoint, stopped brokers
+     * must answer too, because they may have started on the original database since it was copied. If the id is the
+     * same, running brokers must still answer, because a snapshot of the server's disks has the same id.
      */
     private List<BrokerRecord> brokersToAsk(CatalogueCheckpoint seen, CoordinationState coordination) {
         boolean looksTheSame = coordination.server().hasId(seen.serverId());

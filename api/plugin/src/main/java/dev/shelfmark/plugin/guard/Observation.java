@@ -5,9 +5,9 @@ import dev.shelfmark.store.cluster.CoordinationState;
 import java.time.Instant;
 
 /**
- * What one poll has read.
+ * What one poll read from the database.
  *
- * @param address where this broker's settings say that the catalogue is
+ * @param address the catalogue's address, according to this broker's settings
  * @param serverChanges the store's count of server changes during the read
  * @param at the time of the poll, by the store's clock
  */

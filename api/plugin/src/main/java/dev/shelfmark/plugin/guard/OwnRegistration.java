@@ -6,8 +6,7 @@ import dev.shelfmark.store.cluster.CoordinationState;
 
 /**
  * The current value of the registration under this broker's id. Several steps of a poll change different parts of the
- * registration, so they share this copy in order not to undo each other's writes. Only the polling thread calls this
- * class.
+ * registration, so they share this copy to avoid undoing each other's writes. Only the polling thread calls this class.
  */
 final class OwnRegistration {
 

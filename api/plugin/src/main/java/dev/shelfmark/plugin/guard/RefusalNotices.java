@@ -9,7 +9,7 @@ import java.time.Instant;
  * registration for its broker id. {@code shelfmark state} and {@code check} show that notice. We cannot use the
  * heartbeat, because a refused process may be a copy, and would overwrite the real broker's heartbeat.
  *
- * <p>Two processes with the same id share the one notice. For example, a staging copy of broker 1 reaches the
+ * <p>Two processes with the same id share a single notice. For example, a staging copy of broker 1 reaches the
  * production database, and writes that this is the wrong catalogue. Taken at face value, that would call for a
  * recovery. However, the real broker 1 is working with the catalogue, so it changes the notice's kind to
  * {@code STRANGER}, and the copy keeps that kind whenever it renews the notice.
@@ -51,9 +51,9 @@ final class RefusalNotices {
     }
 
     /**
-     * Called while this process is the registered, working broker. It withdraws its own notice, if there is one. If
-     * another process's notice blames the catalogue, it marks that notice as a stranger's, so that the command does not
-     * pause the whole cluster because of it.
+     * Called while this process is the registered, working broker. Withdraws this process's notice, if there is one. If
+     * another process's notice blames the catalogue, marks that notice as a stranger's, so that it does not make the
+     * command pause the whole cluster.
      */
     void onAdmitted() {
         ProcessRefusal notice = registration.get().refusal();

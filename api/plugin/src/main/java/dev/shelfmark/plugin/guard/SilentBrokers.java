@@ -12,7 +12,7 @@ import java.util.Map;
 
 /**
  * Finds brokers that were killed and have not come back, so that they can be marked as stopped, and commands no longer
- * wait for them. A running broker increments a counter in its status every minute. Not thread-safe.
+ * wait for them. A running broker increments the <em>beat</em> in its status every minute. Not thread-safe.
  */
 final class SilentBrokers {
 

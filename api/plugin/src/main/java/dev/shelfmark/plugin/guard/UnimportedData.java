@@ -38,7 +38,7 @@ final class UnimportedData {
                                 + " restoring and recover it: docs/guides/migration.md#metadata-is-missing");
     }
 
-    /** If the broker has lost its checkpoint, its registration still shows that it has used the catalogue. */
+    /** Even if the broker has lost its checkpoint, its registration still shows that it has used the catalogue. */
     private boolean hasUsedCatalogue(@Nullable CatalogueCheckpoint seen, Observation now) {
         return (seen != null && seen.authoritative())
                 || now.coordination().broker(broker.brokerId()).registration().state() != BrokerRegistration.State.NONE;
@@ -52,7 +52,7 @@ final class UnimportedData {
             int tiered = logDirectories.countTieredLogs();
             return tiered == 0 ? Optional.empty() : Optional.of(tiered + " logs of this broker have tiered data");
         } catch (IOException | RuntimeException e) {
-            // Kafka may just be deleting a log, so stay paused and let the next poll look again.
+            // Kafka may be in the middle of deleting a log, so stay paused and let the next poll look again.
             return Optional.of("the logs of this broker cannot be read (" + e + ")");
         }
     }

@@ -2,10 +2,10 @@ package dev.shelfmark.plugin.guard;
 
 import dev.shelfmark.store.cluster.CoordinationState;
 
-/** What a poll has found out about the database. These are the states of the {@link CatalogueGuard}. */
+/** A poll's conclusion about the database. The verdicts are also the states of the {@link CatalogueGuard}. */
 public sealed interface Verdict {
 
-    /** The database has this broker's catalogue. The cluster's state says what it may be used for. */
+    /** The database has this broker's catalogue. The cluster's state says what the catalogue may be used for. */
     record Admitted(CoordinationState coordination) implements Verdict {}
 
     /**

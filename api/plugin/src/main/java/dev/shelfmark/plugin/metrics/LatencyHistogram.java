@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.LongAdder;
 
 /**
  * A histogram of the latencies in the last one to two minutes, with eight buckets for each power of two. Recording is
- * lock-free and takes a few nanoseconds, which matters because a cached lookup takes only a few hundred.
+ * lock-free and cheap, which matters because a cached lookup takes only a few hundred nanoseconds.
  */
 public final class LatencyHistogram {
 
@@ -33,15 +33,12 @@ public final class LatencyHistogram {
         current.incrementAndGet(bucket(nanos));
     }
 
-    /** Returns the number of calls since the start. */
+    /** Returns the total number of latencies recorded, including those that are no longer recent. */
     long count() {
         return count.sum();
     }
 
-    /**
-     * Returns the latency in milliseconds that a share of the recent calls (0 to 1) did not exceed; 0 if there were no
-     * calls.
-     */
+    /** Returns the given quantile (0 to 1) of the recent latencies in milliseconds, or 0 if there are none. */
     double quantileMs(double share) {
         rotate(ticker.nanoTime());
         AtomicLongArray newer = current;

@@ -37,7 +37,10 @@ public final class LedPartitions implements LedPartitionsMXBean {
         this.ticker = ticker;
     }
 
-    /** Starts to track partitions. Partitions that were already led keep their figures, as Kafka keeps their tasks. */
+    /**
+     * Starts tracking partitions. Those that this broker already leads keep their figures, because Kafka keeps their
+     * tasks running.
+     */
     public void onBecomeLeader(Set<TopicIdPartition> partitions) {
         partitions.forEach(partition -> led.putIfAbsent(partition, new Led()));
     }
@@ -47,8 +50,8 @@ public final class LedPartitions implements LedPartitionsMXBean {
     }
 
     /**
-     * Records an attempt to upload. The clock starts with the first attempt, so an upload that keeps failing shows up
-     * just like one that hangs.
+     * Records an upload attempt. The clock starts with the first attempt, so an upload that keeps failing shows up just
+     * like one that hangs.
      */
     public void onUploadStarted(TopicIdPartition partition) {
         Led known = led.get(partition);

@@ -51,7 +51,10 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
         this.led = new LedPartitions(ticker);
     }
 
-    /** Publishes all current and future metrics. Their names have the broker's id, as a JVM may run several brokers. */
+    /**
+     * Publishes all current and future metrics to JMX. Their names include the broker's id, because a JVM may run
+     * several brokers.
+     */
     public synchronized void publishAsJmx(int brokerId) {
         if (closed) {
             return;
@@ -123,7 +126,7 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
         return calls.computeIfAbsent(name, unused -> histogram("call", Map.of("operation", name)));
     }
 
-    /** Counts a call that has failed at once. */
+    /** Counts a call that was rejected immediately. */
     public void recordRejection(String call) {
         call(call).record(0);
         recordFailure(call);

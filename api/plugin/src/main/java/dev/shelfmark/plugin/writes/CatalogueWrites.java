@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The path of a write to the catalogue. It checks each of Kafka's updates with the gate, queues it, and records its
+ * The path of a write to the catalogue. Each of Kafka's updates is checked at the gate, queued, and recorded in the
  * metrics. Thread-safe.
  */
 public final class CatalogueWrites {

@@ -21,13 +21,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes the updates of a topic's deletion, and limits how long they block the broker's metadata thread. Kafka sends
- * the updates for all segments of a partition from that thread, and waits for them without a timeout. Until they are
- * done, the broker cannot apply other changes, such as the creation of a topic. {@link MarkedDeletions} turns the
+ * the updates for all segments of a partition from that thread, and waits for them without a timeout. Until the updates
+ * are done, the broker cannot apply other changes, such as the creation of a topic. {@link MarkedDeletions} turns the
  * updates that begin the deletion into one write.
  *
- * <p>Only as many updates as fit into one commit are under way at a time, and the time limit of each begins when it is
- * sent. A deletion of any size therefore continues as long as the store makes progress, and fails soon after the store
- * stops responding. No update is acknowledged before it is durable, because Kafka deletes the objects next.
+ * <p>At most one commit's worth of updates is in flight at a time, and each update's timeout starts when it is sent. A
+ * deletion of any size therefore continues as long as the store makes progress, and fails soon after the store stops
+ * responding. No update is acknowledged before it is durable, because Kafka deletes the objects next.
  *
  * <p>Once a write has gone unanswered, further writes fail at once until the store responds again. Kafka does not retry
  * a failed deletion, so we tell the operator with one log message per topic. Thread-safe.
@@ -74,7 +74,7 @@ public final class DeletionWrites {
     }
 
     /**
-     * Submits an update from the metadata thread, with a shorter timeout than usual.
+     * Submits an update from the metadata thread, and caps its timeout at the time that this thread may wait.
      *
      * @param submit starts a write, given how long it may take
      */
@@ -112,7 +112,7 @@ public final class DeletionWrites {
         return CompletableFuture.failedFuture(failure);
     }
 
-    /** Tells the operator that a read or write failed, and that Kafka has given up the deletion of this partition. */
+    /** Tells the operator that a read or write failed, and that Kafka has abandoned the deletion of this partition. */
     public void logAbandoned(TopicIdPartition partition, Throwable failure) {
         topics.log(
                 partition.topicId(),

@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Begins the deletion of a whole partition with a single commit, so that no failure can leave it half begun.
  *
- * <p>Kafka's metadata thread lists all segments, reports each as DELETE_SEGMENT_STARTED, and waits only after the last update.
- * This class gathers those updates, and writes the partition's {@link DeletionMark} in their place. If the mark is refused, for
- * example because an upload has added a segment since the list, or if some updates never come, the updates are written one by
- * one. Thread-safe.
+ * <p>Kafka's metadata thread lists all segments, reports each as DELETE_SEGMENT_STARTED, and waits only after the last
+ * update. This class gathers those updates, and writes the partition's {@link DeletionMark} in their place. If the mark
+ * is refused, for example because an upload has added a segment since Kafka listed them, or if some updates never
+ * arrive, the updates are written one by one. Thread-safe.
  */
 final class MarkedDeletions {
     private final Clock clock;
@@ -66,12 +66,12 @@ final class MarkedDeletions {
         this.timer = timer;
     }
 
-    /** Starts to collect the updates for the segments that the metadata thread has just listed. */
+    /** Starts collecting the updates for the segments that the metadata thread has just listed. */
     void onListed(TopicIdPartition partition, List<UUID> segmentIds) {
         begin(new Round(partition, segmentIds));
     }
 
-    /** Stops collecting updates for this partition, and writes any that are still held back. */
+    /** Stops collecting updates for the current deletion, and writes any that are still held back. */
     void onDeletionEnded() {
         begin(null);
     }
@@ -88,7 +88,7 @@ final class MarkedDeletions {
     }
 
     /**
-     * Writes an update from the metadata thread, or holds it back for the deletion mark. Returns its outcome.
+     * Writes an update from the metadata thread, or holds it back for the deletion mark. Returns the update's outcome.
      *
      * @param write writes this update by itself, or the mark in its place. The future completes by a deadline
      */

@@ -57,7 +57,7 @@ public final class PendingWrites {
             this.deadline = deadline;
         }
 
-        /** Fails the write with a {@link RemoteStorageException}, unless it is done already. */
+        /** Fails the write with a {@link RemoteStorageException}, unless it has already completed. */
         public void fail(String why, @Nullable Throwable cause) {
             completeExceptionally(new RemoteStorageException(request + ": " + why, cause));
         }
@@ -100,7 +100,9 @@ public final class PendingWrites {
         return pending.size();
     }
 
-    /** Accepts no more writes, waits until the deadline for writes in flight, stops their threads, and fails the rest. */
+    /**
+     * Stops accepting writes, waits until the deadline for writes in flight, stops their threads, and fails the rest.
+     */
     public void close(Deadline deadline, ExecutorService writers) {
         accepting = false;
         deadline.await(pending::isEmpty);

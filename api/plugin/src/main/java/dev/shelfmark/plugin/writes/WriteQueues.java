@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Queues events per partition and writes them in the background, so that callers do not block. One thread at a time
- * writes a partition's events, in the order of the calls, and commits all that are waiting together (group commit).
- * Every future completes by its deadline.
+ * writes a partition's events, in the order of the calls, and combines the waiting events into one commit (group
+ * commit). Every future completes by its deadline.
  */
 public final class WriteQueues {
 
@@ -71,7 +71,10 @@ public final class WriteQueues {
         this.pendingWrites = new PendingWrites(deadlines, () -> LIMIT, environment.ticker());
     }
 
-    /** Queues an update. The future completes when it is durable, and fails if it is refused or the limit passes. */
+    /**
+     * Queues an update. The future completes once the update is durable, and fails if the update is refused or times
+     * out.
+     */
     public CompletableFuture<Void> submit(PartitionKey key, WriteRequest request, Duration limit) {
         return pendingWrites.submit(request, limit, write -> enqueue(key, write));
     }
@@ -82,7 +85,7 @@ public final class WriteQueues {
                 queue.add(write);
                 return queue;
             }
-            // No thread is writing this partition's events, so start one.
+            // No thread is writing this partition's events, so schedule a task to do it.
             scheduleDrain(key);
             return new ArrayDeque<>(List.of(write));
         });
@@ -92,7 +95,7 @@ public final class WriteQueues {
         return pendingWrites.size();
     }
 
-    /** Writes a partition's events until none are left, or until another partition waits for a thread. */
+    /** Writes a partition's events until none are left, or until another partition is waiting for a thread. */
     private void drain(PartitionKey key) {
         List<Write> batch = List.of();
         try {
@@ -108,7 +111,8 @@ public final class WriteQueues {
                 }
             }
         } catch (RuntimeException | Error e) {
-            // Remove the queue first, so that the next call starts a new thread. Logging the failure can fail too.
+            // Remove the queue first, because logging can fail too, and the next write schedules a new task only if
+            // there is no queue.
             Deque<Write> left = queues.remove(key);
             LOG.error("Partition {}: writing failed unexpectedly", key, e);
             fail(batch, e);
@@ -123,8 +127,8 @@ public final class WriteQueues {
     }
 
     /**
-     * Returns a partition's next events, in order. If there are none, removes the queue, so that the next call starts a
-     * new thread.
+     * Takes a partition's next events, in order. If there are none, removes the queue, so that the next write schedules
+     * a new task.
      */
     private List<Write> takeBatch(PartitionKey key) {
         List<Write> batch = new ArrayList<>();
@@ -155,7 +159,8 @@ public final class WriteQueues {
             if (batch.size() == 1) {
                 fail(batch, e);
             } else {
-                // One event exceeds the store's limits. Write them separately, so that the others succeed.
+                // An event, or the batch as a whole, exceeds the store's limits. Write the events separately, so that
+                // those within the limits succeed.
                 batch.forEach(pending -> write(key, List.of(pending)));
             }
         } catch (StoreException.Unavailable | StoreException.OutcomeUnknown e) {

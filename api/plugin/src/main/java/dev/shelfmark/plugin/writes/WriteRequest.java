@@ -8,16 +8,20 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * An update from Kafka, which can be written to the catalogue, to Kafka's metadata topic, or to both. Idempotent.
+ * An update from Kafka, which can be written to the catalogue, to Kafka's metadata topic, or to both. Writing it more
+ * than once is harmless.
  *
- * @param call names the broker's call in metrics
+ * @param call the name of the broker's call, for metrics
  * @param event the update in the catalogue's form
  * @param toTopic writes the same update to the topic
  */
 public record WriteRequest(
         String call, TopicIdPartition partition, MetadataEvent event, TopicCall<CompletableFuture<Void>> toTopic) {
 
-    /** Whether this update belongs to the deletion of all segments of a partition, for which Kafka's metadata thread waits. */
+    /**
+     * Whether this update is part of deleting a whole partition, in which case Kafka's metadata thread is waiting for
+     * it.
+     */
     public boolean deletesPartition() {
         return event instanceof MetadataEvent.MarkSegments
                 || (event instanceof MetadataEvent.UpdateSegment update

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Starts writes in order, and limits how many are in flight. Queued writes have no timeout of their own, because each
- * one either starts when an earlier write ends, or fails together with a write that the store did not answer.
- * Thread-safe.
+ * one either starts when an earlier write ends, or fails as soon as an earlier write fails for any reason other than a
+ * refusal. Thread-safe.
  */
 public final class WriteWindow {
 
@@ -22,7 +22,7 @@ public final class WriteWindow {
 
     private int inFlight;
 
-    /** Whether a thread is starting writes. Only one does at a time, which keeps their order. */
+    /** Whether a thread is starting writes. Only one thread does so at a time, which keeps the writes in order. */
     private boolean starting;
 
     private record Waiting(Supplier<CompletableFuture<Void>> write, CompletableFuture<Void> outcome) {}

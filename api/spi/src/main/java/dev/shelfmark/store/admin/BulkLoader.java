@@ -37,7 +37,7 @@ public interface BulkLoader extends AutoCloseable {
      */
     int maxSegmentsPerLoad();
 
-    /** How many bytes each leader epoch of a segment counts for in {@link #maxBytesPerLoad}. */
+    /** The number of bytes that each of a segment's leader epochs counts towards {@link #maxBytesPerLoad}. */
     int EPOCH_BYTES = 32;
 
     /**
@@ -51,7 +51,8 @@ public interface BulkLoader extends AutoCloseable {
     /**
      * Applies the loads in order, each of them atomically. A store may apply several loads in one atomic step.
      *
-     * @return LOADED if all loads are durable. Otherwise the loads before the one that failed may be applied
+     * @return LOADED if all loads are durable. Otherwise the reason for the failure, in which case the loads before the
+     *     one that failed may have been applied
      */
     LoadResult load(List<PartitionLoad> loads);
 
@@ -91,7 +92,7 @@ public interface BulkLoader extends AutoCloseable {
     /**
      * How far a source has been loaded.
      *
-     * @param sourceId identifies the source, in the reader's own format. The offset is meaningless in any other source
+     * @param sourceId identifies the source, in the caller's own format. The offset is meaningless for any other source
      * @param nextOffset the offset to continue from
      */
     record Checkpoint(String sourceId, long nextOffset) {}

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>Consistency</b>: each page is strongly consistent, but pages are read at different times. Read again before
  *       you report a conclusion that depends on several pages.
  *   <li><b>Concurrent writes</b>: an item that exists and matches throughout the listing is returned exactly once. An
- *       item that appears or disappears meanwhile may be returned or not.
+ *       item that appears or disappears during the listing may or may not be returned.
  *   <li><b>Unreadable rows</b> are returned as items and do not end the listing.
  *   <li><b>Threads</b>, <b>time</b>, <b>failures</b> and <b>clusters</b>: as for {@link CatalogueStore}.
  * </ul>
@@ -44,9 +44,9 @@ public interface CatalogueListing extends AutoCloseable {
     void verify();
 
     /**
-     * Returns how many rows per second a {@link PacedListing} reads at most, unless its caller chooses a rate. The
-     * default is infinite, which suits a store that slows down gradually as it gets busy. A store needs a limit if it
-     * answers at full speed and then suddenly throttles all of its clients, as DynamoDB does.
+     * Returns the maximum number of rows per second that a {@link PacedListing} reads, unless its caller chooses a
+     * rate. The default is infinite, which suits a store that slows down gradually as it gets busy. A store needs a
+     * limit if it answers at full speed and then suddenly throttles all of its clients, as DynamoDB does.
      */
     default double rowsPerSecond() {
         return Double.POSITIVE_INFINITY;
@@ -60,7 +60,7 @@ public interface CatalogueListing extends AutoCloseable {
     List<ClusterRecord> clusters();
 
     /**
-     * Lists the partitions of a cluster that were ever written. Each store has its own, fixed order.
+     * Lists a cluster's partitions, including every one that was ever written. Each store has its own fixed order.
      *
      * @param clusterId the cluster
      * @param after {@link Page#next} of the previous page, or null for the first
@@ -74,8 +74,9 @@ public interface CatalogueListing extends AutoCloseable {
     }
 
     /**
-     * Lists the partitions of some topics, in the same order. The default reads all partitions, so a store should override
-     * it if it can do better. An unreadable row is returned unless it is known to belong to another topic.
+     * Lists the partitions of the given topics, in the same order as the listing of all partitions. The default reads
+     * all partitions, so a store should override it if it can do better. An unreadable row is returned unless it is
+     * known to belong to another topic.
      *
      * @param clusterId the cluster
      * @param topics the topics
@@ -90,7 +91,7 @@ public interface CatalogueListing extends AutoCloseable {
         return new Page<>(items, page.next());
     }
 
-    /** Returns all partitions of some topics. */
+    /** Returns all partitions of the given topics. */
     default Pages<ListedPartition> partitions(String clusterId, TopicPattern topics) {
         return Pages.of(after -> partitions(clusterId, topics, after, MAX_PAGE));
     }
@@ -146,8 +147,8 @@ public interface CatalogueListing extends AutoCloseable {
      * time. Records are counted in their stored state, ignoring any deletion mark. The default reads every segment, so
      * a store should override it if its server can compute sums. {@link PartitionScan#addUp} goes through a whole list.
      *
-     * @param partitions from 1 to {@link #MAX_PAGE} partitions of one cluster. Their numbers of live segments help a
-     *     store to divide the work, and need not be current
+     * @param partitions from 1 to {@link #MAX_PAGE} partitions of one cluster. Their live segment counts help a store
+     *     to divide the work, and need not be current
      * @param criteria which live segments to count
      * @param newSinceMs the time from which an upload counts towards {@link SegmentSum#newBytes}
      * @param after null, or {@link Subtotal#next} of the first partition to continue with that partition alone

@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * A partition without the long middle of its log, read at one version. Uploads and deletions happen at the two ends, so
- * an excerpt shows how they are going, however many segments the partition has.
+ * an excerpt shows their progress, however many segments the partition has.
  *
  * <table>
  *   <caption>The segments of an excerpt</caption>
@@ -31,7 +31,7 @@ import java.util.List;
  */
 public record Excerpt(PartitionSummary summary, List<SegmentRecord> segments, long omittedAfter, long omittedBefore) {
 
-    /** How many extra finished segments an excerpt includes at each end, beyond those that the caller has asked for. */
+    /** How many extra finished segments an excerpt includes at each end, beyond those that the caller asked for. */
     public static final int MARGIN = 4;
 
     /**

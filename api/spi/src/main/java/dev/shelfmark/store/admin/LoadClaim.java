@@ -17,8 +17,8 @@ public sealed interface LoadClaim {
     /**
      * Another loader holds the claim.
      *
-     * @param holder the name that the holder gave
-     * @param until when the claim ends unless it is renewed, by the store's clock
+     * @param holder the name that the holder gave when it took the claim
+     * @param until when, by the store's clock, the claim will end unless it is renewed
      */
     record Held(String holder, Instant until) implements LoadClaim {}
 }

@@ -22,14 +22,16 @@ import org.jspecify.annotations.Nullable;
  * Throttles a listing, so that it does not slow down the brokers. After each request it pauses for as long as that
  * request took, so it keeps one connection busy for at most half of the time. It therefore reads quickly from an idle
  * store, and backs off when the store is busy. The time that the caller spends between two requests counts towards the
- * pause. There are no such pauses during the first three seconds of requests, so that short queries are not delayed.
+ * pause. The pauses begin only once the requests have taken three seconds in total, so that short queries are not
+ * delayed.
  *
- * <p>The rows per second can be limited as well. Each request then counts as at least {@link #ROWS_OF_A_REQUEST} rows,
- * which is about its fixed cost. Both limits apply to all threads together.
+ * <p>The number of rows per second can be limited as well. Each request then counts as at least
+ * {@link #ROWS_OF_A_REQUEST} rows, which is about its fixed cost. Both limits apply to all threads together. Calls of
+ * {@code verify}, {@code clusters} and {@code read} are not throttled.
  */
 public final class PacedListing implements CatalogueListing {
 
-    /** The minimum number of rows that a page counts as. */
+    /** The minimum number of rows that a request counts as. */
     public static final int ROWS_OF_A_REQUEST = 100;
 
     private static final double NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -46,7 +48,7 @@ public final class PacedListing implements CatalogueListing {
     /**
      * Wraps a listing, with a clock that tests can replace.
      *
-     * @param pause waits at most the given nanoseconds, by the clock {@code nanoTime}
+     * @param pause waits for at most the given number of nanoseconds, as measured by {@code nanoTime}
      */
     PacedListing(CatalogueListing listing, double rowsPerSecond, LongSupplier nanoTime, LongConsumer pause) {
         if (!(rowsPerSecond > 0)) {
@@ -59,13 +61,15 @@ public final class PacedListing implements CatalogueListing {
         this.nextAt = nanoTime.getAsLong();
     }
 
-    /** Wraps a listing, with the store's own {@link #rowsPerSecond}. Closing the result closes the listing too. */
+    /**
+     * Wraps a listing, using the store's own {@link #rowsPerSecond} limit. Closing the result closes the listing too.
+     */
     public static PacedListing of(CatalogueListing listing) {
         return of(listing, listing.rowsPerSecond());
     }
 
     /**
-     * Wraps a listing, with the given limit instead of the store's own. Closing the result closes the listing too.
+     * Wraps a listing, using the given limit instead of the store's own. Closing the result closes the listing too.
      *
      * @param rowsPerSecond above 0; may be infinite
      */

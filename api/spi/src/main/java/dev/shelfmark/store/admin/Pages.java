@@ -47,7 +47,8 @@ public final class Pages<T> implements Iterable<T> {
     }
 
     /**
-     * Returns the same rows, and runs an action before each request. The action may show progress, or throw to stop.
+     * Returns the same rows, and runs an action before each page is read. The action may show progress, or throw to
+     * abort the iteration.
      */
     public Pages<T> beforeEachPage(Runnable action) {
         Function<@Nullable String, Page<T>> announced = after -> {

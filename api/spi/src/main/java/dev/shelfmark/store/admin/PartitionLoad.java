@@ -10,14 +10,14 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * An atomic change of a partition during a bulk load.
+ * An atomic change to a partition during a bulk load.
  *
  * @param key the partition
  * @param expectedVersion the version on which the change is based. The change is applied only if the partition still
  *     has this version
  * @param summary the summary after the change, except that {@code storedOffsets} has only the epochs that changed
  * @param added records of segments that the partition does not have yet
- * @param replaced new records of segments that the partition has
+ * @param replaced new records for segments that the partition already has
  * @param removed segments whose records are removed entirely, instead of being kept in the state
  *     DELETE_SEGMENT_FINISHED
  * @param source where the events came from, such as the number of a partition of the metadata topic

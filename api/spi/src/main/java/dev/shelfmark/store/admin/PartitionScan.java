@@ -26,7 +26,7 @@ public final class PartitionScan {
     /**
      * Creates a scan.
      *
-     * @param beforeEachRequest may show progress, or throw to stop
+     * @param beforeEachRequest may show progress, or throw to abort the scan
      */
     public PartitionScan(CatalogueListing listing, Runnable beforeEachRequest) {
         this.listing = listing;
@@ -55,7 +55,10 @@ public final class PartitionScan {
         iterate(keys, scope).forEachRemaining(each);
     }
 
-    /** Returns each partition, in the order of the keys. A set is read when the iteration reaches its first partition. */
+    /**
+     * Iterates over the partitions, in the order of the keys. A set is read when the iteration reaches its first
+     * partition.
+     */
     public Iterator<Partition> iterate(List<PartitionKey> keys, Scope scope) {
         return new Iterator<>() {
             private Iterator<Prefetched> set = Collections.emptyIterator();
@@ -82,8 +85,8 @@ public final class PartitionScan {
     }
 
     /**
-     * Passes on the subtotals of each partition, in the given order. A large partition has several subtotals. For the
-     * parameters, see {@link CatalogueListing#totals}.
+     * Passes each partition's subtotals to the consumer, in the order of the list. A large partition has several
+     * subtotals. For the parameters, see {@link CatalogueListing#totals}.
      */
     public void addUp(
             List<ListedPartition> partitions,
@@ -144,7 +147,7 @@ public final class PartitionScan {
             return key;
         }
 
-        /** Returns all live or all deleted segments, as {@link CatalogueListing#segments} orders them. */
+        /** Returns all live or all deleted segments, in the same order as {@link CatalogueListing#segments}. */
         public Pages<SegmentRecord> segments(Kept kept) {
             Page<SegmentRecord> first = kept == Kept.LIVE ? prefetched.live() : prefetched.deleted();
             return Pages.of(after -> {
@@ -156,7 +159,7 @@ public final class PartitionScan {
             });
         }
 
-        /** Returns the summary, and fails like {@link CatalogueListing#summary}. */
+        /** Returns the summary. Fails like {@link CatalogueListing#summary}. */
         public PartitionSummary summary() {
             PartitionSummary summary = prefetched.summary();
             return summary == null ? scan.listing.summary(key) : summary;

@@ -6,14 +6,14 @@ import java.util.Set;
 
 /**
  * Selects segments by the values in their records. Times are in milliseconds since 1970. All bounds are inclusive, so
- * {@link Long#MIN_VALUE} and {@link Long#MAX_VALUE} leave out nothing.
+ * {@link Long#MIN_VALUE} and {@link Long#MAX_VALUE} mean that there is no limit.
  *
  * @param states the states to include
- * @param minEventTimestampMs the earliest time of the last change
- * @param maxEventTimestampMs the latest time of the last change
+ * @param minEventTimestampMs the lower limit for the time of the segment's last change
+ * @param maxEventTimestampMs the upper limit for the time of the segment's last change
  * @param maxTimestampMs the upper limit for the timestamp of the segment's newest record
- * @param minEndOffset the lowest end offset. For example, pass the log start offset to leave out the segments that no
- *     consumer can read
+ * @param minEndOffset the lower limit for the segment's end offset. For example, pass the log start offset to leave out
+ *     the segments that no consumer can read
  */
 public record SegmentCriteria(
         Set<SegmentState> states,

@@ -3,15 +3,15 @@ package dev.shelfmark.store.admin;
 import dev.shelfmark.store.SegmentRecord;
 
 /**
- * The totals of some segments. Times are in milliseconds since 1970.
+ * The totals of a set of segments. Times are in milliseconds since 1970.
  *
  * @param segments the number of segments
  * @param bytes the size of their log segment files
- * @param startOffset the lowest start offset, or -1 without segments
- * @param endOffset the highest end offset, or -1 without segments
- * @param oldestMs the lowest {@link SegmentRecord#maxTimestampMs} that is not negative, or -1
- * @param newestMs the highest {@link SegmentRecord#maxTimestampMs} that is not negative, or -1
- * @param newBytes the part of {@code bytes} in finished segments that have changed at or after a given time
+ * @param startOffset the lowest start offset, or -1 if there are no segments
+ * @param endOffset the highest end offset, or -1 if there are no segments
+ * @param oldestMs the lowest non-negative {@link SegmentRecord#maxTimestampMs}, or -1 if there is none
+ * @param newestMs the highest non-negative {@link SegmentRecord#maxTimestampMs}, or -1 if there is none
+ * @param newBytes the part of {@code bytes} in finished segments that last changed at or after a given time
  */
 public record SegmentSum(
         long segments, long bytes, long startOffset, long endOffset, long oldestMs, long newestMs, long newBytes) {
@@ -20,7 +20,7 @@ public record SegmentSum(
     public static final SegmentSum ZERO = new SegmentSum(0, 0, -1, -1, -1, -1, 0);
 
     /**
-     * Returns the sum of one segment.
+     * Returns the totals for a single segment.
      *
      * @param newSinceMs the time from which an upload counts towards {@link #newBytes}
      */

@@ -24,7 +24,7 @@ import java.util.function.UnaryOperator;
 public interface StoreAdministration extends AutoCloseable {
 
     /**
-     * Creates the schema, or upgrades it to this build's version. Does nothing if it is up to date. If a run is
+     * Creates the schema, or upgrades it to this build's version. Does nothing if the schema is up to date. If a run is
      * interrupted, the next run completes the work. If two runs overlap, one waits for the other.
      *
      * @return what was done, one line per step, for display
@@ -50,17 +50,17 @@ public interface StoreAdministration extends AutoCloseable {
     /**
      * Returns the minimum privileges that brokers, auditors and the owner need for the objects that {@link #migrate}
      * has created, one per line. The operator grants them outside the store, for example as IAM policies. The list is
-     * empty if {@link #migrate} has granted them itself. If it could not do so because brokers have no login of their
-     * own, the lines say so.
+     * empty if {@link #migrate} has granted them itself. If it could not grant them because brokers have no login of
+     * their own, the list explains that.
      */
     List<String> privileges();
 
     /**
-     * Creates the roles for the owner, the brokers and auditors, and whatever else {@link #migrate} needs, with an
-     * administrator's login. Atomic and idempotent. A role that exists keeps its password.
+     * Creates the roles for the owner, the brokers and auditors, and whatever else {@link #migrate} needs. Requires an
+     * administrator's login. Atomic and idempotent. An existing role keeps its password.
      *
-     * @param passwords returns the password for the name of a missing role. It is called before anything is changed, so
-     *     that the caller can save the password first
+     * @param passwords takes the name of a missing role, and returns its password. It is called before anything is
+     *     changed, so that the caller can save the password first
      * @return what was done, one line per step, for display
      * @throws StoreException.Unsupported if the back end has no roles of its own
      */
@@ -95,8 +95,8 @@ public interface StoreAdministration extends AutoCloseable {
     default void verifyOwner() {}
 
     /**
-     * Returns the settings with which brokers use this catalogue, without secrets and without the prefix
-     * {@code rlmm.config.}, in the order in which to show them.
+     * Returns the settings that brokers need to use this catalogue, in display order. Secrets and the prefix
+     * {@code rlmm.config.} are left out.
      */
     default Map<String, String> brokerSettings() {
         return Map.of();
@@ -123,7 +123,7 @@ public interface StoreAdministration extends AutoCloseable {
      * Writes a cluster's record if the current one has the preceding revision, {@code next.revision() - 1}. A missing
      * record counts as revision 0.
      *
-     * @return false, without changing anything, if the current revision is different
+     * @return false, without changing anything, if the current record has any other revision
      */
     boolean putCluster(ClusterRecord next);
 
@@ -143,12 +143,12 @@ public interface StoreAdministration extends AutoCloseable {
      * Removes all of a cluster's data, and finally its record. This is not atomic, so the caller must first pause
      * tiered storage. If a call is interrupted, the next call completes the work.
      *
-     * @param deleted periodically receives the number of partitions that this call has removed
+     * @param deleted periodically receives the number of partitions that this call has removed so far
      */
     void deleteCluster(String clusterId, LongConsumer deleted);
 
     /**
-     * Removes the summary, the highest offsets and the history of a partition that has no record of a segment, live or
+     * Removes the summary, the highest offsets and the history of a partition that has no segment records, live or
      * deleted. The partition is then no longer listed, and looks as if it had never been written. A broker that still
      * has the partition would conclude that commits were lost, so the caller must be sure that the topic is deleted. A
      * concurrent listing must not see the half-removed partition as damaged.
@@ -188,7 +188,7 @@ public interface StoreAdministration extends AutoCloseable {
      * Gives a cluster's catalogue a new id, so that brokers accept it as a replacement for the catalogues that they
      * have seen.
      *
-     * @param current the id that the catalogue has; empty for none
+     * @param current the id that the catalogue is expected to have; empty for none
      * @param next the new id
      * @param replaces the ids of all catalogues that this one replaces
      * @return false, without changing anything, if the catalogue's id is not {@code current}
@@ -199,7 +199,7 @@ public interface StoreAdministration extends AutoCloseable {
      * Replaces a catalogue's repair lock if the current lock has the preceding revision. When the catalogue gets a new
      * id, the lock is released, but keeps its revision.
      *
-     * @return false, without changing anything, if the current revision is different or the catalogue has no id
+     * @return false, without changing anything, if the current lock has any other revision or the catalogue has no id
      */
     boolean putRepairLock(String clusterId, RepairLock next);
 
@@ -207,15 +207,15 @@ public interface StoreAdministration extends AutoCloseable {
      * Claims the exclusive right to load a cluster's metadata.
      *
      * @param clusterId the cluster. Its state is not checked until something is loaded
-     * @param during the state in which the loader may write
+     * @param during the state that the cluster must be in for the loader to write
      * @param holder the name of the holder, for display
      * @param term how long the claim lasts after the last change or renewal, by the store's clock
      */
     LoadClaim claimLoad(String clusterId, ClusterState during, String holder, Duration term);
 
     /**
-     * Returns the checkpoint of each source. This method needs no claim, so a running import may advance the
-     * checkpoints at any moment.
+     * Returns the checkpoint of each import source, such as a partition of the metadata topic. This method needs no
+     * claim, so a running import may advance the checkpoints at any moment.
      */
     Map<Integer, BulkLoader.Checkpoint> checkpoints(String clusterId);
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * One partition's result from a single call of {@link CatalogueListing#totals}.
  *
  * @param sum the sum of the selected segments
- * @param rows how many rows the store has examined, as a measure of the request's cost
+ * @param rows how many rows the store examined, as a measure of the request's cost
  * @param unreadable the rows that are missing from the sum because they cannot be read, whether or not they meet the
  *     criteria
  * @param next where to continue in this partition, in the store's own format; null if the partition is complete

@@ -7,8 +7,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects topics by name, or by id in Kafka's textual form. In a name, {@code *} stands for any characters and
- * {@code ?} for one. A pattern of 22 characters could be a name or an id, so it is matched against both.
+ * Selects topics by name, or by id in Kafka's textual form. In a name, {@code *} stands for any sequence of characters
+ * and {@code ?} for a single character. A pattern of 22 characters could be a name or an id, so it is matched against
+ * both.
  */
 public final class TopicPattern {
 
@@ -27,8 +28,8 @@ public final class TopicPattern {
     private static @Nullable UUID asId(String text) {
         try {
             UUID parsed = TextualId.parse(text);
-            // Base64 ignores the last four bits, so 16 different strings decode to the same id. Only one of them is the
-            // id.
+            // Base64 ignores the last four bits, so 16 different strings decode to the same id. We accept only the
+            // canonical one.
             return TextualId.of(parsed).equals(text) ? parsed : null;
         } catch (IllegalArgumentException onlyAName) {
             return null;
@@ -45,7 +46,7 @@ public final class TopicPattern {
         return Optional.ofNullable(id);
     }
 
-    /** Whether a topic is selected by its id or by its name. */
+    /** Whether the pattern matches the topic's id or its name. */
     public boolean matches(UUID topicId, String topicName) {
         return topicId.equals(id) || names.matcher(topicName).matches();
     }

@@ -7,20 +7,21 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A broker's status, as the broker itself describes it. Each broker has one such record per cluster, and only that
+ * A broker's periodic report on itself. Each broker has one such record per cluster, and only that
  * broker writes it.
  *
  * @param clusterId Kafka's cluster id
  * @param brokerId Kafka's broker id
  * @param incarnation identifies one start of the broker's process, so that two processes with the same broker id can be
  *     told apart
- * @param beats the number of heartbeats since the process started. If it has grown between two reads, the broker is
+ * @param beats the number of heartbeats since the process started. If it grows between two reads, the broker is
  *     alive; no clock is needed
  * @param mode whether the broker holds the long lease of a ready cluster, or the short lease of a migration
  * @param version the plugin's version
  * @param acknowledged the cluster state that the broker is following, having finished all writes that it began under
  *     earlier revisions; null before the first acknowledgement
- * @param acknowledgedRevision the revision of the cluster's record that belongs to {@code acknowledged}, or 0
+ * @param acknowledgedRevision the revision of the cluster's record that {@code acknowledged} comes from; 0 before the
+ *     first acknowledgement
  * @param lease how long the broker may rely on the cluster's record after it last read it
  * @param at when the heartbeat was written, by the store's clock
  * @param waitingFor what keeps the broker from acknowledging a later revision, for display; may be empty

@@ -6,8 +6,8 @@ package dev.shelfmark.store.cluster;
  *
  * @param brokerId Kafka's broker id
  * @param counter a number that the broker raises after it has committed something, and also saves in its checkpoint. If
- *     the checkpoint has a lower number, the broker's disks are an older copy
- * @param status what the broker publishes to the other brokers. It is written together with the counter, and only by that broker
+ *     the checkpoint has a lower number than this record, the broker's disks are an older copy
+ * @param status what the broker publishes to the other brokers. Only this broker writes it, together with the counter
  * @param registration the process that is running as this broker. It is written separately, because other processes
  *     write it too
  */
@@ -24,7 +24,7 @@ public record BrokerRecord(int brokerId, long counter, BrokerStatus status, Brok
         this(brokerId, counter, status, BrokerRegistration.NONE);
     }
 
-    /** Returns this record with the given registration. */
+    /** Returns a copy of this record with the given registration. */
     public BrokerRecord withRegistration(BrokerRegistration next) {
         return new BrokerRecord(brokerId, counter, status, next);
     }

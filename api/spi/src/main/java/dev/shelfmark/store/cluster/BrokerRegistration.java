@@ -8,10 +8,11 @@ import org.jspecify.annotations.Nullable;
  * whether the first is still running. It therefore writes a <em>question</em> into the registration, which a running
  * process removes at its next poll. This works without comparing clocks.
  *
- * @param state whether there is such a process
+ * @param state whether a process is registered and running
  * @param process names the process and its host; empty unless the state is {@link State#RUNNING}
- * @param directoryId a random id of the directory in which the last process kept its checkpoints; empty if unknown
- * @param askedBy the process that has written a question; empty if there is none
+ * @param directoryId a random id that identifies the directory in which the last process kept its checkpoints; empty if
+ *     unknown
+ * @param askedBy the process that wrote the unanswered question; empty if there is none
  * @param refusal why a process with this broker's id keeps tiered storage paused, or null
  */
 public record BrokerRegistration(
@@ -56,17 +57,17 @@ public record BrokerRegistration(
         return !askedBy.isEmpty();
     }
 
-    /** Returns why a process with this broker's id keeps tiered storage paused. */
+    /** Returns why a process with this broker's id keeps tiered storage paused, or empty if none does. */
     public Optional<ProcessRefusal> refusedBecause() {
         return Optional.ofNullable(refusal);
     }
 
-    /** Returns this registration with a question from {@code asker}. */
+    /** Returns a copy of this registration with a question from {@code asker}. */
     public BrokerRegistration withQuestion(String asker) {
         return new BrokerRegistration(state, process, directoryId, asker, refusal);
     }
 
-    /** Returns this registration with the given refusal, or with none if it is null. */
+    /** Returns a copy of this registration with the given refusal, or with none if it is null. */
     public BrokerRegistration withRefusal(@Nullable ProcessRefusal next) {
         return new BrokerRegistration(state, process, directoryId, askedBy, next);
     }

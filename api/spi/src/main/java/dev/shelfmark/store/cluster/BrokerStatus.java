@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The status that a broker publishes to the other brokers and the command.
  *
- * @param catalogueId the catalogue that the status applies to. The status is ignored once the catalogue has another id
+ * @param catalogueId the catalogue that the status applies to. The status is ignored once the catalogue gets a new id
  * @param beat a counter that rises at least once a minute while the broker is running
  * @param pause why the broker has paused tiered storage in the whole cluster, or null. The pause lasts until a recovery
  *     gives the catalogue a new id
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public record BrokerStatus(
         String catalogueId, long beat, @Nullable Refusal pause, QuarantineNotice quarantine) {
 
-    /** The status of a broker that has written none. */
+    /** The status of a broker that has not written one yet. */
     public static final BrokerStatus NONE = of("");
 
     /** Returns an empty status for a catalogue. */
@@ -28,22 +28,22 @@ public record BrokerStatus(
         return id.equals(catalogueId) ? this : of(id);
     }
 
-    /** Returns why the broker has paused tiered storage in the whole cluster. */
+    /** Returns why the broker has paused tiered storage in the whole cluster, or empty if it has not. */
     public Optional<Refusal> pausedBecause() {
         return Optional.ofNullable(pause);
     }
 
-    /** Returns this status with its beat raised by one. */
+    /** Returns a copy of this status with its beat raised by one. */
     public BrokerStatus withNextBeat() {
         return new BrokerStatus(catalogueId, beat + 1, pause, quarantine);
     }
 
-    /** Returns this status with a reason to pause tiered storage in the whole cluster. */
+    /** Returns a copy of this status with a reason to pause tiered storage in the whole cluster. */
     public BrokerStatus withPause(Refusal next) {
         return new BrokerStatus(catalogueId, beat, next, quarantine);
     }
 
-    /** Returns this status with the given list of quarantined partitions. */
+    /** Returns a copy of this status with the given list of quarantined partitions. */
     public BrokerStatus withQuarantine(QuarantineNotice next) {
         return new BrokerStatus(catalogueId, beat, pause, next);
     }

@@ -14,7 +14,7 @@ public enum CatalogueCondition {
      */
     REGISTERED_AS_NEW,
 
-    /** A repair is under way, or has stopped half way. The condition lasts until a repair finishes. */
+    /** A repair is under way, or has stopped halfway. The condition lasts until a repair finishes. */
     REPAIR_UNFINISHED,
 
     /** A repair has reconciled the catalogue with the remote storage, and its record has not changed since. */

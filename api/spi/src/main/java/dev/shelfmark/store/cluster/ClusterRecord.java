@@ -12,7 +12,7 @@ import java.util.Objects;
  * @param revision starts at 1 and rises by one with each change of this record. A broker that sees a new revision drops
  *     its cache
  * @param changedAt when the record last changed, by the clock of whoever changed it
- * @param changedBy the person or tool that changed it, as they named themselves
+ * @param changedBy the self-reported name of the person or tool that changed it
  * @param note why it was changed, for display only; may be empty
  * @param condition what else is known about the catalogue
  */
@@ -48,7 +48,7 @@ public record ClusterRecord(
         return condition == CatalogueCondition.REGISTERED_AS_NEW;
     }
 
-    /** Whether the cluster is ready, and a rollback has begun, but has not paused writes yet. */
+    /** Whether a rollback of this ready cluster has begun, but has not paused writes yet. */
     public boolean preparingRollback() {
         return condition == CatalogueCondition.PREPARING_ROLLBACK;
     }

@@ -45,7 +45,7 @@ public enum ClusterState {
         return this == DRAINING_TO_READY || this == DRAINING_TO_BRIDGED;
     }
 
-    /** Where brokers read, and write unless the cluster is draining. */
+    /** Where brokers read from and, unless the cluster is draining, write to. */
     public enum SourceOfTruth {
         /** Kafka's metadata topic, {@code __remote_log_metadata}. */
         TOPIC,

@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * record, and the repair lock.
  *
  * @param catalogueId a random id in Kafka's textual form. A restored backup has the id of the original
- * @param replaces the ids of earlier catalogues that this catalogue replaces, as a recovery has confirmed
+ * @param replaces the ids of earlier catalogues that this catalogue replaces, as confirmed by a recovery
  * @param brokers each broker's record, ordered by broker id
  * @param repairLock the partitions that are under repair
  * @param server the server that this was read from
@@ -45,7 +45,7 @@ public record CoordinationState(
                 cause);
     }
 
-    /** Returns a broker's record. An unknown broker has the counter 0, and no status or registration. */
+    /** Returns a broker's record. An unknown broker has a counter of 0, and no status or registration. */
     public BrokerRecord broker(int brokerId) {
         for (BrokerRecord broker : brokers) {
             if (broker.brokerId() == brokerId) {
@@ -77,8 +77,8 @@ public record CoordinationState(
         List<QuarantinedPartition> listed = new ArrayList<>(repairLock.partitions());
         statuses().forEach((id, status) -> {
             for (QuarantinedPartition partition : status.quarantine().partitions()) {
-                // No version ends a DAMAGED quarantine. Only its broker can withdraw it, so ignore it once that broker
-                // has stopped.
+                // A DAMAGED quarantine does not end at any version. Only the broker that listed it can withdraw it, so
+                // ignore it once that broker has stopped.
                 if (partition.quarantine().cause() != Quarantine.Cause.DAMAGED || isRunning(id)) {
                     listed.add(partition);
                 }
@@ -100,7 +100,7 @@ public record CoordinationState(
         return broker(brokerId).registration().isRunning();
     }
 
-    /** Returns this state after a broker's record was replaced. */
+    /** Returns a copy of this state with the given broker's record added or replaced. */
     public CoordinationState with(BrokerRecord next) {
         List<BrokerRecord> all = new ArrayList<>(brokers);
         all.removeIf(broker -> broker.brokerId() == next.brokerId());

@@ -11,7 +11,7 @@ public record DatabaseServer(String id) {
     /** Used by a store that has no failovers, or cannot detect them. */
     public static final DatabaseServer UNKNOWN = new DatabaseServer("");
 
-    /** Whether this server is known, and has that id. */
+    /** Whether this server is known and has the given id. */
     public boolean hasId(String otherId) {
         return !id.isEmpty() && id.equals(otherId);
     }

@@ -19,14 +19,14 @@ public record ProcessRefusal(String process, Instant at, Refusal refusal) {
     /** If a notice has not been renewed for this long, we assume that its process has ended. */
     public static final Duration EXPIRY = Duration.ofMinutes(5);
 
-    /** Whether the process may still be running at this time of the store's clock. */
+    /** Whether the process may still be running at the given time, by the store's clock. */
     public boolean isCurrent(Instant now) {
         return at.plus(EXPIRY).isAfter(now);
     }
 
     /**
-     * Returns this notice with the kind {@code STRANGER}, for a process that has turned out not to be the registered
-     * broker.
+     * Returns a copy of this notice with the kind {@code STRANGER}, for a process that has turned out not to be the
+     * registered broker.
      */
     public ProcessRefusal asOfUnregisteredProcess() {
         return new ProcessRefusal(

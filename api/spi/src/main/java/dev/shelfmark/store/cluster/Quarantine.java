@@ -4,8 +4,8 @@ import dev.shelfmark.store.Generations;
 
 /**
  * The reason why brokers refuse all calls for a partition. Except for {@link Cause#DAMAGED}, a quarantine ends when the
- * partition's version reaches a new {@linkplain Generations generation}, which a repair begins once it has proved the
- * partition complete.
+ * partition's version reaches a new {@linkplain Generations generation}. A repair begins that generation once it has
+ * proved that the partition is complete.
  *
  * @param cause why the partition is refused
  * @param requiredVersion the version that ends the quarantine; 0 for {@link Cause#DAMAGED}
@@ -39,12 +39,15 @@ public record Quarantine(Cause cause, long requiredVersion) {
         DAMAGED
     }
 
-    /** Creates the quarantine of a partition whose commits the database has lost, until a repair has brought the partition to this version or a later one. */
+    /**
+     * Creates the quarantine of a partition whose commits the database has lost. It ends when a repair brings the
+     * partition to the given version or a later one.
+     */
     public static Quarantine rolledBack(long requiredVersion) {
         return new Quarantine(Cause.ROLLED_BACK, requiredVersion);
     }
 
-    /** Creates the quarantine of a partition whose repair will end at this version, or a later one. */
+    /** Creates the quarantine of a partition whose repair will end at the given version or a later one. */
     public static Quarantine underRepair(long requiredVersion) {
         return new Quarantine(Cause.UNDER_REPAIR, requiredVersion);
     }
@@ -54,7 +57,7 @@ public record Quarantine(Cause cause, long requiredVersion) {
         return cause != Cause.DAMAGED && version >= requiredVersion;
     }
 
-    /** Describes the cause for people, as a sentence without a full stop. */
+    /** Returns a human-readable description of the cause, as a sentence without a full stop. */
     public String describe() {
         return switch (cause) {
             case ROLLED_BACK -> "the catalogue lacks uploads that the partition's leader relies on, and cannot replay";

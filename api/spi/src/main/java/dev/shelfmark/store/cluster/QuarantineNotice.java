@@ -16,7 +16,7 @@ public record QuarantineNotice(List<QuarantinedPartition> partitions, int omitte
      */
     public static final int MAX_NAMED = 1_000;
 
-    /** The broker refuses no partition. */
+    /** The notice of a broker that refuses no partitions. */
     public static final QuarantineNotice NONE = new QuarantineNotice(List.of(), 0, 0);
 
     public QuarantineNotice {

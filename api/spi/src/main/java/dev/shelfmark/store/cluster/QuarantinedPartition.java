@@ -3,8 +3,8 @@ package dev.shelfmark.store.cluster;
 import dev.shelfmark.store.PartitionKey;
 
 /**
- * A partition that brokers refuse. This entry may outlive its quarantine, so compare {@link Quarantine#endsAt} with the
- * partition's version.
+ * A partition that brokers refuse. This entry may outlive its quarantine, so pass the partition's version to
+ * {@link Quarantine#endsAt} to see whether it still applies.
  *
  * @param key the partition
  * @param topicName the topic's name, for display; empty if it is not known

@@ -19,11 +19,11 @@ public record Refusal(Kind kind, String catalogueId, Set<String> seenIds, String
     /** What is wrong. The names are stored, so they must not change. */
     public enum Kind {
         /**
-         * The database has gone back to an earlier id of the broker's catalogue, or to an earlier state of the cluster.
+         * The database has gone back to a catalogue that was later replaced, or to an earlier state of the cluster.
          */
         OLDER_CATALOGUE,
 
-        /** The broker has never worked with this catalogue, nor with one that it replaces. */
+        /** This catalogue is not the one that the broker last used, and does not replace that one. */
         OTHER_CATALOGUE,
 
         /**

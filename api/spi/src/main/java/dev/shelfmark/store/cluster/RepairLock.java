@@ -10,7 +10,7 @@ import java.util.List;
  */
 public record RepairLock(long revision, List<QuarantinedPartition> partitions) {
 
-    /** No partition has ever been locked. */
+    /** The lock of a catalogue in which no partition has ever been locked. */
     public static final RepairLock NONE = new RepairLock(0, List.of());
 
     public RepairLock {

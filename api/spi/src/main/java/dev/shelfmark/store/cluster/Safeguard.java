@@ -16,14 +16,15 @@ public enum Safeguard {
     JOURNAL,
     /** The comparison of the catalogue with Kafka's own files at startup, which detects a missing or stale journal. */
     LOG_COMPARISON,
-    /** The checkpoint file, by which a restarted broker detects an older or a different catalogue. */
+    /** The checkpoint file, which lets a restarted broker detect an older or a different catalogue. */
     CHECKPOINT,
     /** The journal and the checkpoint have survived the broker's last restart. */
     PERSISTENT_STATE,
     /** The broker recognises Kafka's threads by their names, and so knows which task a call belongs to. */
     THREAD_NAMES,
     /**
-     * Retention works as configured: tiered segments expire, but no more of them than {@code retention.bytes} requires.
+     * Retention works as configured: tiered segments expire, but size-based retention deletes no more than
+     * {@code retention.bytes} requires.
      */
     RETENTION,
     /** The broker runs a version of Kafka that this release was tested with. */
@@ -39,7 +40,7 @@ public enum Safeguard {
 
     private static final String SEPARATOR = ": ";
 
-    /** Converts safeguards and the reasons why they are off to one line each, such as {@code JOURNAL: the disk is full}. */
+    /** Formats each safeguard and the reason why it is off as one line, such as {@code JOURNAL: the disk is full}. */
     public static List<String> toLines(Map<Safeguard, String> reasons) {
         List<String> lines = new ArrayList<>();
         for (Safeguard safeguard : values()) {

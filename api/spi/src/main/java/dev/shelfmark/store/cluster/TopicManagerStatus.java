@@ -2,7 +2,7 @@ package dev.shelfmark.store.cluster;
 
 /**
  * What a broker of a migrating cluster reports about Kafka's own metadata manager. That manager shuts the broker down
- * if it cannot start, so the plugin first checks that it can access the metadata topic with the manager's settings. The
+ * if it cannot start, so the plugin first checks that the manager's settings give access to the metadata topic. The
  * constants' names are stored in the database, so they must not change.
  */
 public enum TopicManagerStatus {
@@ -20,7 +20,7 @@ public enum TopicManagerStatus {
     NO_CONNECTION,
     /** The SASL login or the TLS handshake of the manager's clients fails. */
     LOGIN_FAILED,
-    /** The manager's login may not describe, read or write the topic. */
+    /** The manager's login lacks permission to describe, read or write the topic. */
     NOT_AUTHORIZED,
     /** The topic does not exist. The manager would create an empty one, and conclude that nothing is tiered. */
     NO_TOPIC,

@@ -74,7 +74,8 @@ public final class DataCheck implements AutoCloseable {
         this.depths = depths;
         this.context = context;
         this.progress = progress;
-        // Workers call this on the command's thread several times a second while they wait, so it also shows progress.
+        // While the command's thread waits for results, it calls this several times a second, so we also use it to show
+        // progress.
         this.workers = new Workers(readers, BACKLOG, () -> {
             progress.showStatus(this::progressText);
             return context.stopped().getAsBoolean();
@@ -84,7 +85,7 @@ public final class DataCheck implements AutoCloseable {
     /**
      * Reads the selected segments of a cluster. Unreadable rows are left out, because other checks report them.
      *
-     * @param found is called once for each partition, with that partition's problems
+     * @param found called once for each partition, with that partition's problems
      * @throws CommandException if the storage seems to be down, or the command is stopped
      */
     public void run(CatalogueListing listing, String clusterId, PartitionFilter filter, Consumer<List<Problem>> found) {
@@ -103,7 +104,7 @@ public final class DataCheck implements AutoCloseable {
                     .forEachOrdered(row -> workers.start(
                             () -> read(partition, row),
                             fault -> receive(listing, partition, row, fault).ifPresent(problems::add)));
-            // Results come in the order of their tasks, so this task reports after all reads of the partition.
+            // Results are delivered in task order, so this task reports only after all of the partition's reads.
             workers.start(() -> problems, found);
         }
         workers.finish();
@@ -161,7 +162,10 @@ public final class DataCheck implements AutoCloseable {
         }
     }
 
-    /** Reads the row again, because retention may have deleted the segment since it was listed. */
+    /**
+     * Whether the segment is still finished. We read its row again, because retention may have deleted the segment
+     * since it was listed.
+     */
     private static boolean isStillFinished(CatalogueListing listing, PartitionKey key, SegmentRecord row) {
         List<SegmentRecord> current = new ArrayList<>();
         PartitionSummary summary = listing.read(key, new Selection.ById(Set.of(row.segmentId())), current::add);
@@ -173,7 +177,7 @@ public final class DataCheck implements AutoCloseable {
                 + Formats.count(intactSegments + openedSegments, "segment");
     }
 
-    /** Tells the operator how much has been verified so far. */
+    /** Returns a line for the operator that says how much has been verified so far. */
     public String summary() {
         return "read in full and intact: " + Formats.count(intactSegments, "segment") + ", "
                 + Formats.bytes(intactBytes)

@@ -64,7 +64,7 @@ final class IndexComparison {
         this.aborts = new Cursor<>(indexes.aborts());
     }
 
-    /** Checks the next batch, which begins at this position in bytes. */
+    /** Checks the next batch, which begins at the given byte position in the segment. */
     void add(RecordBatch batch, int position) {
         compareOffsets(batch, position);
         compareTimes(batch);

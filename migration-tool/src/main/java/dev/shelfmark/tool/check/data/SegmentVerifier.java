@@ -34,7 +34,10 @@ final class SegmentVerifier {
         this.segment = segment;
     }
 
-    /** Throws if the segment has a fault. If both records and an index are damaged, it reports the records. */
+    /**
+     * Throws if the segment has a fault. If both the records and an index are damaged, we report the damage to the
+     * records.
+     */
     void verify() throws SegmentFault {
         Indexes indexes;
         try {

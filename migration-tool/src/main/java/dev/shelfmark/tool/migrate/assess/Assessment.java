@@ -50,7 +50,7 @@ record Assessment(
             long expiredSegments,
             long deadSegments) {}
 
-    /** The readable segments of a topic. */
+    /** The number and total size of a topic's readable segments. */
     record TopicSize(String topic, String topicId, long segments, long bytes) {}
 
     /** A broker's estimated heap with Kafka's own manager, and its maximum heap with Shelfmark. */
@@ -65,9 +65,9 @@ record Assessment(
             double dynamoDbDollarsPerMonth) {}
 
     /**
-     * The findings with one cause.
+     * A summary of all findings that have the same cause.
      *
-     * @param bytes the size of the objects that could be deleted
+     * @param bytes the total size of the objects that could be deleted
      * @param topics the first few of the affected topics
      */
     record FindingCount(

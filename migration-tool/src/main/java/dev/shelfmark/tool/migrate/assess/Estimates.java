@@ -21,7 +21,10 @@ final class Estimates {
     /** The overhead of the three objects that wrap a segment's custom metadata in Kafka's cache. */
     private static final long HEAP_PER_CUSTOM_METADATA = 48;
 
-    /** Up to this heap usage and {@link #HARMLESS_EVENTS} events, a database is hard to justify. */
+    /**
+     * A database is hard to justify if no broker needs more heap than this, and the metadata topic has at most
+     * {@link #HARMLESS_EVENTS} events.
+     */
     private static final long HARMLESS_HEAP = 128L << 20;
 
     private static final long HARMLESS_EVENTS = 1_000_000;
@@ -42,8 +45,8 @@ final class Estimates {
     private static final long COMMITS_PER_SEGMENT = 4;
 
     /**
-     * The monthly cost if each of a broker's polls consumes one read unit. A poll reads all brokers' records, so it
-     * needs one more unit for every eight brokers.
+     * The monthly cost of one broker's polls, for each read unit that a poll consumes. A poll reads all brokers'
+     * records, so it needs one more unit for every eight brokers.
      */
     private static final double DOLLARS_PER_POLLED_UNIT_AND_MONTH = POLLS_PER_MONTH * 0.125 / 1e6;
 

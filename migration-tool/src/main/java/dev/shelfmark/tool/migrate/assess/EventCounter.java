@@ -9,7 +9,10 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
-/** Counts the events in the metadata topic, ignoring any that are read twice, and estimates the recent upload rate. */
+/**
+ * Counts the events in the metadata topic, and estimates the recent upload rate. An event that is read twice counts
+ * only once.
+ */
 final class EventCounter {
 
     /** How long the catalogue keeps deleted segments and history by default. */
@@ -54,7 +57,8 @@ final class EventCounter {
         if (event instanceof RemoteLogSegmentMetadata) {
             uploads++;
             long timeMs = event.eventTimestampMs();
-            // Skip the dummy segments that a rollback writes to preserve a highest offset, which have no timestamp.
+            // Skip segments without a timestamp, which are the dummy segments that a rollback writes to preserve a
+            // highest offset.
             if (timeMs > 0) {
                 boolean isRecent = timeMs > now.minus(RECENT).toEpochMilli();
                 histories.merge(event.topicIdPartition(), new History(timeMs, isRecent ? 1 : 0), History::plus);
@@ -75,7 +79,7 @@ final class EventCounter {
         return events;
     }
 
-    /** Returns how many uploads were ever begun. */
+    /** Returns the number of uploads that the topic records as started. */
     long uploads() {
         return uploads;
     }

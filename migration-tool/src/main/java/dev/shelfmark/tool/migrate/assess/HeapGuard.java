@@ -21,7 +21,10 @@ final class HeapGuard {
             .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
             .toList();
 
-    /** Fails if live objects nearly fill the heap. Call it after each event. */
+    /**
+     * Fails if live objects nearly fill the heap. Call it after each event, with the number of events so far. To keep
+     * it cheap, most calls skip the check.
+     */
     void check(long events) {
         if (events % EVENTS_PER_LOOK != 0 || !isFull()) {
             return;

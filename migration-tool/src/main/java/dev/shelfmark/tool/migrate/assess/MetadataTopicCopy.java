@@ -46,9 +46,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A copy of Kafka's metadata topic in memory, which stands in for the catalogue when a command has no database.
  *
- * <p>Each request first asks the brokers for the topic's end offsets, and imports whatever is new. That takes one round
- * trip, as a request to a database does. The checks need rows that are at least as new as what the leaders and the
- * bucket have told them, or they would mistake a concurrent upload or deletion for damage. Not thread-safe.
+ * <p>A request for partitions or segments first asks the brokers for the topic's end offsets, and imports whatever is
+ * new. That takes one round trip, as a request to a database does. The checks need rows that are at least as new as
+ * what the leaders and the bucket have told them, or they would mistake a concurrent upload or deletion for damage. Not
+ * thread-safe.
  */
 public final class MetadataTopicCopy implements TopicCopy {
     private static final int ROWS_PER_PREFETCH = 20_000;
@@ -96,8 +97,8 @@ public final class MetadataTopicCopy implements TopicCopy {
     }
 
     /**
-     * Checks that the topic can be read, without reading it yet. The caller must keep {@code kafka} open until the copy
-     * has been closed.
+     * Returns an empty copy, after checking that the topic can be read. The import happens on first use. The caller
+     * must keep {@code kafka} open until the copy has been closed.
      *
      * @throws CommandException if the topic cannot be read, is out of date, or is missing although topics are tiered
      */
@@ -118,7 +119,7 @@ public final class MetadataTopicCopy implements TopicCopy {
         return copy;
     }
 
-    /** Imports what is not in the copy yet, which at the first call is the whole topic. */
+    /** Imports the records that are not in the copy yet. The first call imports the whole topic. */
     void catchUp() {
         if (hasHistory) {
             trial.catchUp();

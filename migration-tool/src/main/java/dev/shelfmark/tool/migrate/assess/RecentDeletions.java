@@ -16,15 +16,16 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>Failed uploads, which Kafka deletes at once, and which show that a partition's uploads are stalled.
- *   <li>The segments that expired last. After a broker is killed, its log start offset may fall back to offsets that
- *       retention has already deleted, and only these segments distinguish that from a loss (see {@code Expiry}). One
- *       record stands for all of them.
+ *   <li>The most recently expired segments. After a broker is killed, its log start offset may fall back to offsets
+ *       that retention has already deleted, and only these segments show that the offsets expired and were not lost
+ *       (see {@code Expiry}). A single record per partition stands for all of them.
  *   <li>Segments that are deleted while the command runs. The bucket's listing may still have their objects.
  * </ul>
  */
 final class RecentDeletions {
     /**
-     * We keep the first failure, which shows when the problem began, and the latest ones, which show that it persists.
+     * How many failed uploads we keep: the first, which shows when the problem began, and the latest ones, which show
+     * that it persists.
      */
     private static final int FAILURES_PER_PARTITION = 10;
 
@@ -58,8 +59,8 @@ final class RecentDeletions {
 
     /**
      * Returns one record for the most recently expired range of consecutive offsets. For example, segments with the
-     * offsets 0-99, 200-299 and 300-399 become 200-399. The record gets their newest timestamp, and its other values
-     * from the last segment.
+     * offsets 0-99, 200-299 and 300-399 become 200-399. The record takes the highest maximum timestamp in that range,
+     * and its other values from the last segment.
      */
     private static SegmentRecord join(SegmentRecord earlier, SegmentRecord next) {
         if (next.endOffset() < earlier.endOffset()

@@ -13,10 +13,10 @@ public final class BrokerInstructions {
     /** The plugin's class name, as it appears in a broker's configuration file. */
     public static final String PLUGIN_CLASS = "dev.shelfmark.CatalogueRemoteLogMetadataManager";
 
-    /** The broker's setting that selects the remote log metadata manager. */
+    /** The broker setting that selects the remote log metadata manager. */
     public static final String CLASS_NAME = "remote.log.metadata.manager.class.name";
 
-    /** The broker's setting that enables tiered storage. */
+    /** The broker setting that enables tiered storage. */
     public static final String TIERING = "remote.log.storage.system.enable";
 
     private BrokerInstructions() {}
@@ -27,7 +27,10 @@ public final class BrokerInstructions {
                 || className.equals("dev.shelfmark.MonitorableCatalogueRemoteLogMetadataManager");
     }
 
-    /** Whether every broker is known to run the plugin already, so that the instructions would only confuse. */
+    /**
+     * Whether every broker is known to run the plugin already, in which case the instructions would only confuse the
+     * operator.
+     */
     static boolean areFollowedBy(Brokers kafka) {
         Set<Integer> brokers = kafka.registeredBrokers().keySet();
         long withPlugin = kafka.brokerSettings(brokers).values().stream()

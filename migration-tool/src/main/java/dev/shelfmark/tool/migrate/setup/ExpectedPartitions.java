@@ -9,17 +9,17 @@ import org.apache.kafka.clients.admin.Config;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out how many partitions a new metadata topic needs. Kafka's own manager stops its broker if the topic has a
- * different number than the broker's setting, so we try to get the number right before we create the topic.
+ * Finds out how many partitions a new metadata topic needs. Kafka's own manager stops its broker if the topic's
+ * partition count differs from the broker's setting, so we try to get the number right before we create the topic.
  */
 public final class ExpectedPartitions {
 
     private ExpectedPartitions() {}
 
     /**
-     * Returns the number that the brokers expect, or empty if they do not reveal it. Brokers list the names of a
-     * plugin's settings but hide the values, so without Strimzi's resource we only know the number if no broker sets
-     * it.
+     * Returns the partition count that the brokers expect, or empty if they do not reveal it. Brokers list the names of
+     * a plugin's settings but hide the values, so without Strimzi's resource we know the count only if all brokers use
+     * the default.
      */
     public static Optional<Integer> of(Brokers kafka, @Nullable KafkaResource resource) {
         if (resource != null) {
@@ -31,7 +31,10 @@ public final class ExpectedPartitions {
                 : Optional.of(MetadataTopic.DEFAULT_PARTITIONS);
     }
 
-    /** Returns the number for a new cluster, which is Kafka's default unless a broker is known to set its own. */
+    /**
+     * Returns the partition count for a new cluster, taken from Strimzi's resource if there is one. Otherwise returns
+     * Kafka's default, or fails if a broker is known to override it.
+     */
     static int ofNewCluster(Brokers kafka, @Nullable KafkaResource resource) {
         if (resource != null) {
             return resource.metadataPartitions();

@@ -230,7 +230,7 @@ public final class InitCommand extends ToolCommand {
                 + " DescribeConfigs on the cluster");
     }
 
-    /** Accepts a repeated run for a ready cluster, and refuses a cluster in any other state. */
+    /** Reports that the cluster is already registered. Fails unless it is ready. */
     private void reportRegistered(String id) {
         ClusterRecord record = target().clusters().get(id);
         String state = "cluster " + id + " is already registered as " + StateMeaning.name(record.state()) + " ("
@@ -242,8 +242,8 @@ public final class InitCommand extends ToolCommand {
     }
 
     /**
-     * Refuses a cluster that has tiered before. {@code --yes-lose-history-of} overrides the evidence from the brokers,
-     * but a bucket that contains segments is always refused.
+     * Refuses a cluster that has used tiered storage before. {@code --yes-lose-history-of} overrides the evidence from
+     * the brokers, but a bucket that contains segments is always refused.
      */
     private void requireNew(NewCluster cluster) {
         String notNew = "cluster " + cluster.id() + " is not new: ";
@@ -272,7 +272,7 @@ public final class InitCommand extends ToolCommand {
      * A cluster to be registered as new.
      *
      * @param howChecked what was checked, for the operator and the cluster's record
-     * @param objection why it is not new; null if nothing was found
+     * @param objection the evidence that the cluster is not new, or null if there is none
      */
     private record NewCluster(
             String id, String howChecked, @Nullable String objection) {}

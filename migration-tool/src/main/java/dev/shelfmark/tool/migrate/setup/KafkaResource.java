@@ -13,13 +13,13 @@ import java.util.TreeMap;
  * Strimzi's {@code Kafka} resource for a cluster, together with the cluster's node pools.
  *
  * <p>Heartbeats show how the brokers are running now, whereas the resource shows how they will run next. The two can
- * differ for minutes, because the operator finishes one roll before it reads the next change. For example, if somebody
+ * differ for minutes, because Strimzi finishes one roll before it reads the next change. For example, if somebody
  * reverts the resource while the first broker is restarting, every broker still gets the plugin, and then loses it
  * again.
  */
 public record KafkaResource(JsonNode json, List<JsonNode> pools) {
 
-    /** The directory in which Kubernetes mounts a pod's token, its namespace and the certificate of the CA. */
+    /** The directory in which Kubernetes mounts a pod's token, its namespace and the CA certificate. */
     public static final String SERVICE_ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 
     /**
@@ -68,13 +68,13 @@ public record KafkaResource(JsonNode json, List<JsonNode> pools) {
         return BrokerInstructions.isPlugin(settings().getOrDefault(BrokerInstructions.CLASS_NAME, ""));
     }
 
-    /** Whether Strimzi has finished applying the latest change of the resource. */
+    /** Whether Strimzi has finished applying the latest change to the resource. */
     public boolean isRolledOut() {
         return json.at("/status/observedGeneration").equals(json.at("/metadata/generation"));
     }
 
     /**
-     * Whether the condition {@code Ready} is true. It stays true during a roll, because Strimzi only updates it
+     * Whether the {@code Ready} condition is true. It stays true during a roll, because Strimzi only updates it
      * afterwards.
      */
     public boolean isReady() {

@@ -55,7 +55,7 @@ record PasswordFiles(Path directory, String user) {
     /** Refuses a file that another user could have read, or could have planted in order to choose a role's password. */
     private void requirePrivate(Path file) throws IOException {
         String owner = Files.getOwner(file).getName();
-        // Skip the comparison for a user id without a name, as is common in containers. Such a user is not root, so it
+        // Skip the owner check if our user id has no name, as is common in containers. Such a user is not root, so it
         // can read a private file only if it owns the file.
         if (!owner.equals(user) && !user.equals(OperatingSystemUser.NAMELESS)) {
             throw failure(

@@ -124,8 +124,8 @@ public final class StateCommand extends ToolCommand {
     }
 
     /**
-     * Opens the store. If it has no schema, we replace the store's advice to run {@code upgrade-schema}, which would
-     * not register a cluster.
+     * Opens the store. If it has no schema, we give our own advice, because the store would recommend
+     * {@code upgrade-schema}, which does not register a cluster.
      */
     private StoreAdministration administrationOfCatalogue() {
         try {

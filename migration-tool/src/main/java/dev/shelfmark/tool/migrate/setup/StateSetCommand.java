@@ -118,7 +118,8 @@ public final class StateSetCommand extends ToolCommand {
 
     /**
      * Refuses to return to the topic if any broker has used the catalogue, because the topic would lack that broker's
-     * commits. Brokers register before their first commit, so we look for registrations.
+     * commits. Brokers register before their first commit, so we look for registrations. {@code --yes-lose-history-of}
+     * overrides the refusal.
      */
     private void requireUnusedCatalogue() {
         boolean isUsed = target().administration().coordination(clusterId).stream()
