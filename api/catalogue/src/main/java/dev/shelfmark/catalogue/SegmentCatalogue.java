@@ -277,10 +277,10 @@ public final class SegmentCatalogue {
     /**
      * Records that this broker leads these partitions. Never blocks.
      *
-     * <p>Kafka repeats this call whenever a follower stops or rejoins. However, a repeated call can also mean that
-     * another broker has been the leader without this broker noticing, so the next answer asks the store. During an
-     * outage the cache may still answer, because this broker has not been a follower in between, and so still has on
-     * its own disk whatever the other leader has uploaded.
+     * <p>Kafka repeats this call whenever a follower stops or rejoins. A repeated call can also mean that another
+     * broker was briefly the leader without our noticing, so the next lookup checks the store. During an outage, the
+     * cache may still answer. That is safe because this broker has not been a follower in between, so any records that
+     * the other leader uploaded are still on this broker's disk.
      *
      * @param partitions the partitions, in the order in which Kafka will ask for them
      */
@@ -495,8 +495,8 @@ public final class SegmentCatalogue {
     }
 
     /**
-     * Loads, in sets, the partitions that this broker leads. This only fills the cache, so each answer still passes
-     * through {@link #currentIndex} and the guard.
+     * Loads the partitions that this broker leads, several at a time. This only fills the cache, so each answer still
+     * passes through {@link #currentIndex} and the guard.
      */
     private final class FirstLoads implements SetReader.Purpose {
 

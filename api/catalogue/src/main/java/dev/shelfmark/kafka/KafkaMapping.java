@@ -65,7 +65,7 @@ public final class KafkaMapping {
         return new DeletePartition(state(deletion.state()), deletion.brokerId(), deletion.eventTimestampMs());
     }
 
-    /** Converts Kafka's record of a segment. The result has no versions yet. */
+    /** Converts Kafka's record of a segment, leaving {@code version} and {@code finishedVersion} unset. */
     public static SegmentRecord record(RemoteLogSegmentMetadata segment) {
         return SegmentRecord.builder(
                         uuid(segment.remoteLogSegmentId().id()),

@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Answers a follower's poll with at most one read. Kafka asks for the highest offset of each leader epoch in turn,
- * starting with the latest, until it gets an answer. All these calls are answered from the first call's read. That is
- * safe because highest offsets only rise while a topic is tiered, and a follower that knows a lower offset merely keeps
- * more data on its disk.
+ * Answers a follower's poll with, normally, one request to the catalogue. Kafka asks for the highest offset of each
+ * leader epoch in turn, starting with the latest, until it gets an answer. For up to five seconds, these calls reuse
+ * the first call's result. That is safe because only a repair or the end of tiering lowers these offsets, and a
+ * follower that sees too low an offset merely keeps more data on its disk.
  *
  * <p>For example, a partition is in epoch 9, and its last upload was in epoch 6. Kafka then asks for epochs 9, 8, 7 and
  * 6, and only the first of these four calls reads the catalogue.

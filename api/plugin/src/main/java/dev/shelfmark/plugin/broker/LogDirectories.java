@@ -80,8 +80,9 @@ public final class LogDirectories implements LocalLogs {
     /**
      * {@inheritDoc}
      *
-     * <p>That is the offset before the first local segment, provided that a leader epoch covers it. Kafka removes the
-     * epochs below the log start offset at once, whereas it saves the log start offset itself only once a minute.
+     * <p>This is the offset just before the first local segment, provided that it is still part of the log. We check
+     * that with the leader epochs, because Kafka removes those below the log start offset at once, but saves the log
+     * start offset itself only once a minute.
      */
     @Override
     public EpochOffset lastRemoteOffset(String topic, PartitionKey key) throws IOException {

@@ -121,8 +121,9 @@ final class Journal {
     private void restore(JournalFile.Content saved) {
         saved.lines().forEach(line -> apply(line.key(clusterId), line));
         for (Partition partition : partitions.values()) {
-            // If the file is damaged, the highest recorded offset may have been on a lost line, so treat the value that
-            // we do have as known.
+            // In generation 0, no offsets have been erased, so the watermark shows the highest recorded offset. If the
+            // file is damaged, we also treat the offset as known, so that raiseToLocalLog can restore a lost watermark
+            // from Kafka's files.
             partition.knowsHighestRecorded |= partition.watermark.generation() == 0 || saved.isDamaged();
         }
         catalogueId = saved.catalogueId();

@@ -35,7 +35,7 @@ public record Refusal(Kind kind, String catalogueId, Set<String> seenIds, String
         /** Another process is running with this broker's id. */
         DUPLICATE_BROKER,
 
-        /** The broker's disks are an older copy. */
+        /** The broker is running on an outdated copy of its disks, such as a restored snapshot. */
         OLDER_DISKS,
 
         /** This broker was pointed at a different database, but some of the other brokers were not. */

@@ -100,7 +100,8 @@ public final class MetadataTopicCopy implements TopicCopy {
      * Returns an empty copy, after checking that the topic can be read. The import happens on first use. The caller
      * must keep {@code kafka} open until the copy has been closed.
      *
-     * @throws CommandException if the topic cannot be read, is out of date, or is missing although topics are tiered
+     * @throws CommandException if the metadata topic cannot be read, contains a cutover marker, or is missing even
+     *     though the cluster has tiered topics
      */
     public static MetadataTopicCopy open(Brokers kafka, ToolContext context, ProgressDisplay progress) {
         ClusterLayout layout = kafka.layout();

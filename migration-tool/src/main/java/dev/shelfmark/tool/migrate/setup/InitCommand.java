@@ -146,8 +146,8 @@ public final class InitCommand extends ToolCommand {
         administration.migrate().forEach(step -> out().println("done: " + step));
         out().println("the schema is at version " + administration.schema().current());
 
-        // Brokers with tiered data refuse a cluster that is registered as new, so we omit that condition if the
-        // operator has accepted the loss of the data.
+        // A broker that has tiered data refuses a cluster marked REGISTERED_AS_NEW. If the operator has accepted the
+        // loss of that data, we therefore mark the cluster ORDINARY.
         boolean isGivenUp = id.equals(loseHistoryOf);
         String note = "registered as new; " + cluster.howChecked()
                 + (isGivenUp
