@@ -17,6 +17,7 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.StoreException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -64,6 +65,19 @@ public abstract class CommittingContract extends StoreContract {
         }
 
         assertWithdrawn();
+    }
+
+    @Test
+    @DisplayName("A withdrawal with a single segment is never refused, because that would block a topic's deletion")
+    void withdrawalOfVeryManyEpochs() {
+        Map<Integer, Long> withdrawn = new HashMap<>();
+        for (int epoch = 0; epoch < 20_000; epoch += 100) {
+            withdrawn.put(epoch, PartitionSummary.WITHDRAWN);
+        }
+
+        partition.apply(partition.next(withdrawn, Segments.finished(0, 9)));
+
+        assertThat(partition.all()).hasSize(1);
     }
 
     /** Gives the same offset to epochs that lie so far apart that a store is unlikely to keep them together. */
