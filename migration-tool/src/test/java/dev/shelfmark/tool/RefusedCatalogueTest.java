@@ -25,7 +25,7 @@ import picocli.CommandLine.Model.CommandSpec;
 @Timeout(120)
 final class RefusedCatalogueTest {
 
-    private static final String WARNING = "warning  " + Shell.CLUSTER + ": tiered storage is paused on all brokers";
+    private static final String WARNING = "warning: " + Shell.CLUSTER + ": tiered storage is paused on all brokers";
 
     private static final Map<String, String> ARGUMENTS = Map.ofEntries(
             Map.entry("state set", " " + Shell.CLUSTER + " ready --note x"),

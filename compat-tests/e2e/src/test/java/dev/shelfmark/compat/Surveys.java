@@ -1,5 +1,6 @@
 package dev.shelfmark.compat;
 
+import dev.shelfmark.tool.check.Sources;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.tool.check.CheckOptions;
@@ -32,8 +33,8 @@ final class Surveys {
                 false,
                 () -> false);
         ProgressDisplay silent = new ProgressDisplay(new PrintWriter(Writer.nullWriter()), false, System::nanoTime);
-        ConsistencyChecker.Sources sources =
-                new ConsistencyChecker.Sources(clusterId, PartitionFilter.ALL, listing, administration, null);
+        Sources sources =
+                new Sources(clusterId, PartitionFilter.ALL, listing, administration, null);
         List<Finding> findings = new ArrayList<>();
         new ConsistencyChecker(sources, new CheckOptions(), context, silent).checkPartitions(findings::addAll);
         return findings;

@@ -111,7 +111,7 @@ public final class CatalogueReader {
 
     private void countUnreadable(UnreadableRow row) {
         unreadableRows++;
-        progress.line("warning: " + row);
+        progress.warning(row.toString());
     }
 
     private void countRequest() {

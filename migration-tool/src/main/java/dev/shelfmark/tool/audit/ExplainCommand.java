@@ -9,6 +9,7 @@ import dev.shelfmark.tool.check.BucketComparison;
 import dev.shelfmark.tool.check.BucketFindings;
 import dev.shelfmark.tool.check.CheckOptions;
 import dev.shelfmark.tool.check.ConsistencyChecker;
+import dev.shelfmark.tool.check.Sources;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.SelectionOptions;
@@ -158,8 +159,7 @@ public final class ExplainCommand extends ToolCommand {
                     .find(topic, context().now());
             String topicId = TextualId.of(found.keys().get(0).topicId());
             PartitionFilter filter = new PartitionFilter(found.clusterId(), topicId, Set.of());
-            ConsistencyChecker.Sources sources = new ConsistencyChecker.Sources(
-                    found.clusterId(), filter, listing, target().administration(), brokers);
+            Sources sources = new Sources(found.clusterId(), filter, listing, target().administration(), brokers);
             return BucketFindings.of(new ConsistencyChecker(sources, options, context(), progress()), bucket);
         } catch (CommandException e) {
             return BucketFindings.after(e);

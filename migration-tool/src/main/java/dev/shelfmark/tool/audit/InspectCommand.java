@@ -40,7 +40,7 @@ public abstract class InspectCommand extends ToolCommand {
         CatalogueListing listing = selection.openListing(target());
         SourceOfTruthNotice.ofAll(
                         listing.clusters(), filter().cluster(), context().now())
-                .forEach(this::printNote);
+                .forEach(err()::note);
         listing.clusters().stream()
                 .map(ClusterRecord::clusterId)
                 .filter(id -> filter().cluster() == null || id.equals(filter().cluster()))
@@ -68,7 +68,7 @@ public abstract class InspectCommand extends ToolCommand {
 
     private void warnOfMissingRows(String why) {
         mayLackRows = true;
-        err().println("warning: rows may be missing, because " + why + ". Run '" + QuarantineStatus.REPAIR_COMMAND
+        err().warning("rows may be missing, because " + why + ". Run '" + QuarantineStatus.REPAIR_COMMAND
                 + "' to restore them");
     }
 
@@ -98,12 +98,8 @@ public abstract class InspectCommand extends ToolCommand {
         }
         Optional<String> notice = SourceOfTruthNotice.of(
                 brokers.clusterId(), Optional.empty(), context().now());
-        notice.ifPresent(this::printNote);
+        notice.ifPresent(err()::note);
         return notice;
-    }
-
-    final void printNote(String note) {
-        err().println("note: " + note);
     }
 
     /**

@@ -138,7 +138,7 @@ public final class SegmentsCommand extends InspectCommand {
             prefix =
                     BucketOptions.inFile(command).map(BucketOptions::readPrefix).orElse(null);
             if (prefix == null) {
-                printNote("the keys lack the storage plugin's key.prefix. If it has one, add --prefix");
+                err().note("the keys lack the storage plugin's key.prefix. If it has one, add --prefix");
             }
         }
         try (Table<Row> rows = output.table(COLUMNS, out())) {

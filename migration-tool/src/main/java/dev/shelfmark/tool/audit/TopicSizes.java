@@ -1,6 +1,8 @@
 package dev.shelfmark.tool.audit;
 
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.admin.SegmentSum;
 import dev.shelfmark.tool.audit.Statement.Situation;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
@@ -10,8 +12,8 @@ import java.time.Instant;
 final class TopicSizes {
 
     private final Instant now;
-    private final SegmentTotals remote;
-    private final SegmentTotals expired;
+    private SegmentSum remote = SegmentSum.ZERO;
+    private SegmentSum expired = SegmentSum.ZERO;
     private long lastUploadMs;
     private long newestRemoteOnlyMs = -1;
     private long localBytes;
@@ -20,14 +22,17 @@ final class TopicSizes {
 
     TopicSizes(Instant now) {
         this.now = now;
-        this.remote = new SegmentTotals(now);
-        this.expired = new SegmentTotals(now);
     }
 
     void add(PartitionFacts partition) {
         PartitionLog log = partition.log();
-        for (SegmentRecord segment : partition.segmentsIn(SegmentTotals.COUNTED_STATE)) {
-            (log != null && segment.endOffset() < log.start() ? expired : remote).add(segment);
+        for (SegmentRecord segment : partition.segmentsIn(SegmentState.COPY_SEGMENT_FINISHED)) {
+            SegmentSum one = SegmentSum.of(segment, Long.MAX_VALUE);
+            if (log != null && segment.endOffset() < log.start()) {
+                expired = expired.plus(one);
+            } else {
+                remote = remote.plus(one);
+            }
             lastUploadMs = Math.max(lastUploadMs, segment.eventTimestampMs());
             if (log != null && segment.endOffset() < log.localStart()) {
                 // A record is no newer than its upload, whatever its timestamp says.
@@ -54,9 +59,8 @@ final class TopicSizes {
                     (unreadable.isEmpty() ? "No segments." : "No readable segments.") + unreadable);
         }
         String text = Formats.bytes(remote.bytes()) + " in " + Formats.count(remote.segments(), "segment");
-        Instant oldest = remote.oldest();
-        if (oldest != null) {
-            text += ", going back to at least " + Formats.time(oldest);
+        if (remote.oldestMs() >= 0) {
+            text += ", going back to at least " + Formats.time(Instant.ofEpochMilli(remote.oldestMs()));
         }
         return Statement.of(
                 Situation.REMOTE_SIZE,

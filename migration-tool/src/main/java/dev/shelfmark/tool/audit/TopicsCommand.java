@@ -148,7 +148,7 @@ public final class TopicsCommand extends InspectCommand {
         output.print(COLUMNS, rows, out());
         long unknown = rows.stream().filter(row -> row.storedBytes() == null).count();
         if (unknown > 0) {
-            printNote("STORED is unknown in " + Formats.count(unknown, "row")
+            err().note("STORED is unknown in " + Formats.count(unknown, "row")
                     + ", because some segments have no REMOTE_SIZE. Use --stored-size bucket to get their size");
         }
     }
@@ -179,7 +179,7 @@ public final class TopicsCommand extends InspectCommand {
                     .mapToLong(partition -> sizes.totalOf(partition) - storedBytes.getOrDefault(partition, 0L))
                     .sum();
             if (uncounted > 0 && !segments.given()) {
-                printNote("these partitions have another " + Formats.bytes(uncounted)
+                err().note("these partitions have another " + Formats.bytes(uncounted)
                         + " in objects that do not belong to a finished segment. Run 'shelfmark check' with"
                         + " --bucket to identify them");
             }
@@ -232,7 +232,7 @@ public final class TopicsCommand extends InspectCommand {
             }
         }
         if (count > 0) {
-            printNote("the figures include " + Formats.bytes(bytes) + " in " + Formats.count(count, "segment")
+            err().note("the figures include " + Formats.bytes(bytes) + " in " + Formats.count(count, "segment")
                     + " below the log start offset, which no consumer can read. If they remain, run 'shelfmark check'");
         }
     }

@@ -14,7 +14,6 @@ import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.Workers;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -27,10 +26,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.apache.kafka.common.utils.Utils;
-import org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteLogMetadataSerde;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A listing of a bucket, grouped by partition. It is kept in a temporary file, and only one partition is in memory at a
@@ -41,56 +37,6 @@ import org.jspecify.annotations.Nullable;
  * this order keeps a new object from looking like an orphan.
  */
 public final class BucketIndex implements AutoCloseable {
-
-    private static final RemoteLogMetadataSerde SERDE = new RemoteLogMetadataSerde();
-
-    /**
-     * The objects of a segment.
-     *
-     * @param complete whether every required object exists
-     * @param described the segment's metadata as read from the objects, in Kafka's format; null if the objects were not
-     *     read, or are unreadable
-     * @param problem why the objects cannot be read; empty if nothing is known to be wrong
-     */
-    record Segment(
-            StoredSegment stored,
-            boolean complete,
-            @Nullable ByteBuffer described,
-            String problem) {
-
-        UUID id() {
-            return stored.name().segmentId();
-        }
-
-        String firstKey() {
-            return stored.objects().get(0).key();
-        }
-
-        boolean hasProblem() {
-            return !problem.isEmpty();
-        }
-
-        boolean isUnread() {
-            return described == null && !hasProblem();
-        }
-
-        Optional<RemoteLogSegmentMetadata> description() {
-            return Optional.ofNullable(described)
-                    .map(bytes -> (RemoteLogSegmentMetadata) SERDE.deserialize(Utils.toArray(bytes)));
-        }
-
-        /**
-         * Builds a finished row from the segment's description; empty if there is no description. The row's event time
-         * is when the objects were written, but no later than {@code now}.
-         */
-        Optional<SegmentRecord> row(Instant now) {
-            return description()
-                    .map(description -> KafkaMapping.record(description).toBuilder()
-                            .state(COPY_SEGMENT_FINISHED)
-                            .eventTimestampMs(Math.min(Math.max(0, stored.writtenMs()), now.toEpochMilli()))
-                            .build());
-        }
-    }
 
     /** Which segments' descriptions are read from the bucket. */
     public enum Depth {
@@ -107,7 +53,7 @@ public final class BucketIndex implements AutoCloseable {
     private final String clusterId;
     private final Workers requests;
     private final Depth depth;
-    private final SpillFile<PartitionKey, Segment> file;
+    private final SpillFile<PartitionKey, SegmentObjects> file;
     private final Set<UUID> compressedTopics = new HashSet<>();
 
     /**
@@ -120,7 +66,7 @@ public final class BucketIndex implements AutoCloseable {
         this.clusterId = clusterId;
         this.requests = requests;
         this.depth = depth;
-        this.file = new SpillFile<>(workDirectory, Segment.class);
+        this.file = new SpillFile<>(workDirectory, SegmentObjects.class);
     }
 
     public Bucket bucket() {
@@ -157,16 +103,16 @@ public final class BucketIndex implements AutoCloseable {
         requests.finish();
     }
 
-    private Segment listed(StoredSegment stored) {
+    private SegmentObjects listed(StoredSegment stored) {
         List<String> missing = bucket.missing(stored);
-        return new Segment(
+        return new SegmentObjects(
                 stored,
                 missing.isEmpty(),
                 null,
                 missing.isEmpty() ? "" : "these objects are missing: " + String.join(", ", missing));
     }
 
-    private Segment read(Segment segment) {
+    private SegmentObjects read(SegmentObjects segment) {
         if (!segment.isUnread()) {
             return segment;
         }
@@ -177,10 +123,10 @@ public final class BucketIndex implements AutoCloseable {
                 sawCompressedSegment = true;
             }
             Optional<String> wrong = RowRules.epochError(KafkaMapping.record(description));
-            ByteBuffer described = wrong.isEmpty() ? ByteBuffer.wrap(SERDE.serialize(description)) : null;
-            return new Segment(segment.stored(), true, described, wrong.orElse(""));
+            ByteBuffer described = wrong.isEmpty() ? SegmentObjects.serialize(description) : null;
+            return new SegmentObjects(segment.stored(), true, described, wrong.orElse(""));
         } catch (UnreadableSegmentException e) {
-            return new Segment(segment.stored(), true, null, String.valueOf(e.getMessage()));
+            return new SegmentObjects(segment.stored(), true, null, String.valueOf(e.getMessage()));
         }
     }
 
@@ -198,19 +144,19 @@ public final class BucketIndex implements AutoCloseable {
     }
 
     /** Loads a partition's segments from the temporary file, and returns them by id. */
-    Map<UUID, Segment> segments(PartitionKey key) {
-        Map<UUID, Segment> segments = new TreeMap<>();
+    Map<UUID, SegmentObjects> segments(PartitionKey key) {
+        Map<UUID, SegmentObjects> segments = new TreeMap<>();
         file.get(key).forEach(segment -> segments.merge(segment.id(), segment, this::preferReadable));
         return segments;
     }
 
     /** If the same segment appears under two keys, prefers the copy that brokers can read. */
-    private Segment preferReadable(Segment one, Segment other) {
+    private SegmentObjects preferReadable(SegmentObjects one, SegmentObjects other) {
         return !other.complete() || read(one).described() != null ? one : other;
     }
 
     /** Returns the topic's name from the first readable description, if that description includes the name. */
-    Optional<String> topicName(Map<UUID, Segment> segments) {
+    Optional<String> topicName(Map<UUID, SegmentObjects> segments) {
         return segments.values().stream()
                 .flatMap(segment -> read(segment).description().stream())
                 .findFirst()
@@ -227,8 +173,8 @@ public final class BucketIndex implements AutoCloseable {
         if (!bucket.hasInventory()) {
             return;
         }
-        Map<UUID, Segment> segments = Objects.requireNonNull(snapshot.objects());
-        for (Segment segment : List.copyOf(segments.values())) {
+        Map<UUID, SegmentObjects> segments = Objects.requireNonNull(snapshot.objects());
+        for (SegmentObjects segment : List.copyOf(segments.values())) {
             SegmentRecord row = snapshot.rows().find(segment.id());
             boolean isLive = row != null && row.state().live();
             if (!isLive && bucket.name(segment.firstKey()).isPresent()) {
@@ -246,8 +192,8 @@ public final class BucketIndex implements AutoCloseable {
 
     /** Reads the descriptions that the rules need, and adds them to the snapshot. */
     void readDescriptions(PartitionSnapshot snapshot) {
-        Map<UUID, Segment> segments = Objects.requireNonNull(snapshot.objects());
-        Predicate<Segment> isRestorable =
+        Map<UUID, SegmentObjects> segments = Objects.requireNonNull(snapshot.objects());
+        Predicate<SegmentObjects> isRestorable =
                 segment -> MissingRowRules.isRestorable(snapshot.rows().byId().get(segment.id()));
         readEach(segments.values().stream().filter(isRestorable), segments);
         List<SegmentRecord> finished = snapshot.rows().in(COPY_SEGMENT_FINISHED);
@@ -281,11 +227,11 @@ public final class BucketIndex implements AutoCloseable {
      * we assume that its topic is compressed, and from then on suspect a segment only if it has an empty object, or
      * differs from the size in its custom metadata.
      */
-    private void readSuspectSizes(PartitionSnapshot snapshot, Map<UUID, Segment> segments) {
-        List<Segment> suspects = new ArrayList<>();
-        List<Segment> maybeCompressed = new ArrayList<>();
+    private void readSuspectSizes(PartitionSnapshot snapshot, Map<UUID, SegmentObjects> segments) {
+        List<SegmentObjects> suspects = new ArrayList<>();
+        List<SegmentObjects> maybeCompressed = new ArrayList<>();
         for (SegmentRecord row : snapshot.rows().in(COPY_SEGMENT_FINISHED)) {
-            Segment segment = segments.get(row.segmentId());
+            SegmentObjects segment = segments.get(row.segmentId());
             if (segment == null
                     || !segment.isUnread()
                     || snapshot.isBelowLogStart(row)
@@ -309,8 +255,8 @@ public final class BucketIndex implements AutoCloseable {
         readEach(suspects.stream(), segments);
     }
 
-    private void readEach(Stream<Segment> wanted, Map<UUID, Segment> into) {
-        for (Segment segment : wanted.filter(Segment::isUnread).toList()) {
+    private void readEach(Stream<SegmentObjects> wanted, Map<UUID, SegmentObjects> into) {
+        for (SegmentObjects segment : wanted.filter(SegmentObjects::isUnread).toList()) {
             requests.start(() -> read(segment), described -> into.put(segment.id(), described));
         }
         requests.finish();
@@ -320,7 +266,7 @@ public final class BucketIndex implements AutoCloseable {
      * Returns the upload time from a segment's description, or -1 if it is unreadable. We cannot use the objects'
      * modification times, because copying a bucket resets them.
      */
-    long uploadedMs(Segment segment) {
+    long uploadedMs(SegmentObjects segment) {
         return read(segment)
                 .description()
                 .map(RemoteLogSegmentMetadata::eventTimestampMs)
@@ -343,7 +289,7 @@ public final class BucketIndex implements AutoCloseable {
      * be stored under a prefix that the storage plugin used earlier.
      */
     void searchLostObjects(PartitionSnapshot snapshot) {
-        Map<UUID, Segment> segments = Objects.requireNonNull(snapshot.objects());
+        Map<UUID, SegmentObjects> segments = Objects.requireNonNull(snapshot.objects());
         for (SegmentRecord row : snapshot.lostRows()) {
             requests.start(() -> find(snapshot.key(), snapshot.topic().name(), row), found -> {
                 if (!found.stored().files().isEmpty()) {
@@ -356,17 +302,17 @@ public final class BucketIndex implements AutoCloseable {
 
     /** Marks the segments that the storage plugin cannot read because its prefix has changed since their upload. */
     void checkFormerPrefixes(PartitionSnapshot snapshot) {
-        Map<UUID, Segment> segments = Objects.requireNonNull(snapshot.objects());
+        Map<UUID, SegmentObjects> segments = Objects.requireNonNull(snapshot.objects());
         for (SegmentRecord row : snapshot.rows().in(COPY_SEGMENT_FINISHED)) {
-            Segment segment = segments.get(row.segmentId());
+            SegmentObjects segment = segments.get(row.segmentId());
             if (segment != null
                     && segment.complete()
                     && bucket.formerPrefix(row).isPresent()) {
                 requests.start(
                         () -> bucket.prefixProblem(
                                 segment.stored(), snapshot.topic().name(), row),
-                        problem -> problem.ifPresent(
-                                why -> segments.put(segment.id(), new Segment(segment.stored(), true, null, why))));
+                        problem -> problem.ifPresent(why ->
+                                segments.put(segment.id(), new SegmentObjects(segment.stored(), true, null, why))));
             }
         }
         requests.finish();
@@ -376,7 +322,7 @@ public final class BucketIndex implements AutoCloseable {
      * Searches for a row's objects, and reads them to detect damage. Otherwise a damaged segment would pass as intact,
      * and an intact copy of its records could be deleted as a duplicate.
      */
-    private Segment find(PartitionKey key, String topic, SegmentRecord row) {
+    private SegmentObjects find(PartitionKey key, String topic, SegmentRecord row) {
         StoredSegment found = bucket.find(new SegmentName(key.topicId(), key.partition(), row.segmentId()), topic, row);
         return bucket.inFolderOf(topic, found) ? read(listed(found)) : listed(found);
     }

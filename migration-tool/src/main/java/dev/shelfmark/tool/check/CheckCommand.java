@@ -158,21 +158,20 @@ public final class CheckCommand extends ToolCommand {
      */
     private void printNotes(List<ConsistencyChecker> checkers) {
         for (ConsistencyChecker checker : checkers) {
-            checker.notes()
-                    .forEach(note -> err().println("note: " + checker.sources().clusterId() + ": " + note));
+            checker.notes().forEach(note -> err().note(checker.sources().clusterId() + ": " + note));
         }
         if (quick) {
-            err().println("note: a quick check does not look for missing or orphaned objects. It can also miss gaps and"
+            err().note("a quick check does not look for missing or orphaned objects. It can also miss gaps and"
                     + " damaged rows in the middle of a partition, gaps after an unclean election, wrong partition"
                     + " summaries, and overdue purges."
                     + " Run 'shelfmark check' without --quick for those");
         } else if (!options.bucket.given()) {
-            err().println("note: did not look for missing or orphaned objects, because "
+            err().note("did not look for missing or orphaned objects, because "
                     + (options.bucket.isNone() ? "the bucket is set to 'none'" : "no bucket is configured")
                     + " (--bucket)");
         }
         if (options.brokers.connection().isEmpty()) {
-            err().println("note: did not compare the rows with the brokers' logs, because "
+            err().note("did not compare the rows with the brokers' logs, because "
                     + (options.brokers.isNone() ? "the brokers are set to 'none'" : "no brokers are configured")
                     + " (--bootstrap-server)"
                     + (options.bucket.given()

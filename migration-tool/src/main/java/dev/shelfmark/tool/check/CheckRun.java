@@ -59,7 +59,7 @@ public final class CheckRun {
         }
     }
 
-    private final ConsistencyChecker.Sources sources;
+    private final Sources sources;
     private final Topics topics;
     private final CheckScope scope;
     private final SnapshotReader reader;

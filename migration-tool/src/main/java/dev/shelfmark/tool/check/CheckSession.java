@@ -116,11 +116,10 @@ public final class CheckSession implements AutoCloseable {
         List<String> clusterIds = clusterIds(filter, listing, brokers, ownership);
         for (String id : clusterIds) {
             SourceOfTruthNotice.of(id, store.administration().cluster(id), context.now())
-                    .ifPresent(notice -> print("note: " + notice));
+                    .ifPresent(notice -> progress.note(notice));
         }
         List<ConsistencyChecker> checkers = clusterIds.stream()
-                .map(id ->
-                        new ConsistencyChecker.Sources(id, filter, listing, store.administration(), brokers, ownership))
+                .map(id -> new Sources(id, filter, listing, store.administration(), brokers, ownership))
                 .map(sources -> new ConsistencyChecker(sources, options.thresholds, context, progress))
                 .toList();
         requireMatch(filter, listing, checkers);

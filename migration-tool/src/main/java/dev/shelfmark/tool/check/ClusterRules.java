@@ -37,8 +37,7 @@ final class ClusterRules {
      *
      * @param notes receives facts that are worth mentioning but are not findings, because they may be intentional
      */
-    static List<Finding> evaluate(
-            ConsistencyChecker.Sources sources, Topics topics, Instant now, Consumer<String> notes) {
+    static List<Finding> evaluate(Sources sources, Topics topics, Instant now, Consumer<String> notes) {
         StoreAdministration store = sources.administration();
         String id = sources.clusterId();
         Finding.Place place = new Finding.Place(id, "", "", null);
@@ -93,7 +92,7 @@ final class ClusterRules {
      * Returns the findings for a cluster that runs Kafka's own manager. Its brokers have no heartbeats, journals or
      * refusals, so we report only the topics' settings and any problems with the copy of the metadata topic.
      */
-    static List<Finding> evaluateWithoutCatalogue(ConsistencyChecker.Sources sources, Topics topics, TopicCopy copy) {
+    static List<Finding> evaluateWithoutCatalogue(Sources sources, Topics topics, TopicCopy copy) {
         Finding.Place place = new Finding.Place(sources.clusterId(), "", "", null);
         List<Finding> findings = new ArrayList<>();
         copy.problems().forEach(problem -> findings.add(Finding.of(FindingCause.NOT_EXAMINED, place, problem)));
@@ -143,8 +142,7 @@ final class ClusterRules {
         }
     }
 
-    private static void checkCleanupPolicy(
-            ConsistencyChecker.Sources sources, UUID id, @Nullable TopicInfo topic, List<Finding> into) {
+    private static void checkCleanupPolicy(Sources sources, UUID id, @Nullable TopicInfo topic, List<Finding> into) {
         if (topic != null && sources.filter().selects(new PartitionKey(sources.clusterId(), id, 0), topic.name())) {
             ofSettings(sources.clusterId(), id, topic).ifPresent(into::add);
         }

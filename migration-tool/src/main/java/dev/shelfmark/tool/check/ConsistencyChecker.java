@@ -1,10 +1,7 @@
 package dev.shelfmark.tool.check;
 
-import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cli.TopicCopy;
 import dev.shelfmark.tool.support.cluster.MarkerStatus;
@@ -14,7 +11,6 @@ import dev.shelfmark.tool.support.cluster.StateMeaning;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.failure.CommandException;
-import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.time.Instant;
 import java.util.HashMap;
@@ -34,30 +30,6 @@ import org.jspecify.annotations.Nullable;
  * bucket. Changes nothing.
  */
 public final class ConsistencyChecker {
-
-    /**
-     * What is checked, and where the facts come from.
-     *
-     * @param brokers null if no brokers were given, or if they belong to a different cluster
-     */
-    public record Sources(
-            String clusterId,
-            PartitionFilter filter,
-            CatalogueListing listing,
-            StoreAdministration administration,
-            @Nullable Brokers brokers,
-            BucketOwnership bucketOwnership) {
-
-        /** Assumes that the cluster owns only the topics that its brokers or its catalogue know about. */
-        public Sources(
-                String clusterId,
-                PartitionFilter filter,
-                CatalogueListing listing,
-                StoreAdministration administration,
-                @Nullable Brokers brokers) {
-            this(clusterId, filter, listing, administration, brokers, BucketOwnership.KNOWN_TOPICS);
-        }
-    }
 
     private static final Set<ClusterState> STATES_OF_A_COPY =
             Set.of(ClusterState.IMPORTING, ClusterState.DRAINING_TO_READY, ClusterState.BRIDGED);

@@ -10,7 +10,7 @@ final class DataFindings {
     private DataFindings() {}
 
     /** Reads the selected segments of a cluster, and passes each partition's findings to the consumer. */
-    static void check(DataCheck data, ConsistencyChecker.Sources sources, Consumer<List<Finding>> found) {
+    static void check(DataCheck data, Sources sources, Consumer<List<Finding>> found) {
         data.run(
                 sources.listing(),
                 sources.clusterId(),

@@ -181,7 +181,7 @@ public final class FindingsTable implements AutoCloseable {
                             + " the gap. That cannot be undone:");
             deletions.forEach(command -> messages.line("    " + command));
         }
-        warnings.forEach(warning -> messages.line("warning: " + warning));
+        warnings.forEach(warning -> messages.warning(warning));
     }
 
     /** Prints what a kind of finding means, and what to do about it. */

@@ -17,7 +17,7 @@ final class FinishedRowRules {
 
     private FinishedRowRules() {}
 
-    static SegmentRules.Step evaluate(PartitionSnapshot snapshot) {
+    static RuleStep evaluate(PartitionSnapshot snapshot) {
         List<Finding> findings = new ArrayList<>();
         List<SegmentRecord> readable = new ArrayList<>();
         for (SegmentRecord row : snapshot.rows().in(COPY_SEGMENT_FINISHED)) {
@@ -32,7 +32,7 @@ final class FinishedRowRules {
         }
         List<SegmentRecord> intact = new ArrayList<>(readable);
         intact.removeIf(row -> !isIntact(snapshot, row));
-        return new SegmentRules.Step(findings, new SegmentCoverage(readable, intact));
+        return new RuleStep(findings, new SegmentCoverage(readable, intact));
     }
 
     /**
@@ -61,7 +61,7 @@ final class FinishedRowRules {
     }
 
     private static boolean isDamaged(PartitionSnapshot snapshot, SegmentRecord row) {
-        BucketIndex.Segment objects = snapshot.objectsOf(row);
+        SegmentObjects objects = snapshot.objectsOf(row);
         return objects != null && objects.complete() && objects.hasProblem() && !snapshot.isBelowLogStart(row);
     }
 
@@ -98,18 +98,18 @@ final class FinishedRowRules {
     }
 
     private static Finding withoutObjects(PartitionSnapshot snapshot, SegmentRecord row, String remark) {
-        BucketIndex.Segment objects = snapshot.objectsOf(row);
+        SegmentObjects objects = snapshot.objectsOf(row);
         String detail = objects == null ? "none of the segment's objects exists" : objects.problem();
         return snapshot.finding(FindingCause.ROW_WITHOUT_OBJECT, row, detail + remark);
     }
 
     private static boolean isIntact(PartitionSnapshot snapshot, SegmentRecord row) {
-        BucketIndex.Segment objects = snapshot.objectsOf(row);
+        SegmentObjects objects = snapshot.objectsOf(row);
         return !snapshot.lacksObjects(row) && (objects == null || !objects.hasProblem());
     }
 
     private static Optional<Finding> compareWithObjects(PartitionSnapshot snapshot, SegmentRecord row) {
-        BucketIndex.Segment objects = snapshot.objectsOf(row);
+        SegmentObjects objects = snapshot.objectsOf(row);
         if (snapshot.isLost(row)) {
             // This row was changed within --age, or reasonToRemove would have caught it. Do not retire it yet, because
             // we may be looking at a replica of the bucket that is lagging behind.

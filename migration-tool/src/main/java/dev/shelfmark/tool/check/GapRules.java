@@ -147,7 +147,7 @@ final class GapRules {
                         .noneMatch(objects -> mayHoldRecordsOf(gap, objects, snapshot));
     }
 
-    private static boolean mayHoldRecordsOf(Finding gap, BucketIndex.Segment objects, PartitionSnapshot snapshot) {
+    private static boolean mayHoldRecordsOf(Finding gap, SegmentObjects objects, PartitionSnapshot snapshot) {
         SegmentRecord segment =
                 objects.row(snapshot.now()).orElse(snapshot.rows().find(objects.id()));
         return segment == null

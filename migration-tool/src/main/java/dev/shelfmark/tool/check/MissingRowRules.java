@@ -49,10 +49,10 @@ final class MissingRowRules {
      *
      * @param finishedRows the segments that consumers can read now
      */
-    static SegmentRules.Step evaluate(PartitionSnapshot snapshot, SegmentCoverage finishedRows) {
+    static RuleStep evaluate(PartitionSnapshot snapshot, SegmentCoverage finishedRows) {
         List<SegmentRecord> candidates = candidates(snapshot);
         if (candidates.isEmpty()) {
-            return new SegmentRules.Step(List.of(), finishedRows);
+            return new RuleStep(List.of(), finishedRows);
         }
         List<SegmentRecord> withoutRow = selectWithoutRow(snapshot, candidates, finishedRows);
         ExistingRows withRow = selectWithRow(snapshot, candidates, finishedRows.with(withoutRow));
@@ -62,7 +62,7 @@ final class MissingRowRules {
 
         List<Finding> findings = new ArrayList<>(withRow.contradictions());
         restored.forEach(segment -> findings.add(missingRow(snapshot, segment)));
-        return new SegmentRules.Step(findings, finishedRows.with(restored));
+        return new RuleStep(findings, finishedRows.with(restored));
     }
 
     /** The restorable segments that belong to the brokers' log, as their objects describe them, oldest upload first. */

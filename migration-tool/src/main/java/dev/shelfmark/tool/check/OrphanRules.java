@@ -49,7 +49,7 @@ public final class OrphanRules {
     }
 
     /** Whether a segment has a live row, is about to get one, or was recently changed by a broker. */
-    private boolean isNeeded(BucketIndex.Segment objects) {
+    private boolean isNeeded(SegmentObjects objects) {
         if (coverage.contains(objects.id())) {
             return true;
         }
@@ -57,7 +57,7 @@ public final class OrphanRules {
         return row != null && (row.state().live() || snapshot.isInFlight(row));
     }
 
-    private Optional<Finding> classify(BucketIndex.Segment objects) {
+    private Optional<Finding> classify(SegmentObjects objects) {
         SegmentRecord row = snapshot.rows().find(objects.id());
         if (wasUndeleted(objects, row) && snapshot.topic().existence() != TopicExistence.UNCERTAIN) {
             return possibleLastCopy(
@@ -82,7 +82,7 @@ public final class OrphanRules {
      * Whether somebody has restored the objects of a deleted segment. We can tell because a broker reports a deletion
      * only once the objects are gone. Restored objects keep their old date, so {@code --age} does not protect them.
      */
-    private static boolean wasUndeleted(BucketIndex.Segment objects, @Nullable SegmentRecord row) {
+    private static boolean wasUndeleted(SegmentObjects objects, @Nullable SegmentRecord row) {
         boolean deletedByBroker =
                 row != null && row.state() == SegmentState.DELETE_SEGMENT_FINISHED && !Actor.isRepair(row.brokerId());
         return deletedByBroker && wasEverFinished(row) && objects.complete();
@@ -92,7 +92,7 @@ public final class OrphanRules {
      * Classifies the objects of a topic that was deleted or is no longer tiered. Only a row proves that this cluster
      * uploaded them.
      */
-    private Optional<Finding> classifyLeftover(BucketIndex.Segment objects, @Nullable SegmentRecord row, String why) {
+    private Optional<Finding> classifyLeftover(SegmentObjects objects, @Nullable SegmentRecord row, String why) {
         if (row == null) {
             return possibleLastCopy(
                     FindingCause.OBJECT_OF_UNKNOWN_TOPIC,
@@ -105,7 +105,7 @@ public final class OrphanRules {
     /**
      * Classifies the objects of an existing topic. The order of the conditions matters, because the first match wins.
      */
-    private Optional<Finding> classifyInExistingTopic(BucketIndex.Segment objects, @Nullable SegmentRecord row) {
+    private Optional<Finding> classifyInExistingTopic(SegmentObjects objects, @Nullable SegmentRecord row) {
         Optional<SegmentRecord> described = objects.row(snapshot.now());
         Optional<SegmentRecord> segment = described.or(() -> withKnownOffsets(row));
         Optional<String> outsideLog = described.flatMap(snapshot::whyOutsideLog);
@@ -137,7 +137,7 @@ public final class OrphanRules {
      * A recovery without brokers has only the objects to go by: if all of them exist, the upload was completed and its
      * records are now lost, whereas an incomplete set may just be left over from an interrupted upload.
      */
-    private Optional<Finding> classifyUnreadable(BucketIndex.Segment objects) {
+    private Optional<Finding> classifyUnreadable(SegmentObjects objects) {
         if (objects.complete() && snapshot.isPaused() && snapshot.topic().existence() == TopicExistence.ASSUMED) {
             return Optional.of(finding(FindingCause.UNRECOVERED_SEGMENT, objects, objects.problem()));
         }
@@ -168,7 +168,7 @@ public final class OrphanRules {
     }
 
     /** Reports objects as an orphan, unless they were written within {@code --age}. */
-    private Optional<Finding> orphan(BucketIndex.Segment objects, String why) {
+    private Optional<Finding> orphan(SegmentObjects objects, String why) {
         if (isRecent(objects)) {
             return Optional.empty();
         }
@@ -178,24 +178,24 @@ public final class OrphanRules {
     /**
      * Reports objects that may be the last copy of their records. Recent objects are reported too, but never deleted.
      */
-    private Optional<Finding> possibleLastCopy(FindingCause cause, BucketIndex.Segment objects, String why) {
+    private Optional<Finding> possibleLastCopy(FindingCause cause, SegmentObjects objects, String why) {
         if (isRecent(objects)) {
             return Optional.of(finding(cause, objects, why + "; more recent than --age"));
         }
         return Optional.of(deletion(cause, objects, why));
     }
 
-    private Finding deletion(FindingCause cause, BucketIndex.Segment objects, String why) {
+    private Finding deletion(FindingCause cause, SegmentObjects objects, String why) {
         return finding(cause, objects, why)
                 .withAction(new Finding.DeleteObjects(objects.stored()))
                 .withDeletableBytes(objects.stored().size());
     }
 
-    private boolean isRecent(BucketIndex.Segment objects) {
+    private boolean isRecent(SegmentObjects objects) {
         return snapshot.isRecent(objects.stored().writtenMs());
     }
 
-    private Finding finding(FindingCause cause, BucketIndex.Segment objects, String why) {
+    private Finding finding(FindingCause cause, SegmentObjects objects, String why) {
         return Finding.of(cause, snapshot.place(), why + ": " + objects.firstKey())
                 .withSegment(TextualId.of(objects.id()))
                 .withSince(Instant.ofEpochMilli(objects.stored().writtenMs()));

@@ -36,12 +36,12 @@ import org.jspecify.annotations.Nullable;
  */
 record PartitionSnapshot(
         PartitionKey key,
-        Topics.Topic topic,
+        KnownTopic topic,
         PartitionRows rows,
         LogRange log,
         @Nullable TieredOffsets tiered,
         @Nullable PartitionLog onDisk,
-        @Nullable Map<UUID, BucketIndex.Segment> objects,
+        @Nullable Map<UUID, SegmentObjects> objects,
         CatalogueMode mode,
         Instant now,
         CheckOptions options) {
@@ -121,7 +121,7 @@ record PartitionSnapshot(
      * Returns the segments in the bucket for which we can safely decide whether to restore their rows or delete their
      * objects. The list is empty if another cluster may own them, or if we lack information that the decision needs.
      */
-    List<BucketIndex.Segment> decidableObjects() {
+    List<SegmentObjects> decidableObjects() {
         return objects != null && areObjectsDecidable() ? List.copyOf(objects.values()) : List.of();
     }
 
@@ -141,18 +141,19 @@ record PartitionSnapshot(
 
     /** Creates a finding about a row whose objects {@code clean} deletes once the row is retired. */
     Finding leftover(FindingCause cause, SegmentRecord row, String detail) {
-        BucketIndex.Segment found = objectsOf(row);
+        SegmentObjects found = objectsOf(row);
         return finding(cause, row, found == null ? detail : detail + ": " + found.firstKey())
                 .withDeletableBytes(storedBytes(row));
     }
 
     /** The size of a row's objects; 0 if it has none, or if no bucket is configured. */
     long storedBytes(SegmentRecord row) {
-        BucketIndex.Segment found = objectsOf(row);
+        SegmentObjects found = objectsOf(row);
         return found == null ? 0 : found.stored().size();
     }
 
-    BucketIndex.@Nullable Segment objectsOf(SegmentRecord row) {
+    @Nullable
+    SegmentObjects objectsOf(SegmentRecord row) {
         return objects == null ? null : objects.get(row.segmentId());
     }
 
@@ -162,7 +163,7 @@ record PartitionSnapshot(
 
     /** Whether the bucket is known to lack some objects of a segment. */
     boolean lacksObjects(SegmentRecord row) {
-        BucketIndex.Segment found = objectsOf(row);
+        SegmentObjects found = objectsOf(row);
         return objects != null && (found == null || !found.complete());
     }
 

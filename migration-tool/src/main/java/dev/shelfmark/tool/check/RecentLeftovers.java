@@ -27,7 +27,7 @@ public record RecentLeftovers(long segments, long bytes) {
                 sizes.accept(snapshot.storedBytes(row));
             }
         }
-        for (BucketIndex.Segment objects : snapshot.decidableObjects()) {
+        for (SegmentObjects objects : snapshot.decidableObjects()) {
             SegmentRecord row = snapshot.rows().find(objects.id());
             boolean hasLiveRow = row != null && row.state().live();
             if (!hasLiveRow && snapshot.isRecent(objects.stored().writtenMs())) {

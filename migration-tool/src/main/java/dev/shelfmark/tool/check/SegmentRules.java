@@ -13,9 +13,6 @@ import java.util.Objects;
  */
 final class SegmentRules {
 
-    /** The findings of one group of rules, and the segments that can be read once those findings are repaired. */
-    record Step(List<Finding> findings, SegmentCoverage coverage) {}
-
     private SegmentRules() {}
 
     static List<Finding> evaluate(PartitionSnapshot snapshot) {
@@ -36,8 +33,8 @@ final class SegmentRules {
         if (snapshot.isTieringOff()) {
             return evaluateUntieredTopic(snapshot);
         }
-        Step finishedRows = FinishedRowRules.evaluate(snapshot);
-        Step missingRows = MissingRowRules.evaluate(snapshot, finishedRows.coverage());
+        RuleStep finishedRows = FinishedRowRules.evaluate(snapshot);
+        RuleStep missingRows = MissingRowRules.evaluate(snapshot, finishedRows.coverage());
         SegmentCoverage coverage = missingRows.coverage();
         List<Finding> damaged = FinishedRowRules.damagedObjects(snapshot, coverage);
         LogRange retained = snapshot.retainedLog(coverage);

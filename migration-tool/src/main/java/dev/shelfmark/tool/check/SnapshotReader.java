@@ -90,8 +90,8 @@ final class SnapshotReader {
 
     private PartitionSnapshot snapshot(
             PartitionKey key, PartitionRows rows, LogRange log, @Nullable TieredOffsets tiered) {
-        Map<UUID, BucketIndex.Segment> objects = index == null ? null : index.segments(key);
-        Topics.Topic topic = topics.topic(
+        Map<UUID, SegmentObjects> objects = index == null ? null : index.segments(key);
+        KnownTopic topic = topics.topic(
                 key.topicId(),
                 () -> topicNameIn(objects).or(() -> topics.quarantineStatus().topicNameOf(key)));
         return new PartitionSnapshot(
@@ -130,7 +130,7 @@ final class SnapshotReader {
      * finding.
      */
     private boolean isExcerptEnough(PartitionKey key) {
-        Topics.Topic topic = topics.all().get(key.topicId());
+        KnownTopic topic = topics.all().get(key.topicId());
         return topic != null
                 && !topic.existence().isDeleted()
                 && (topic.info() == null || !topic.info().isTieringOff());
@@ -152,7 +152,7 @@ final class SnapshotReader {
         return topics.quarantinesOf(key).isEmpty() ? scope.mode() : CatalogueMode.PAUSED;
     }
 
-    private Optional<String> topicNameIn(@Nullable Map<UUID, BucketIndex.Segment> objects) {
+    private Optional<String> topicNameIn(@Nullable Map<UUID, SegmentObjects> objects) {
         if (index == null || objects == null) {
             return Optional.empty();
         }

@@ -43,7 +43,7 @@ final class StallCheck {
     private boolean lackedSizes;
 
     /** Creates a check after asking the brokers, if any are configured, about the logs of the selected topics. */
-    static StallCheck of(ConsistencyChecker.Sources sources, Topics topics, Clock clock) {
+    static StallCheck of(Sources sources, Topics topics, Clock clock) {
         Brokers brokers = sources.brokers();
         Map<TopicIdPartition, PartitionLog> logs = brokers == null ? Map.of() : brokers.logs(topics.selectedNames());
         return new StallCheck(sources.listing(), brokers, logs, clock.instant());

@@ -151,9 +151,9 @@ public final class TopicCheck {
     private PartitionSnapshot snapshot(
             PartitionKey key, PartitionRows rows, @Nullable TieredOffsets tiered, Map<TopicPartition, LogRange> known) {
         PartitionLog log = logs.get(key);
-        Topics.Topic topic = log == null
-                ? new Topics.Topic(name, existenceWithoutLog(rows), null, Map.of(), false)
-                : new Topics.Topic(
+        KnownTopic topic = log == null
+                ? new KnownTopic(name, existenceWithoutLog(rows), null, Map.of(), false)
+                : new KnownTopic(
                         name,
                         TopicExistence.PRESENT,
                         log.topic(),

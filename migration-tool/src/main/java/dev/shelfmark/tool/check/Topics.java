@@ -47,28 +47,13 @@ import org.jspecify.annotations.Nullable;
 /** A snapshot of a cluster's topics and partitions, which combines what the catalogue and the brokers know. */
 public final class Topics {
 
-    /**
-     * What the catalogue and the brokers know about one topic.
-     *
-     * @param name the topic's name, or its id if the name is unknown
-     * @param info null unless the brokers have the topic
-     * @param leaders the leader of each partition that is known to have one
-     * @param shared whether the catalogue also lists this topic id under another cluster
-     */
-    record Topic(
-            String name,
-            TopicExistence existence,
-            @Nullable TopicInfo info,
-            Map<Integer, Integer> leaders,
-            boolean shared) {}
-
     private static final Pattern PARTITION = Pattern.compile(ObjectName.ID + "-([0-9]{1,9})");
 
-    private final ConsistencyChecker.Sources sources;
+    private final Sources sources;
     private final @Nullable Brokers brokers;
     private final boolean ownsAllTopics;
     private final QuarantineStatus quarantineStatus;
-    private final Map<UUID, Topic> topics = new HashMap<>();
+    private final Map<UUID, KnownTopic> topics = new HashMap<>();
     private final Map<PartitionKey, ListedPartition> partitions = new LinkedHashMap<>();
     private final Set<UUID> ofOtherClusters = new HashSet<>();
     private final Set<UUID> hidden = new HashSet<>();
@@ -76,7 +61,7 @@ public final class Topics {
     private final Map<UUID, Boolean> deletedSince = new HashMap<>();
     private final List<Finding> unreadable = new ArrayList<>();
 
-    private Topics(ConsistencyChecker.Sources sources, QuarantineStatus quarantineStatus) {
+    private Topics(Sources sources, QuarantineStatus quarantineStatus) {
         this.ownsAllTopics = sources.bucketOwnership() == BucketOwnership.ALL_TOPICS;
         this.sources = sources;
         this.brokers = sources.brokers();
@@ -89,8 +74,7 @@ public final class Topics {
      *
      * @param inBucket the partitions that have objects; empty if no bucket is configured
      */
-    static Topics read(
-            ConsistencyChecker.Sources sources, CheckOptions options, Set<PartitionKey> inBucket, Instant now) {
+    static Topics read(Sources sources, CheckOptions options, Set<PartitionKey> inBucket, Instant now) {
         Topics read = new Topics(sources, QuarantineStatus.read(sources.administration(), sources.clusterId()));
         read.listPartitions(options.selectedTopicsOnly ? sources.filter().topic() : null);
         Brokers brokers = sources.brokers();
@@ -146,8 +130,8 @@ public final class Topics {
         return unreadable;
     }
 
-    private Topic put(UUID id, String name, TopicExistence existence) {
-        Topic topic = new Topic(name, existence, null, Map.of(), ofOtherClusters.contains(id));
+    private KnownTopic put(UUID id, String name, TopicExistence existence) {
+        KnownTopic topic = new KnownTopic(name, existence, null, Map.of(), ofOtherClusters.contains(id));
         topics.put(id, topic);
         return topic;
     }
@@ -168,7 +152,7 @@ public final class Topics {
                 case PRESENT ->
                     topics.put(
                             id,
-                            new Topic(
+                            new KnownTopic(
                                     name,
                                     TopicExistence.PRESENT,
                                     listed.get(uuid),
@@ -233,7 +217,7 @@ public final class Topics {
      * Returns a topic. If only the bucket knows the topic, we ask the brokers for it by the name in its objects,
      * because a query by id cannot distinguish a topic that an ACL hides from a topic of another cluster.
      */
-    Topic topic(UUID id, Supplier<Optional<String>> nameInBucket) {
+    KnownTopic topic(UUID id, Supplier<Optional<String>> nameInBucket) {
         if (topics.containsKey(id)) {
             return topics.get(id);
         }
@@ -241,7 +225,7 @@ public final class Topics {
         TopicExistence existence = ownsAllTopics ? TopicExistence.ASSUMED : TopicExistence.UNKNOWN;
         if (name == null) {
             // Do not cache this, because another of the topic's partitions may reveal the name.
-            return new Topic(TextualId.of(id), existence, null, Map.of(), ofOtherClusters.contains(id));
+            return new KnownTopic(TextualId.of(id), existence, null, Map.of(), ofOtherClusters.contains(id));
         }
         Uuid uuid = KafkaMapping.uuid(id);
         TopicStatus status = brokers == null
@@ -254,7 +238,7 @@ public final class Topics {
         return put(id, name, existence);
     }
 
-    Map<UUID, Topic> all() {
+    Map<UUID, KnownTopic> all() {
         return topics;
     }
 
@@ -285,7 +269,7 @@ public final class Topics {
 
     /** Whether the brokers say that a partition's topic no longer exists. */
     boolean isDeleted(PartitionKey key) {
-        Topic topic = topics.get(key.topicId());
+        KnownTopic topic = topics.get(key.topicId());
         return topic != null && topic.existence().isDeleted();
     }
 
@@ -299,7 +283,7 @@ public final class Topics {
 
     /** The name of a partition's topic, or an empty string if the topic is unknown. */
     String name(PartitionKey key) {
-        Topic topic = topics.get(key.topicId());
+        KnownTopic topic = topics.get(key.topicId());
         return topic == null ? "" : topic.name();
     }
 
@@ -344,7 +328,7 @@ public final class Topics {
         return selected().stream()
                 .flatMap(key -> Stream.ofNullable(topics.get(key.topicId())))
                 .filter(topic -> topic.existence().exists())
-                .map(Topic::name)
+                .map(KnownTopic::name)
                 .collect(Collectors.toSet());
     }
 
@@ -372,7 +356,7 @@ public final class Topics {
     public Map<PartitionKey, LogRange> logs(Collection<PartitionKey> keys) {
         Map<TopicPartition, PartitionKey> led = new HashMap<>();
         for (PartitionKey key : keys) {
-            Topic topic = topics.get(key.topicId());
+            KnownTopic topic = topics.get(key.topicId());
             if (topic != null && topic.leaders().containsKey(key.partition())) {
                 led.put(new TopicPartition(topic.name(), key.partition()), key);
             }

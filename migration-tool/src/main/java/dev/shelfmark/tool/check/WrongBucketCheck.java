@@ -83,7 +83,7 @@ final class WrongBucketCheck {
         }
         LongSummaryStatistics presentMs = new LongSummaryStatistics();
         LongSummaryStatistics lostMs = new LongSummaryStatistics();
-        List<BucketIndex.Segment> newestWithoutRow = new ArrayList<>();
+        List<SegmentObjects> newestWithoutRow = new ArrayList<>();
         SnapshotReader reader = new SnapshotReader(checker, CheckScope.all(mode));
         reader.forEach(key -> null, snapshot -> {
             bucket.searchLostObjects(snapshot);
@@ -126,15 +126,15 @@ final class WrongBucketCheck {
      * Returns the candidates for the newest complete segment without a row. We take both the segment with the highest
      * key and the segment that was written last, because only some layouts have the offset in their keys.
      */
-    private static List<BucketIndex.Segment> newestWithoutRow(PartitionSnapshot snapshot) {
-        List<BucketIndex.Segment> withoutRow = Objects.requireNonNull(snapshot.objects()).values().stream()
+    private static List<SegmentObjects> newestWithoutRow(PartitionSnapshot snapshot) {
+        List<SegmentObjects> withoutRow = Objects.requireNonNull(snapshot.objects()).values().stream()
                 .filter(segment -> segment.complete() && snapshot.rows().find(segment.id()) == null)
                 .toList();
         if (snapshot.topic().existence() == TopicExistence.UNKNOWN || withoutRow.isEmpty()) {
             return List.of();
         }
         return List.of(
-                Collections.max(withoutRow, Comparator.comparing(BucketIndex.Segment::firstKey)),
+                Collections.max(withoutRow, Comparator.comparing(SegmentObjects::firstKey)),
                 Collections.max(
                         withoutRow,
                         Comparator.comparing(segment -> segment.stored().writtenMs())));

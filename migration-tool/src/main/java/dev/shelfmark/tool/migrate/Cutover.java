@@ -66,10 +66,10 @@ final class Cutover implements Switchover.Work {
         try (BulkLoader loader = run.state.claim()) {
             MetadataTopic imported = run.topic.describe();
             prepareImport(loader, imported).runWithProgressBar();
-            skipped.summary().forEach(line -> run.progress.line("note     " + line));
+            skipped.summary().forEach(line -> run.progress.note(line));
             verify(loader, imported);
         }
-        hidden.find().ifPresent(warning -> run.progress.line("warning  " + warning.text()));
+        hidden.find().ifPresent(warning -> run.progress.warning(warning.text()));
         MissingOffsets.requireNone(run, this::catchUp);
         catchUp();
     }
@@ -97,9 +97,8 @@ final class Cutover implements Switchover.Work {
             if (verifying.multipliedBy(2).compareTo(run.options.deadline()) < 0) {
                 verify(loader, imported);
             } else {
-                run.progress.line(
-                        "note     the last records will be imported but not compared, because a comparison takes "
-                                + verifying.toSeconds() + " s, which is more than half of --deadline");
+                run.progress.note("the last records will be imported but not compared, because a comparison takes "
+                        + verifying.toSeconds() + " s, which is more than half of --deadline");
             }
         }
     }
@@ -201,7 +200,7 @@ final class Cutover implements Switchover.Work {
             }
         });
         if (checkpoints.isEmpty() && topic.removed() > 0) {
-            run.progress.line("warning  the first " + topic.removed()
+            run.progress.warning("the first " + topic.removed()
                     + " records of the topic were deleted. The command can only detect missing segments in"
                     + " topics that this login may describe");
         }

@@ -175,7 +175,7 @@ public final class MigrateCommand extends ToolCommand {
             String next = options.strimzi == null
                     ? "run 'shelfmark topics' to see what was imported, and 'shelfmark migrate' to continue"
                     : "add the plugin to the Kafka resource, wait until the resource is ready, and then cut over";
-            progress().line("next     " + next);
+            progress().next(next);
             return;
         }
         Switchover switchover = new Switchover(run, Switchover.Route.TO_THE_CATALOGUE);
@@ -208,7 +208,7 @@ public final class MigrateCommand extends ToolCommand {
             default -> throw run.state.wrongState();
         }
         switchover.confirm();
-        progress().line("done     the migration is complete, and the brokers do not need another restart");
+        progress().line("done: the migration is complete, and the brokers do not need another restart");
     }
 
     /**
@@ -245,8 +245,7 @@ public final class MigrateCommand extends ToolCommand {
                 && !brokersRunThePlugin(run)) {
             BrokerInstructions.print(target(), out());
             progress()
-                    .line("note     do not restart any broker with these settings until 'shelfmark"
-                            + " migrate' tells you to");
+                    .note("do not restart any broker with these settings until 'shelfmark" + " migrate' tells you to");
         }
     }
 

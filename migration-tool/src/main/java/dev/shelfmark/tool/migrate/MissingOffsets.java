@@ -24,7 +24,7 @@ final class MissingOffsets {
         if (missing.filter(Obstacle::blocks).isPresent()) {
             throw CommandException.refused(missing.orElseThrow().text());
         }
-        missing.ifPresent(accepted -> run.progress.line("warning  " + accepted.text()));
+        missing.ifPresent(accepted -> run.progress.warning(accepted.text()));
     }
 
     /**

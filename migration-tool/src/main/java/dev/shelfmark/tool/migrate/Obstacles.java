@@ -47,7 +47,7 @@ public final class Obstacles {
         if (errors.size() == 1) {
             throw first.toFailure(first.text() + ". Nothing was changed");
         }
-        errors.forEach(error -> progress.line("error    " + error.text()));
+        errors.forEach(error -> progress.line("error: " + error.text()));
         throw first.toFailure(
                 "cannot continue because of the " + errors.size() + " obstacles above. Nothing was changed");
     }

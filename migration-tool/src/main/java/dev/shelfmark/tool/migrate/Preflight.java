@@ -57,7 +57,7 @@ final class Preflight {
         List<Obstacle> found =
                 check(run, wanted).stream().filter(each -> !each.isAwaited()).toList();
         Obstacles.requireNone(found, run.progress);
-        found.forEach(warning -> run.progress.line("warning  " + warning.text()));
+        found.forEach(warning -> run.progress.warning(warning.text()));
     }
 
     /**

@@ -261,8 +261,8 @@ final class Rollback implements Switchover.Work {
         run.progress.line(label + verification.result("Keep using the catalogue, and report this as a bug"));
         verification
                 .readHoles()
-                .ifPresent(holes -> run.progress.line(
-                        "warning  Kafka's own manager will not find some offsets, because they are hidden by a"
+                .ifPresent(holes -> run.progress.warning(
+                        "Kafka's own manager will not find some offsets, because they are hidden by a"
                                 + " segment that finished later: " + holes));
     }
 

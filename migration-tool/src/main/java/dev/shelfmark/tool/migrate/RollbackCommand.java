@@ -34,7 +34,7 @@ import picocli.CommandLine.Mixin;
         footer = {"", "Example:", "  shelfmark rollback --config owner.properties --bootstrap-server broker:9092"})
 public final class RollbackCommand extends ToolCommand {
     private static final String NEXT =
-            "next     brokers need the database until you remove the plugin's settings from their files, and restart them";
+            "brokers need the database until you remove the plugin's settings from their files, and restart them";
 
     @Mixin
     private final MigrationOptions options = new MigrationOptions();
@@ -113,7 +113,7 @@ public final class RollbackCommand extends ToolCommand {
         }
         if (switchover.moveWhenAllowed(work)) {
             switchover.confirm();
-            progress().line(NEXT);
+            progress().next(NEXT);
         }
     }
 
@@ -130,9 +130,9 @@ public final class RollbackCommand extends ToolCommand {
                     .cluster(run.clusterId)
                     .filter(ClusterRecord::preparingRollback)
                     .flatMap(StateMeaning::nextStep)
-                    .ifPresent(step -> progress().line("warning  " + step));
+                    .ifPresent(step -> progress().warning(step));
         } catch (StoreException | CommandException e) {
-            progress().line("warning  brokers may keep their short lease: " + e.getMessage());
+            progress().warning("brokers may keep their short lease: " + e.getMessage());
         }
     }
 
@@ -162,6 +162,6 @@ public final class RollbackCommand extends ToolCommand {
                     .awaitRunning(Deadline.in(run.options.deadline().multipliedBy(2)));
         }
         progress().line(state + ": the topic is the source of truth");
-        progress().line(NEXT);
+        progress().next(NEXT);
     }
 }

@@ -202,6 +202,6 @@ final class RollingRestart {
     }
 
     private static String line(String label, String text) {
-        return "%-9s%s".formatted(label, text);
+        return label + ": " + text;
     }
 }

@@ -141,7 +141,7 @@ final class Switchover {
                 + route.command() + " --yes'";
         if (run.options.prepareOnly) {
             work.postpone();
-            run.progress.line("next     every broker is ready, and " + notYet);
+            run.progress.next("every broker is ready, and " + notYet);
             return false;
         }
         if (!run.options.yes) {
@@ -225,7 +225,7 @@ final class Switchover {
         }
         run.progress.line(state + "; every running broker uses " + source);
         for (int broker : brokers.notRunning()) {
-            run.progress.line("warning  broker " + broker
+            run.progress.warning("broker " + broker
                     + " is down or frozen, so it could not confirm the change. Only start it again with the plugin");
         }
     }

@@ -121,8 +121,9 @@ final class Cleanup {
             });
             table.complete(List.of(summary));
             if (quarantinedPartitions > 0) {
-                session.print("warning: left out " + Formats.count(quarantinedPartitions, "quarantined partition")
-                        + "; run 'shelfmark repair' first");
+                session.progress()
+                        .warning("left out " + Formats.count(quarantinedPartitions, "quarantined partition")
+                                + "; run 'shelfmark repair' first");
             }
             return summary;
         }

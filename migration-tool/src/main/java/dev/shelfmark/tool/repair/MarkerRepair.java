@@ -59,8 +59,8 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
 
     private void print(MarkerStatus status) {
         switch (status.kind()) {
-            case MISSING, UNREADABLE -> session.print("warning: " + status.text());
-            case NOT_CONFIGURED -> session.print("note: " + status.text());
+            case MISSING, UNREADABLE -> session.progress().warning(status.text());
+            case NOT_CONFIGURED -> session.progress().note(status.text());
             // The advice to run 'init' must not reach somebody whose catalogue has yet to be recovered.
             case FINE, NEVER_WRITTEN -> {}
         }

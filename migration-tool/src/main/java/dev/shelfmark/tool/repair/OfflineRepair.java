@@ -187,8 +187,9 @@ record OfflineRepair(
                     + " topic. Restart those brokers with the plugin. If the cluster has never used a catalogue, set its state"
                     + " to importing and run 'shelfmark migrate'");
         }
-        session.print("warning: not every broker has confirmed that it uses this database. If a broker refuses"
-                + " the catalogue later, repeat the repair");
+        session.progress()
+                .warning("not every broker has confirmed that it uses this database. If a broker refuses"
+                        + " the catalogue later, repeat the repair");
     }
 
     private boolean havePaused(Map<Integer, Boolean> brokers, Recovery recovery) {

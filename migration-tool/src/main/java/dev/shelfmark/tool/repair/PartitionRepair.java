@@ -241,8 +241,9 @@ final class PartitionRepair implements Repair {
         if (!silent.isEmpty()) {
             // It is safe to continue: a commit of these brokers changes the version, and a proof holds for one version
             // only.
-            session.print("warning: some brokers have not acknowledged the repair lock: " + silent
-                    + ". If they write to a locked partition, the partition will stay quarantined");
+            session.progress()
+                    .warning("some brokers have not acknowledged the repair lock: " + silent
+                            + ". If they write to a locked partition, the partition will stay quarantined");
         }
     }
 

@@ -133,12 +133,13 @@ public final class RepairCommand extends ToolCommand {
         if (index != null
                 && !index.partitions().isEmpty()
                 && checker.topics().listed().isEmpty()) {
-            session.print("warning: the catalogue has no rows of cluster "
-                    + checker.sources().clusterId() + ", so the command cannot tell who owns the objects in "
-                    + index.bucket()
-                    + ". If this cluster is a copy of one that is still running, they belong to the original,"
-                    + " and this cluster's retention and topic deletions would delete them. A copy needs a"
-                    + " bucket or prefix of its own: see docs/guides/lifecycle.md#copy-a-cluster");
+            session.progress()
+                    .warning("the catalogue has no rows of cluster "
+                            + checker.sources().clusterId() + ", so the command cannot tell who owns the objects in "
+                            + index.bucket()
+                            + ". If this cluster is a copy of one that is still running, they belong to the original,"
+                            + " and this cluster's retention and topic deletions would delete them. A copy needs a"
+                            + " bucket or prefix of its own: see docs/guides/lifecycle.md#copy-a-cluster");
         }
     }
 

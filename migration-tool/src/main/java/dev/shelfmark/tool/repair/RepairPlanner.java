@@ -9,6 +9,7 @@ import dev.shelfmark.tool.check.CheckSummary;
 import dev.shelfmark.tool.check.ConsistencyChecker;
 import dev.shelfmark.tool.check.Finding;
 import dev.shelfmark.tool.check.FindingCause;
+import dev.shelfmark.tool.check.Sources;
 import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import dev.shelfmark.tool.support.cluster.SharedTopics;
 import dev.shelfmark.tool.support.kafka.Brokers;
@@ -73,7 +74,7 @@ record RepairPlanner(CheckSession session, ConsistencyChecker checker, RepairPol
 
     private void requireRecoverable(Finding reason, CatalogueMode ofCatalogue) {
         session.requireRightBucket(checker, ofCatalogue);
-        ConsistencyChecker.Sources sources = checker.sources();
+        Sources sources = checker.sources();
         Brokers brokers = sources.brokers();
         // Without brokers a recovery cannot verify the catalogue, so the operator must expect tiered storage to stay
         // paused.

@@ -208,7 +208,9 @@ final class RepairRun implements AutoCloseable {
     private void printHints() {
         BucketIndex index = checker.bucketIndex();
         if (index != null && table.counts().containsKey(FindingCause.MISSING_ROW)) {
-            index.bucket().customMetadataWarning().ifPresent(warning -> session.print("warning: " + warning));
+            index.bucket()
+                    .customMetadataWarning()
+                    .ifPresent(warning -> session.progress().warning(warning));
         }
         if (!topicsToRetire.isEmpty()) {
             session.print("to retire the rows that are marked 'needs --retire', add --retire "

@@ -169,7 +169,7 @@ public final class RestoreClusterCommand extends ToolCommand {
                         + "; stop its nodes, and discard their directories"));
         acceptedLoss().requireCovers(restore.proposal());
         if (lost.state() == ClusterState.READY) {
-            err().println("warning: this plan assumes that the database is up to date. If you restored it from a"
+            err().warning("this plan assumes that the database is up to date. If you restored it from a"
                     + " backup, first run 'shelfmark repair' with --bucket, or the later segments will be lost"
                     + " (docs/guides/restore.md)");
         }
@@ -277,6 +277,6 @@ public final class RestoreClusterCommand extends ToolCommand {
                 err().println("  " + node.written(to, directory) + "/. to " + directory + " on node " + node.id());
             }
         }
-        err().println("next: start all nodes, keep clients away, and run 'shelfmark restore finish --from " + to + "'");
+        err().next("start all nodes, keep clients away, and run 'shelfmark restore finish --from " + to + "'");
     }
 }

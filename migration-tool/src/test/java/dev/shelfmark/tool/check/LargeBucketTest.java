@@ -91,7 +91,7 @@ final class LargeBucketTest extends TieredCluster implements ObjectStorage {
 
     private long missingRows(PartitionFilter filter) {
         ConsistencyChecker checker = new ConsistencyChecker(
-                new ConsistencyChecker.Sources(
+                new Sources(
                         Shell.CLUSTER, filter, shell.store().listing(), shell.provider.administration(), shell.brokers),
                 new CheckOptions(),
                 new ToolContext(

@@ -199,7 +199,7 @@ class MigrateImportTest extends MigratingCluster {
         shell.brokers.retentionMs = Duration.ofDays(30).toMillis();
 
         assertThat(migrate("--import-only").exits(0).err())
-                .contains("warning  the topic", "deletes old records", "4 partitions match");
+                .contains("warning: the topic", "deletes old records", "4 partitions match");
     }
 
     @Test

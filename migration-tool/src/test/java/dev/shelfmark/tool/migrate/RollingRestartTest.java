@@ -25,8 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Broker 1 has the plugin and is well. The test restarts broker 2. */
 final class RollingRestartTest {
 
-    private static final String GO_ON = "next     all replicas are in sync, so restart the next broker";
-    private static final String WAIT = "next     wait for broker 2 before you restart another broker";
+    private static final String GO_ON = "next: all replicas are in sync, so restart the next broker";
+    private static final String WAIT = "next: wait for broker 2 before you restart another broker";
     private static final Map<Integer, String> TWO_ARE_LEFT = Map.of(2, "objection to 2", 3, "objection to 3");
 
     private final Shell shell;
@@ -97,7 +97,7 @@ final class RollingRestartTest {
                 .endsWith(WAIT);
         assertThat(show(TWO_ARE_LEFT))
                 .contains("not yet restarted: 3; trouble: 2", "has not reached the catalogue")
-                .endsWith("next     do not restart another broker until you have fixed broker 2");
+                .endsWith("next: do not restart another broker until you have fixed broker 2");
     }
 
     @Test

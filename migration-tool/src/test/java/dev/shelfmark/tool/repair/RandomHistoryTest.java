@@ -22,6 +22,7 @@ import dev.shelfmark.tool.check.CheckScope;
 import dev.shelfmark.tool.check.ConsistencyChecker;
 import dev.shelfmark.tool.check.FindingCause;
 import dev.shelfmark.tool.check.FindingCause.Remedy;
+import dev.shelfmark.tool.check.Sources;
 import dev.shelfmark.tool.storage.bucket.AivenCustomMetadata;
 import dev.shelfmark.tool.storage.bucket.AivenLayout;
 import dev.shelfmark.tool.storage.bucket.Bucket;
@@ -84,7 +85,7 @@ final class RandomHistoryTest {
         CheckOptions options = new CheckOptions();
 
         ConsistencyChecker checker = new ConsistencyChecker(
-                new ConsistencyChecker.Sources(
+                new Sources(
                         RandomHistory.CLUSTER,
                         PartitionFilter.ALL,
                         into.listing(),

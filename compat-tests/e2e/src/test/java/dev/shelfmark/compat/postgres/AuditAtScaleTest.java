@@ -2,6 +2,7 @@ package dev.shelfmark.compat.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.tool.check.Sources;
 import dev.shelfmark.audit.Filter;
 import dev.shelfmark.audit.Topic;
 import dev.shelfmark.audit.internal.ListingCatalogue;
@@ -234,8 +235,8 @@ final class AuditAtScaleTest {
         CheckOptions options = new CheckOptions();
         options.listSelectedTopicsOnly();
         return requestsOf(of, store -> {
-            ConsistencyChecker.Sources sources =
-                    new ConsistencyChecker.Sources("c", filter, store.listing(), store.administration(), null);
+            Sources sources =
+                    new Sources("c", filter, store.listing(), store.administration(), null);
             assertThat(new ConsistencyChecker(sources, options, context(), noProgress())
                             .check(findings -> assertThat(findings).isEmpty()))
                     .isEqualTo(new CheckSummary(partitions, partitions, Set.of()));

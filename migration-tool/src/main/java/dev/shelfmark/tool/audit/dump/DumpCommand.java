@@ -138,7 +138,7 @@ public final class DumpCommand extends InspectCommand {
                 brokers.connect(context(), partitions.get(0).key().clusterId())) {
             Map<Integer, Long> starts = cluster == null ? Map.of() : TopicRows.logStarts(cluster, partitions);
             if (starts.size() < partitions.size()) {
-                err().println("note: the log start offset is unknown, so the output may include records that were"
+                err().note("the log start offset is unknown, so the output may include records that were"
                         + " removed with delete-records; "
                         + (cluster == null
                                 ? "add --bootstrap-server to exclude them"
@@ -152,12 +152,12 @@ public final class DumpCommand extends InspectCommand {
         out().flush();
         String name = partition.topicName() + "-" + partition.key().partition();
         for (OffsetRange offsets : reader.undecided()) {
-            err().println("note: offsets " + offsets + " of " + name
+            err().note("offsets " + offsets + " of " + name
                     + " are left out, because a transaction in that range does not end in the remote storage."
                     + " Use --isolation-level read_uncommitted to print them");
         }
         for (OffsetRange offsets : reader.gaps()) {
-            err().println("warning: no segment holds offsets " + offsets + " of " + name + "; run 'shelfmark check'");
+            err().warning("no segment holds offsets " + offsets + " of " + name + "; run 'shelfmark check'");
             exitWith(ExitCode.REFUSED.code());
         }
     }

@@ -10,6 +10,7 @@ import dev.shelfmark.tool.check.CheckSummary;
 import dev.shelfmark.tool.check.ConsistencyChecker;
 import dev.shelfmark.tool.check.Finding;
 import dev.shelfmark.tool.check.FindingType;
+import dev.shelfmark.tool.check.Sources;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cluster.SourceOfTruthNotice;
@@ -122,14 +123,14 @@ public final class ReportCommand extends InspectCommand {
     }
 
     private void warn(Report report, String reason) {
-        err().println("warning: " + reason);
+        err().warning(reason);
         report.warn("Not everything was examined: " + reason + ".");
     }
 
     private ConsistencyChecker checker(String cluster, CatalogueListing listing, @Nullable Brokers brokers) {
         Brokers own = brokers != null && brokers.clusterId().equals(cluster) ? brokers : null;
         return new ConsistencyChecker(
-                new ConsistencyChecker.Sources(cluster, filter(), listing, target().administration(), own),
+                new Sources(cluster, filter(), listing, target().administration(), own),
                 options,
                 context(),
                 progress());

@@ -9,11 +9,12 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.ListedPartition;
-import dev.shelfmark.tool.audit.SegmentTotals;
+import dev.shelfmark.store.admin.SegmentSum;
 import dev.shelfmark.tool.audit.TopicPresence;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.Json;
 import dev.shelfmark.tool.support.kafka.TopicStatus;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
@@ -43,28 +44,32 @@ final class ReportFigures {
      *
      * @param partitions each as the JSON array that the page's script reads
      */
-    record Topic(
-            String cluster, String name, String id, boolean deleted, SegmentTotals totals, List<String> partitions) {}
+    record Topic(String cluster, String name, String id, boolean deleted, SegmentSum totals, List<String> partitions) {
+
+        Topic plus(SegmentSum more) {
+            return new Topic(cluster, name, id, deleted, totals.plus(more), partitions);
+        }
+    }
 
     private record TopicKey(String clusterId, UUID topicId) {}
 
-    private final Instant now;
+    private final long newSinceMs;
     private final TopicPresence presence;
     private final ReportFindings findings;
     private final int mapCells;
-    private final SegmentTotals totals;
-    private final SegmentTotals expired;
+
     private final Multiset<SegmentState> states = HashMultiset.create();
     private final Map<TopicKey, Topic> topics = new LinkedHashMap<>();
     private final NavigableMap<LocalDate, Long> bytesByDay = new TreeMap<>();
+    private SegmentSum totals = SegmentSum.ZERO;
+    private SegmentSum expired = SegmentSum.ZERO;
 
     ReportFigures(Instant now, int partitions, TopicPresence presence, ReportFindings findings) {
-        this.now = now;
+        this.newSinceMs = now.minus(Duration.ofDays(1)).toEpochMilli();
         this.presence = presence;
         this.findings = findings;
         this.mapCells = partitions > MANY_PARTITIONS ? COARSE_MAP_CELLS : MAP_CELLS;
-        this.totals = new SegmentTotals(now);
-        this.expired = new SegmentTotals(now);
+
         for (int i = 0; i < DAYS; i++) {
             bytesByDay.put(Formats.day(now).minusDays(i), 0L);
         }
@@ -73,27 +78,27 @@ final class ReportFigures {
     /** Adds a partition with its live segments, by start offset. */
     void add(ListedPartition partition, Iterator<SegmentRecord> live) {
         PartitionKey key = partition.key();
-        Topic topic =
-                topics.computeIfAbsent(new TopicKey(key.clusterId(), key.topicId()), unused -> newTopic(partition));
+        TopicKey topicKey = new TopicKey(key.clusterId(), key.topicId());
+        Topic topic = topics.computeIfAbsent(topicKey, unused -> newTopic(partition));
         CoverageMap map = new CoverageMap(mapCells);
-        SegmentTotals own = new SegmentTotals(now);
+        SegmentSum own = SegmentSum.ZERO;
         long logStart = presence.logStart(Values.partition(partition));
         while (live.hasNext()) {
             SegmentRecord segment = live.next();
-            if (segment.state() == SegmentTotals.COUNTED_STATE && segment.endOffset() < logStart) {
-                expired.add(segment);
+            if (segment.finished() && segment.endOffset() < logStart) {
+                expired = expired.plus(SegmentSum.of(segment, newSinceMs));
                 continue;
             }
             map.add(segment);
             states.add(segment.state());
-            if (segment.state() == SegmentTotals.COUNTED_STATE) {
-                own.add(segment);
-                topic.totals().add(segment);
-                totals.add(segment);
+            if (segment.finished()) {
+                own = own.plus(SegmentSum.of(segment, newSinceMs));
                 LocalDate day = Formats.day(Instant.ofEpochMilli(segment.eventTimestampMs()));
                 bytesByDay.computeIfPresent(day, (unused, bytes) -> bytes + segment.sizeInBytes());
             }
         }
+        totals = totals.plus(own);
+        topics.put(topicKey, topic.plus(own));
         // Offsets are strings, because they may exceed the range of JavaScript's numbers.
         topic.partitions()
                 .add(Json.line(List.of(
@@ -116,16 +121,16 @@ final class ReportFigures {
                 partition.topicName(),
                 TextualId.of(key.topicId()),
                 deleted,
-                new SegmentTotals(now),
+                SegmentSum.ZERO,
                 new ArrayList<>());
     }
 
-    SegmentTotals totals() {
+    SegmentSum totals() {
         return totals;
     }
 
     /** The finished segments below their log start offsets, which the other figures leave out. */
-    SegmentTotals expired() {
+    SegmentSum expired() {
         return expired;
     }
 

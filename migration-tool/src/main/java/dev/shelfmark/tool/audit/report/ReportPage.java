@@ -3,7 +3,7 @@ package dev.shelfmark.tool.audit.report;
 import com.samskivert.mustache.Mustache;
 import com.samskivert.mustache.MustacheException;
 import dev.shelfmark.store.SegmentState;
-import dev.shelfmark.tool.audit.SegmentTotals;
+import dev.shelfmark.store.admin.SegmentSum;
 import dev.shelfmark.tool.audit.report.ReportFigures.Topic;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.console.Formats;
@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Renders a report with the template {@code report.html}, which escapes every value in double braces.
@@ -137,7 +136,7 @@ record ReportPage(
     }
 
     private static TopicRow topicRow(Topic topic, long biggestBytes) {
-        SegmentTotals sum = topic.totals();
+        SegmentSum sum = topic.totals();
         return new TopicRow(
                 topic,
                 percent(sum.bytes(), biggestBytes),
@@ -145,8 +144,8 @@ record ReportPage(
                 Formats.count(topic.partitions().size()),
                 Formats.count(sum.segments()),
                 Formats.bytes(sum.newBytes()),
-                timeOrEmpty(sum.oldest()),
-                timeOrEmpty(sum.newest()));
+                timeOrEmpty(sum.oldestMs()),
+                timeOrEmpty(sum.newestMs()));
     }
 
     /** HTML's escapes do not apply within a script, so a JSON escape keeps a topic's name from ending the element. */
@@ -155,8 +154,8 @@ record ReportPage(
         return new ScriptData(json.replace("<", "\\u003c"), topic.partitions());
     }
 
-    private static String timeOrEmpty(@Nullable Instant time) {
-        return time == null ? "" : Formats.time(time);
+    private static String timeOrEmpty(long timeMs) {
+        return timeMs < 0 ? "" : Formats.time(Instant.ofEpochMilli(timeMs));
     }
 
     private static long percent(long part, long total) {

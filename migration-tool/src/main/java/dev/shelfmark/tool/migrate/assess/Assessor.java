@@ -8,6 +8,7 @@ import dev.shelfmark.tool.check.BucketComparison;
 import dev.shelfmark.tool.check.CheckOptions;
 import dev.shelfmark.tool.check.ConsistencyChecker;
 import dev.shelfmark.tool.check.RecentLeftovers;
+import dev.shelfmark.tool.check.Sources;
 import dev.shelfmark.tool.migrate.Obstacle;
 import dev.shelfmark.tool.migrate.TrialImport;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
@@ -117,7 +118,7 @@ final class Assessor {
 
     private ConsistencyChecker checker(CheckOptions options, @Nullable BucketComparison bucket) {
         progress.line("checking the segments");
-        ConsistencyChecker.Sources sources = new ConsistencyChecker.Sources(
+        Sources sources = new Sources(
                 kafka.clusterId(), PartitionFilter.ALL, copy, copy.store().administration(), kafka);
         ConsistencyChecker checker = new ConsistencyChecker(sources, options, context, progress);
         if (bucket != null) {

@@ -142,7 +142,7 @@ public final class InitCommand extends ToolCommand {
         roles.createIfAsked(administration, out()::println);
         SchemaUpgrade upgrade = SchemaUpgrade.read(administration, context().now());
         upgrade.requireNoObjection();
-        upgrade.warning().ifPresent(warning -> err().println("warning  " + warning));
+        upgrade.warning().ifPresent(warning -> err().warning(warning));
         administration.migrate().forEach(step -> out().println("done: " + step));
         out().println("the schema is at version " + administration.schema().current());
 
@@ -187,12 +187,12 @@ public final class InitCommand extends ToolCommand {
             MarkerStatus status = MarkerStatus.read(target().schemaAdministration(), cluster, kafka);
             if (status.kind() != MarkerStatus.Kind.MISSING) {
                 if (status.kind() != MarkerStatus.Kind.FINE) {
-                    err().println("warning  " + status.text());
+                    err().warning(status.text());
                 }
                 return;
             }
             if (hasHistory(kafka)) {
-                err().println("warning  " + status.text() + ". Run 'shelfmark repair' to see the next step");
+                err().warning(status.text() + ". Run 'shelfmark repair' to see the next step");
                 return;
             }
             if (!brokersHaveThePlugin) {
@@ -225,7 +225,7 @@ public final class InitCommand extends ToolCommand {
     }
 
     private void askForSecondRun(String why) {
-        err().println("next     the cutover marker was not written, because " + why
+        err().next("the cutover marker was not written, because " + why
                 + ". Once the brokers run the plugin, run 'shelfmark init' again with their address, and a login that has"
                 + " DescribeConfigs on the cluster");
     }

@@ -98,20 +98,20 @@ public final class StateCommand extends ToolCommand {
             if (refusals.isCatalogueRefused()) {
                 // If brokers refuse the catalogue, the stored state may be outdated, so the usual next step for that
                 // state could be wrong.
-                err().println("next     " + id + ": " + Refusals.NEXT_STEP);
+                err().next(id + ": " + Refusals.NEXT_STEP);
             } else {
-                StateMeaning.nextStep(cluster).ifPresent(step -> err().println("next     " + state + ": " + step));
+                StateMeaning.nextStep(cluster).ifPresent(step -> err().next(state + ": " + step));
             }
             List<BrokerProblems.Problem> problems = BrokerProblems.read(
                     administration, cluster, refusals, null, context().now());
-            problems.forEach(problem -> err().println("warning  " + id + ": " + problem.text()));
+            problems.forEach(problem -> err().warning(id + ": " + problem.text()));
             beats.stream()
                     .filter(beat ->
                             beat.clusterId().equals(id) && !beat.waitingFor().isEmpty())
                     .filter(beat -> !refusals.isCatalogueRefused())
                     .filter(beat -> problems.stream().noneMatch(problem -> problem.brokerId() == beat.brokerId()))
-                    .forEach(beat -> err().println("warning  " + id + ": broker " + beat.brokerId() + " is waiting for "
-                            + beat.waitingFor()));
+                    .forEach(beat ->
+                            err().warning(id + ": broker " + beat.brokerId() + " is waiting for " + beat.waitingFor()));
             printSafeguards(administration, id);
             if (cluster.state() == ClusterState.READY && !refusals.isCatalogueRefused()) {
                 printQuarantines(id, QuarantineStatus.read(administration, id));
@@ -145,8 +145,11 @@ public final class StateCommand extends ToolCommand {
     private void printSafeguards(StoreAdministration administration, String clusterId) {
         for (BrokerSafeguards.Notice notice :
                 BrokerSafeguards.read(administration, clusterId, context().now())) {
-            String label = notice.level() == BrokerSafeguards.Level.NOTE ? "note     " : "warning  ";
-            err().println(label + clusterId + ": " + notice.text());
+            if (notice.level() == BrokerSafeguards.Level.NOTE) {
+                err().note(clusterId + ": " + notice.text());
+            } else {
+                err().warning(clusterId + ": " + notice.text());
+            }
         }
     }
 
@@ -169,20 +172,20 @@ public final class StateCommand extends ToolCommand {
                 printMarker(cluster.clusterId(), MarkerStatus.read(administration, cluster, ofCluster));
             }
         } catch (CommandException e) {
-            err().println("warning  "
-                    + MarkerStatus.unreadable(String.valueOf(e.getMessage())).text());
+            err().warning(MarkerStatus.unreadable(String.valueOf(e.getMessage()))
+                    .text());
         }
     }
 
     private void printMarker(String clusterId, MarkerStatus marker) {
         switch (marker.kind()) {
             case MISSING -> {
-                err().println("warning  " + clusterId + ": " + marker.text());
-                err().println("next     " + clusterId
+                err().warning(clusterId + ": " + marker.text());
+                err().next(clusterId
                         + ": run 'shelfmark repair --yes', and do not start any broker with its old settings");
             }
-            case UNREADABLE -> err().println("warning  " + clusterId + ": " + marker.text());
-            case NEVER_WRITTEN, NOT_CONFIGURED -> err().println("note     " + clusterId + ": " + marker.text());
+            case UNREADABLE -> err().warning(clusterId + ": " + marker.text());
+            case NEVER_WRITTEN, NOT_CONFIGURED -> err().note(clusterId + ": " + marker.text());
             case FINE -> {}
         }
     }
@@ -190,8 +193,8 @@ public final class StateCommand extends ToolCommand {
     private void printQuarantines(String clusterId, QuarantineStatus quarantineStatus) {
 
         quarantineStatus.describeQuarantines(target().listing()).ifPresent(which -> {
-            err().println("warning  " + clusterId + ": " + which);
-            err().println("next     " + clusterId + ": " + quarantineStatus.nextStep(clusterId, target().listing()));
+            err().warning(clusterId + ": " + which);
+            err().next(clusterId + ": " + quarantineStatus.nextStep(clusterId, target().listing()));
         });
     }
 

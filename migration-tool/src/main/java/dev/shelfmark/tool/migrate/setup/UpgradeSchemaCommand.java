@@ -35,9 +35,9 @@ public final class UpgradeSchemaCommand extends ToolCommand {
     protected void run() {
         StoreAdministration administration = target().schemaAdministration();
         SchemaUpgrade upgrade = SchemaUpgrade.read(administration, context().now());
-        upgrade.warning().ifPresent(warning -> err().println("warning  " + warning));
+        upgrade.warning().ifPresent(warning -> err().warning(warning));
         if (dryRun) {
-            upgrade.objection().ifPresent(why -> err().println("warning  " + why));
+            upgrade.objection().ifPresent(why -> err().warning(why));
             SchemaStatus status = administration.schema();
             List<String> pending = new ArrayList<>(status.pending());
             pending.addAll(administration.pendingGrants());

@@ -151,7 +151,7 @@ public final class RestoreTopicCommand extends InspectCommand {
             objects.ifPresent(file -> write(missing, file));
             if (objects.isPresent() && !missing.isEmpty() && !confirmation.isGiven() && !skipMissing) {
                 progress()
-                        .line("next: undelete the " + Formats.count(missing.size(), "object") + " that " + objectsFile
+                        .next("undelete the " + Formats.count(missing.size(), "object") + " that " + objectsFile
                                 + " lists (docs/guides/restore-topic.md), and run this again");
                 return;
             }
@@ -266,7 +266,7 @@ public final class RestoreTopicCommand extends InspectCommand {
                             + ", so the copy continues from there");
         }
         progress()
-                .line("note: the records get new offsets, so the committed offsets of consumer groups do not"
+                .note("the records get new offsets, so the committed offsets of consumer groups do not"
                         + " apply. Records that were removed from these segments with delete-records are restored too");
         if (!confirmation.isGiven()) {
             progress().line("nothing was copied; add --yes to copy the records into " + to);
@@ -277,7 +277,7 @@ public final class RestoreTopicCommand extends InspectCommand {
             progress().line(to + "-" + log.number() + " has " + Formats.count(copied.records(), "record"));
             copied.openTransactions()
                     .forEach((producer, offsets) -> progress()
-                            .line("warning: a transaction of producer " + producer + " within offsets " + offsets
+                            .warning("a transaction of producer " + producer + " within offsets " + offsets
                                     + " of partition " + log.number() + " does not end in the remote storage, so it"
                                     + " counts as aborted; other producers' records in that range are copied"));
         }

@@ -11,9 +11,9 @@ import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
 import dev.shelfmark.tool.support.cluster.Refusals;
 import dev.shelfmark.tool.support.cluster.SchemaUpgrade;
+import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
-import java.io.PrintWriter;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -31,7 +31,7 @@ public final class StoreHandle {
     private final @Nullable TopicCopy copy;
     private final Retention retention;
     private final ToolContext context;
-    private final PrintWriter err;
+    private final Messages err;
     private @Nullable CatalogueStore store;
     private boolean warned;
 
@@ -41,7 +41,7 @@ public final class StoreHandle {
             Retention retention,
             Role role,
             ToolContext context,
-            PrintWriter err) {
+            Messages err) {
         this(
                 provider.name(),
                 () -> provider.open(
@@ -52,7 +52,7 @@ public final class StoreHandle {
                 err);
     }
 
-    StoreHandle(TopicCopy copy, ToolContext context, PrintWriter err) {
+    StoreHandle(TopicCopy copy, ToolContext context, Messages err) {
         this(MetadataTopic.NAME, copy::store, copy, Retention.NONE, context, err);
     }
 
@@ -62,7 +62,7 @@ public final class StoreHandle {
             @Nullable TopicCopy copy,
             Retention retention,
             ToolContext context,
-            PrintWriter err) {
+            Messages err) {
         this.name = name;
         this.opener = opener;
         this.copy = copy;

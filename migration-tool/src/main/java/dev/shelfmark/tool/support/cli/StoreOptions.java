@@ -5,10 +5,10 @@ import dev.shelfmark.audit.internal.SettingsFile;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.StoreContext.Role;
 import dev.shelfmark.store.StoreProvider;
+import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.FileErrors;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -61,7 +61,7 @@ final class StoreOptions {
 
     /** Returns the store that the options name, without connecting. */
     // --config is checked here: as a required option, picocli would demand it twice for a command with subcommands.
-    StoreHandle target(ConfigOption config, Role role, ToolContext context, PrintWriter err) {
+    StoreHandle target(ConfigOption config, Role role, ToolContext context, Messages err) {
         ConfigFile file = config.file()
                 .orElseThrow(() -> CommandException.usage(NEEDS_CATALOGUE
                         + "no configuration file is named. Give --config FILE or set " + ConfigOption.VARIABLE

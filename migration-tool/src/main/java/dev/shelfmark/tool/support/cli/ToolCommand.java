@@ -99,7 +99,7 @@ public abstract class ToolCommand implements Callable<Integer> {
     /** If the command has read a copy of the metadata topic that may be incomplete, says why and sets the exit code. */
     protected final void warnIfCopyIsIncomplete() {
         for (String problem : copy == null ? List.<String>of() : copy.problemsSoFar()) {
-            progress().line("warning: the result may be incomplete, because " + problem);
+            progress().warning("the result may be incomplete, because " + problem);
             exitWith(ExitCode.REFUSED.code());
         }
     }
@@ -116,7 +116,7 @@ public abstract class ToolCommand implements Callable<Integer> {
         return new EscapingWriter(spec.commandLine().getOut());
     }
 
-    protected final PrintWriter err() {
+    protected final MessageWriter err() {
         return new MessageWriter(spec.commandLine().getErr());
     }
 

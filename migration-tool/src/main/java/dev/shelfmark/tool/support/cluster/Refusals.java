@@ -9,8 +9,8 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.cluster.ProcessRefusal;
 import dev.shelfmark.store.cluster.Refusal;
+import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.kafka.Brokers;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -184,18 +184,18 @@ public final class Refusals {
     }
 
     /** Prints a warning for each refusal of a whole catalogue. */
-    public static void warn(StoreAdministration administration, Instant now, PrintWriter err) {
+    public static void warn(StoreAdministration administration, Instant now, Messages err) {
         try {
             for (ClusterRecord cluster : administration.clusters()) {
                 for (String refusal :
                         read(administration, cluster.clusterId(), now).ofCatalogue()) {
-                    err.println("warning  " + cluster.clusterId() + ": " + refusal
+                    err.warning(cluster.clusterId() + ": " + refusal
                             + (refusal.contains(RESTORE) ? "" : ". Follow " + RESTORE));
                 }
             }
         } catch (StoreException.Corrupt e) {
             // A damaged row of one cluster must not keep an operator from pausing another cluster.
-            err.println("warning  could not find out whether brokers refuse the catalogue: " + e.getMessage());
+            err.warning("could not find out whether brokers refuse the catalogue: " + e.getMessage());
         }
     }
 }

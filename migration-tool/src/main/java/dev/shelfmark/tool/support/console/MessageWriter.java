@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
  * Prints messages for people on the error stream. On a {@link Terminal}, a long message is broken between its words. In a
  * log it stays on one line, so that it can be searched for.
  */
-public final class MessageWriter extends EscapingWriter {
+public final class MessageWriter extends EscapingWriter implements Messages {
 
     /** A word with the spaces before it. A quoted command, such as 'shelfmark state', counts as one word. */
     private static final Pattern WORD = Pattern.compile(" *(?:\\(?'(?:shelfmark|kafka-)[^']{0,45}'[^ ]*|[^ ]+)");
@@ -27,6 +27,11 @@ public final class MessageWriter extends EscapingWriter {
         } else {
             paragraph("", message);
         }
+    }
+
+    @Override
+    public void line(String text) {
+        println(text);
     }
 
     /** Prints a message with an indentation, which each of its lines gets. */

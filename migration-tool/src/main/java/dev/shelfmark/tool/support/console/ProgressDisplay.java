@@ -9,7 +9,7 @@ import java.util.function.Supplier;
  * Shows a command's progress on a terminal, where it is redrawn in place. A log, such as that of a Kubernetes Job, gets the
  * messages, and the bar as a new line every 30 seconds.
  */
-public final class ProgressDisplay {
+public final class ProgressDisplay implements Messages {
 
     private static final int WIDTH = 30;
     private static final int WIDTH_OF_FIGURES = 70;
@@ -99,6 +99,7 @@ public final class ProgressDisplay {
     }
 
     /** Prints a message on a line of its own, below the progress bar. */
+    @Override
     public void line(String text) {
         end();
         new MessageWriter(err).println(text);

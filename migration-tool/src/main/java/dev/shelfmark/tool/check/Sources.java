@@ -1,0 +1,31 @@
+package dev.shelfmark.tool.check;
+
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.tool.support.cli.PartitionFilter;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What is checked, and where the facts come from.
+ *
+ * @param brokers null if no brokers were given, or if they belong to a different cluster
+ */
+public record Sources(
+        String clusterId,
+        PartitionFilter filter,
+        CatalogueListing listing,
+        StoreAdministration administration,
+        @Nullable Brokers brokers,
+        BucketOwnership bucketOwnership) {
+
+    /** Assumes that the cluster owns only the topics that its brokers or its catalogue know about. */
+    public Sources(
+            String clusterId,
+            PartitionFilter filter,
+            CatalogueListing listing,
+            StoreAdministration administration,
+            @Nullable Brokers brokers) {
+        this(clusterId, filter, listing, administration, brokers, BucketOwnership.KNOWN_TOPICS);
+    }
+}
