@@ -52,7 +52,7 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-javadoc-plugin</artifactId>
           <configuration>
-            <excludePackageNames>dev.shelfmark.audit.internal</excludePackageNames>
+            <excludePackageNames>dev.shelfmark.audit.internal:dev.shelfmark.audit.status</excludePackageNames>
           </configuration>
         </plugin>
       </plugins>

@@ -156,6 +156,11 @@ record JdbcAdministration(
     }
 
     @Override
+    public boolean isReadOnly() {
+        return database.isReadOnly();
+    }
+
+    @Override
     public Duration clockOffset() {
         return clusterDao.clockOffset();
     }

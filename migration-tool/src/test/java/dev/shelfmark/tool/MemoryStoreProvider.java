@@ -77,6 +77,9 @@ public final class MemoryStoreProvider implements StoreProvider {
     /** The login may read, but not change a cluster's record. */
     public volatile boolean readOnly;
 
+    /** The whole database says that it accepts no changes. */
+    public volatile boolean isReadOnlyServer;
+
     volatile @Nullable Error error;
     volatile @Nullable StoreContext opened;
 
@@ -218,6 +221,11 @@ public final class MemoryStoreProvider implements StoreProvider {
         public void discardUnreadableCoordination(String clusterId) {
             discardedIn.add(cluster(clusterId).orElseThrow().state());
             hasUnreadableCoordination = false;
+        }
+
+        @Override
+        public boolean isReadOnly() {
+            return isReadOnlyServer;
         }
 
         @Override

@@ -2,12 +2,12 @@ package dev.shelfmark.tool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.audit.status.StateMeaning;
 import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.Refusal;
 import dev.shelfmark.tool.support.cli.ToolCommand;
-import dev.shelfmark.tool.support.cluster.StateMeaning;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

@@ -2,8 +2,11 @@ package dev.shelfmark.tool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.audit.Catalogue;
+import dev.shelfmark.audit.internal.ListingCatalogue;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.Retention;
+import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.StoreProvider;
@@ -31,6 +34,7 @@ import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -49,6 +53,7 @@ import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the command in this process, as a shell would. */
@@ -106,6 +111,17 @@ public final class Shell {
     public CatalogueStore store(Duration deletedSegments) {
         return new InMemoryCatalogueStore(
                 provider.database, new Retention(deletedSegments, Duration.ofDays(7)), StoreListener.NONE);
+    }
+
+    /** Opens the audit API on the command's database. */
+    public Catalogue auditApi() {
+        CatalogueStore store = provider.open(new StoreContext(
+                Map.of("memory.password", new Password(PASSWORD)),
+                Retention.NONE,
+                StoreContext.Role.READER,
+                "test",
+                StoreListener.NONE));
+        return ListingCatalogue.of(store, store.listing(), Clock.fixed(now, ZoneOffset.UTC));
     }
 
     /** Registers the cluster as ready. */

@@ -92,6 +92,7 @@ final class ArchitectureTest {
                     "coordination",
                     "checkpoints",
                     "whyNothingIsPurged",
+                    "isReadOnly",
                     "close"),
             ObjectStorage.class,
             Set.of("list", "open", "folders", "close"));

@@ -171,6 +171,14 @@ public final class Database implements AutoCloseable {
         }
     }
 
+    /** Whether the server refuses everybody's changes. Only a client that changes nothing gets this far then. */
+    public boolean isReadOnly() {
+        return run(
+                Request.read("server.status", ""),
+                session -> ServerStatus.of(session.handle().getConnection()).access()
+                        == ServerStatus.Access.READ_ONLY_SERVER);
+    }
+
     private void lockStandbyCheck() {
         try {
             if (!standbyCheck.tryLock(config.duration(JdbcStoreConfig.POOL_WAIT).toMillis(), TimeUnit.MILLISECONDS)) {

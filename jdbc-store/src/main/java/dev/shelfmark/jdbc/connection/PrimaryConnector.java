@@ -104,10 +104,13 @@ final class PrimaryConnector {
     private void prepare(Connection connection, String host) throws SQLException {
         ServerStatus server = ServerStatus.of(connection);
         if (!server.isPrimaryFor(client, url)) {
-            String why = server.readOnlyLogin()
-                    ? " is read-only for this login (default_transaction_read_only), which is accepted only for commands that"
-                            + " change nothing, and only if the URL has a single host"
-                    : " is a standby or read-only";
+            String condition =
+                    ", which is accepted only for commands that change nothing, and only if the URL has a single host";
+            String why = switch (server.access()) {
+                case READ_ONLY_LOGIN -> " is read-only for this login (default_transaction_read_only)" + condition;
+                case READ_ONLY_SERVER -> " is read-only (default_transaction_read_only)" + condition;
+                case STANDBY, WRITABLE -> " is a standby or read-only";
+            };
             throw new SQLException(host + why, NO_PRIMARY);
         }
         if (server.pooled()) {

@@ -13,11 +13,20 @@ import org.postgresql.PGConnection;
  * announces at login, because PgBouncer repeats the values that it saw first. For example, it still reports
  * {@code in_hot_standby=on} after a promotion.
  *
- * @param writable whether the server is a primary that accepts changes
- * @param readOnlyLogin whether the server is a primary, but this login's own setting forbids changes
+ * @param access whether the server accepts changes, and if not, why
  * @param pooled whether the connection goes through a pooler
  */
-record ServerStatus(boolean writable, boolean readOnlyLogin, boolean pooled) {
+record ServerStatus(Access access, boolean pooled) {
+
+    /** What a connection may do. */
+    enum Access {
+        WRITABLE,
+        /** The server is a primary, but this login's own setting forbids changes. */
+        READ_ONLY_LOGIN,
+        /** The server or the database refuses everybody's changes, for example because its disk is full, or after a switchover. */
+        READ_ONLY_SERVER,
+        STANDBY
+    }
 
     /**
      * The names are schema-qualified, because this query runs before the search path is set. The query also detects a
@@ -47,24 +56,28 @@ record ServerStatus(boolean writable, boolean readOnlyLogin, boolean pooled) {
             // A pooler gives its clients process ids of its own.
             boolean pooled =
                     row.getInt(2) != connection.unwrap(PGConnection.class).getBackendPID();
-            return new ServerStatus(writable, !writable && isReadOnlyLogin(connection), pooled);
+            return new ServerStatus(writable ? Access.WRITABLE : whyReadOnly(connection), pooled);
         }
     }
 
-    private static boolean isReadOnlyLogin(Connection connection) throws SQLException {
+    private static Access whyReadOnly(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(WHY_READ_ONLY)) {
-            return row.next() && !row.getBoolean(1) && OF_LOGIN.contains(row.getString(2));
+            if (!row.next() || row.getBoolean(1)) {
+                return Access.STANDBY;
+            }
+            return OF_LOGIN.contains(row.getString(2)) ? Access.READ_ONLY_LOGIN : Access.READ_ONLY_SERVER;
         }
     }
 
     /**
-     * Whether a client may treat the server as the primary. With a read-only login, we cannot tell whether a switchover
-     * has also made the server itself read-only, in which case its data may be stale. We therefore accept such a login
-     * only from a client that changes nothing, and only if the URL lists no other server.
+     * Whether a client may treat the server as the primary. A read-only server or login may hide a switchover, in which case
+     * the data is stale. We therefore accept one only from a client that changes nothing, and only if the URL lists no other server.
      */
     boolean isPrimaryFor(Role client, PostgresUrl url) {
-        return writable
-                || (readOnlyLogin && client == Role.READER && url.hosts().size() == 1);
+        return access == Access.WRITABLE
+                || (access != Access.STANDBY
+                        && client == Role.READER
+                        && url.hosts().size() == 1);
     }
 }

@@ -40,14 +40,17 @@ final class ReadOnlyLoginTest {
     }
 
     private CatalogueListing open(Role role, String... settings) {
+        return openStore(role, settings).listing();
+    }
+
+    private CatalogueStore openStore(Role role, String... settings) {
         JdbcStoreProvider provider = new JdbcStoreProvider();
         return provider.open(new StoreContext(
-                        provider.configDef().parse(database.settings("auditor", settings)),
-                        Retention.NONE,
-                        role,
-                        "shelfmark-test",
-                        StoreListener.NONE))
-                .listing();
+                provider.configDef().parse(database.settings("auditor", settings)),
+                Retention.NONE,
+                role,
+                "shelfmark-test",
+                StoreListener.NONE));
     }
 
     private void assertRefused(Role role, String... settings) {
@@ -88,9 +91,31 @@ final class ReadOnlyLoginTest {
     }
 
     @Test
+    void aDatabaseThatIsReadOnlyForEverybodySaysSoToAClientThatOnlyReads() {
+        makeReadOnly("auditor");
+        try (CatalogueStore store = openStore(Role.READER)) {
+            assertThat(store.administration().isReadOnly())
+                    .as("only the login is")
+                    .isFalse();
+        }
+        database.execute("alter role auditor in database " + database.name() + " reset all");
+        database.execute("alter database " + database.name() + " set default_transaction_read_only = on");
+
+        try (CatalogueStore store = openStore(Role.READER)) {
+            store.listing().verify();
+
+            assertThat(store.listing().partitions(key.clusterId())).hasSize(1);
+            assertThat(store.administration().isReadOnly()).isTrue();
+        }
+    }
+
+    @Test
     void aDatabaseThatIsReadOnlyForEverybodyMayBeAFormerPrimary() {
         database.execute("alter database " + database.name() + " set default_transaction_read_only = on");
 
-        assertRefused(Role.READER);
+        String host = "localhost:" + database.server().port();
+        assertRefused(Role.READER, JdbcStoreConfig.URL, database.url().replace(host, host + "," + host));
+        assertRefused(Role.BROKER);
+        assertRefused(Role.COMMAND);
     }
 }

@@ -15,6 +15,7 @@ import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.SelectionOptions;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.cli.TopicCopy;
+import dev.shelfmark.tool.support.cluster.Statuses;
 import dev.shelfmark.tool.support.cluster.UploadProgress;
 import dev.shelfmark.tool.support.console.Column;
 import dev.shelfmark.tool.support.console.Column.Form;
@@ -141,7 +142,11 @@ public final class ExplainCommand extends ToolCommand {
             TopicLookup.Topic found = new TopicLookup(listing, brokers, cluster).find(topic, now);
             CatalogueStatus status = problemsOfCopy.isPresent()
                     ? CatalogueStatus.UNHINDERED
-                    : CatalogueStatus.read(target().administration(), listing, found, brokers, now);
+                    : CatalogueStatus.of(
+                            Statuses.read(target().administration(), found.clusterId(), brokers, now),
+                            listing,
+                            found,
+                            now);
             TopicExplanation explanation = new TopicExplainer(found, status, brokers, now, stalledAfter)
                     .explain(listing, withBucket, options, overrides, key -> showProgress(key, found))
                     .withOmissions(withBucket.notExamined());

@@ -55,7 +55,7 @@ record FindingExplainer(Advice advice) {
     }
 
     private String next(Finding finding) {
-        return advice.nextStep(finding.kind())
+        return advice.nextStep(finding)
                 + (advice.command(finding.cause()).isEmpty() ? "" : " 'shelfmark check' shows the command.");
     }
 

@@ -1,19 +1,21 @@
 package dev.shelfmark.tool.audit;
 
 import dev.shelfmark.audit.Catalogue;
+import dev.shelfmark.audit.status.ClusterStatus;
+import dev.shelfmark.audit.status.Problem;
 import dev.shelfmark.store.ZeroPadded;
 import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.SelectionOptions;
+import dev.shelfmark.tool.support.cli.StoreHandle;
 import dev.shelfmark.tool.support.cli.ToolCommand;
-import dev.shelfmark.tool.support.cluster.QuarantineStatus;
-import dev.shelfmark.tool.support.cluster.Refusals;
 import dev.shelfmark.tool.support.cluster.SourceOfTruthNotice;
+import dev.shelfmark.tool.support.cluster.Statuses;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -44,7 +46,7 @@ public abstract class InspectCommand extends ToolCommand {
         listing.clusters().stream()
                 .map(ClusterRecord::clusterId)
                 .filter(id -> filter().cluster() == null || id.equals(filter().cluster()))
-                .forEach(id -> whyRowsMayBeMissing(id, listing).ifPresent(this::warnOfMissingRows));
+                .forEach(id -> warnOfMissingRows(id, listing));
         CatalogueReader reader = new CatalogueReader(listing, context(), progress());
         run(reader);
         warnIfCopyIsIncomplete();
@@ -57,19 +59,20 @@ public abstract class InspectCommand extends ToolCommand {
     /** Runs first. A command that also works without a database calls {@link #useMetadataTopicIfNoStore} here. */
     protected void chooseSource() {}
 
-    private Optional<String> whyRowsMayBeMissing(String clusterId, CatalogueListing listing) {
-        StoreAdministration administration = target().administration();
-        if (Refusals.read(administration, clusterId, context().now()).isCatalogueRefused()) {
-            return Optional.of("brokers refuse the catalogue of cluster " + clusterId);
+    private void warnOfMissingRows(String clusterId, CatalogueListing listing) {
+        List<Problem> problems = ClusterStatus.read(
+                        target().administration(), clusterId, context().now())
+                .whyRowsMayBeMissing(listing, (key, topic) -> topic.isEmpty() || filter().selects(key, topic));
+        Statuses.print(
+                clusterId,
+                problems.stream()
+                        .filter(problem -> !StoreHandle.isAlwaysShown(problem))
+                        .toList(),
+                err());
+        if (!problems.isEmpty()) {
+            mayLackRows = true;
+            err().warning("until that is resolved, rows may be missing from the catalogue of cluster " + clusterId);
         }
-        QuarantineStatus quarantineStatus = QuarantineStatus.read(administration, clusterId);
-        return quarantineStatus.describeQuarantines(listing, filter()::selects);
-    }
-
-    private void warnOfMissingRows(String why) {
-        mayLackRows = true;
-        err().warning("rows may be missing, because " + why + ". Run '" + QuarantineStatus.REPAIR_COMMAND
-                + "' to restore them");
     }
 
     /** Whether brokers doubt that the selected partitions have all their rows. The operator has been warned. */

@@ -71,6 +71,7 @@ record Statement(
         LEADER_UNAVAILABLE(Subject.CATALOGUE, FindingType.BROKER_NOT_TIERING),
 
         QUARANTINED(Subject.CATALOGUE, FindingType.QUARANTINED),
+        CLUSTER_PROBLEM(Subject.CATALOGUE),
         DAMAGED(Subject.CATALOGUE),
         ENABLED(Subject.TIERING),
         DISABLED(Subject.TIERING),

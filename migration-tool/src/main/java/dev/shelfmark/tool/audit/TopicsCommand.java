@@ -164,8 +164,9 @@ public final class TopicsCommand extends InspectCommand {
                 sizes.add(segment);
             });
             if (sizes.isEmpty()) {
-                throw CommandException.usage(
-                        opened + " does not contain any segments; check --bucket, --prefix and --layout");
+                throw CommandException.usage(opened
+                        + " does not contain any segments; check --bucket, --prefix and --layout. A sample shows that "
+                        + opened.hint());
             }
             List<Topic> topics = withStoredSizes(reader, selected, sizes);
             List<Row> rows = rows(reader, topics, cluster);

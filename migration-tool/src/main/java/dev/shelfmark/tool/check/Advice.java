@@ -36,7 +36,12 @@ public enum Advice {
         return this == WITH_CATALOGUE ? cause.command() : "";
     }
 
-    /** Returns what the operator should do, in whole sentences. */
+    /** Returns what the operator should do about a finding, in whole sentences. */
+    public String nextStep(Finding finding) {
+        return finding.advice().isEmpty() ? nextStep(finding.kind()) : finding.advice();
+    }
+
+    /** Returns what the operator should usually do about a kind of finding, in whole sentences. */
     public String nextStep(FindingType kind) {
         return this == WITH_CATALOGUE ? kind.advice() : byHand(kind);
     }

@@ -125,7 +125,7 @@ public final class CheckCommand extends ToolCommand {
             CheckSession session, ConsistencyChecker checker, @Nullable DataCheck data, Consumer<List<Finding>> found) {
         boolean rowsAreCurrent = !checker.isCopyOfMetadataTopic();
         if (rowsAreCurrent) {
-            session.requireRightBucket(checker, modeOf(checker.state()));
+            session.requireRightBucket(checker, modeOf(checker.topics().status().state()));
         }
         CheckSummary summary = checker.check(found);
         if (rowsAreCurrent && data != null) {

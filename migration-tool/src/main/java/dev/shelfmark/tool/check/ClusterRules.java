@@ -1,34 +1,24 @@
 package dev.shelfmark.tool.check;
 
-import com.google.common.collect.Maps;
+import dev.shelfmark.audit.status.ClusterStatus;
+import dev.shelfmark.audit.status.Problem;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.StoreAdministration;
-import dev.shelfmark.store.cluster.ClusterRecord;
-import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.support.cli.TopicCopy;
-import dev.shelfmark.tool.support.cluster.BrokerProblems;
-import dev.shelfmark.tool.support.cluster.BrokerSafeguards;
-import dev.shelfmark.tool.support.cluster.Heartbeats;
 import dev.shelfmark.tool.support.cluster.MarkerStatus;
-import dev.shelfmark.tool.support.cluster.QuarantineStatus;
-import dev.shelfmark.tool.support.cluster.Refusals;
-import dev.shelfmark.tool.support.cluster.StateMeaning;
-import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Finds what is wrong with a cluster as a whole: its state, its brokers, and the settings of its topics. */
-final class ClusterRules {
+public final class ClusterRules {
 
     private ClusterRules() {}
 
@@ -37,53 +27,25 @@ final class ClusterRules {
      *
      * @param notes receives facts that are worth mentioning but are not findings, because they may be intentional
      */
-    static List<Finding> evaluate(Sources sources, Topics topics, Instant now, Consumer<String> notes) {
+    static List<Finding> evaluate(Sources sources, ClusterStatus status, Topics topics, Consumer<String> notes) {
         StoreAdministration store = sources.administration();
-        String id = sources.clusterId();
-        Finding.Place place = new Finding.Place(id, "", "", null);
+        List<Problem> problems = new ArrayList<>(status.problems());
+        status.record()
+                .flatMap(cluster ->
+                        MarkerStatus.read(store, cluster, sources.brokers()).problem())
+                .ifPresent(problems::add);
+        status.quarantines().unlisted().ifPresent(problems::add);
+        Finding.Place place = new Finding.Place(sources.clusterId(), "", "", null);
         List<Finding> findings = new ArrayList<>();
-        BiConsumer<FindingCause, String> found = (cause, detail) -> findings.add(Finding.of(cause, place, detail));
-
-        Brokers brokers = sources.brokers();
-        ClusterRecord cluster = store.cluster(id).orElse(null);
-        if (cluster == null) {
-            found.accept(FindingCause.CLOSED, "the cluster is not registered");
-        } else {
-            Refusals refusals = Refusals.read(store, id, now, brokers);
-            refusals.ofCatalogue().forEach(why -> found.accept(FindingCause.REFUSED_BY_BROKER, why));
-
-            if (cluster.state() == ClusterState.RESTORING) {
-                String detail = "set to restoring by " + cluster.changedBy() + ": " + cluster.note();
-                findings.add(Finding.of(FindingCause.CLOSED, place, detail).withSince(cluster.changedAt()));
-            }
-            if (cluster.preparingRollback()) {
-                findings.add(Finding.of(
-                                FindingCause.UNFINISHED_ROLLBACK,
-                                place,
-                                "the rollback was started by " + cluster.changedBy())
-                        .withSince(cluster.changedAt()));
-            }
-            StateMeaning.pause(cluster.state())
-                    .ifPresent(why -> findings.add(
-                            Finding.of(FindingCause.CLOSED_BROKER, place, why).withSince(cluster.changedAt())));
-            BrokerProblems.read(store, cluster, refusals, running(brokers), now)
-                    .forEach(problem -> found.accept(findingOf(problem), problem.text()));
-            BrokerSafeguards.read(store, id, now).forEach(notice -> judge(notice, found, notes));
-            judge(MarkerStatus.read(store, cluster, brokers), found, notes);
+        for (Problem problem : problems) {
+            causeOf(problem.kind())
+                    .ifPresentOrElse(
+                            cause -> findings.add(Finding.of(cause, place, problem.text())
+                                    .withSince(problem.since())
+                                    .withAdvice(problem.advice())),
+                            () -> notes.accept(problem.text()));
         }
-        checkPurging(store, found, notes);
-        topics.quarantineStatus()
-                .describeUnlisted()
-                .ifPresent(why -> found.accept(
-                        FindingCause.NOT_EXAMINED,
-                        why + "; run '" + QuarantineStatus.REPAIR_COMMAND + "' for all topics"));
-        if (brokers != null) {
-            for (int broker : Heartbeats.foreignBrokers(store, brokers, now)) {
-                found.accept(
-                        FindingCause.FOREIGN_BROKER,
-                        "broker " + broker + " is not registered with this Kafka cluster, and has no replica in it");
-            }
-        }
+        checkPurging(store, (cause, detail) -> findings.add(Finding.of(cause, place, detail)), notes);
         topics.all().forEach((topicId, topic) -> checkCleanupPolicy(sources, topicId, topic.info(), findings));
         return findings;
     }
@@ -110,36 +72,23 @@ final class ClusterRules {
         }
     }
 
-    private static @Nullable Set<Integer> running(@Nullable Brokers brokers) {
-        return brokers == null
-                ? null
-                : Maps.filterValues(brokers.registeredBrokers(), Boolean.TRUE::equals)
-                        .keySet();
-    }
-
-    private static FindingCause findingOf(BrokerProblems.Problem problem) {
-        return switch (problem.kind()) {
-            case PAUSED -> FindingCause.CLOSED_BROKER;
-            case SILENT -> FindingCause.SILENT_BROKER;
-        };
-    }
-
-    private static void judge(
-            BrokerSafeguards.Notice notice, BiConsumer<FindingCause, String> found, Consumer<String> notes) {
-        switch (notice.level()) {
-            case ERROR -> found.accept(FindingCause.UNPROTECTED_BROKER, notice.text());
-            case WARNING -> found.accept(FindingCause.DEGRADED_BROKER, notice.text());
-            case NOTE -> notes.accept(notice.text());
-        }
-    }
-
-    private static void judge(MarkerStatus marker, BiConsumer<FindingCause, String> found, Consumer<String> notes) {
-        switch (marker.kind()) {
-            case MISSING -> found.accept(FindingCause.MISSING_CUTOVER_MARKER, marker.text());
-            case UNREADABLE -> found.accept(FindingCause.NOT_EXAMINED, marker.text());
-            case NEVER_WRITTEN, NOT_CONFIGURED -> notes.accept(marker.text());
-            case FINE -> {}
-        }
+    /** Returns the cause, and with it the severity, of a problem of the whole cluster; empty if it is only a note. */
+    public static Optional<FindingCause> causeOf(Problem.Kind kind) {
+        return Optional.ofNullable(
+                switch (kind) {
+                    case REFUSED -> FindingCause.REFUSED_BY_BROKER;
+                    case UNREGISTERED, RESTORING -> FindingCause.CLOSED;
+                    case PREPARING_ROLLBACK -> FindingCause.UNFINISHED_ROLLBACK;
+                    case DRAINING, READ_ONLY, PAUSED_BROKER -> FindingCause.CLOSED_BROKER;
+                    case SILENT_BROKER -> FindingCause.SILENT_BROKER;
+                    case FOREIGN_BROKER -> FindingCause.FOREIGN_BROKER;
+                    case UNPROTECTED_BROKER -> FindingCause.UNPROTECTED_BROKER;
+                    case DEGRADED_BROKER -> FindingCause.DEGRADED_BROKER;
+                    case MISSING_MARKER -> FindingCause.MISSING_CUTOVER_MARKER;
+                    // Each partition reports its own quarantine, so this is about those that brokers cannot list.
+                    case QUARANTINED, NOT_EXAMINED -> FindingCause.NOT_EXAMINED;
+                    case NOTE -> null;
+                });
     }
 
     private static void checkCleanupPolicy(Sources sources, UUID id, @Nullable TopicInfo topic, List<Finding> into) {

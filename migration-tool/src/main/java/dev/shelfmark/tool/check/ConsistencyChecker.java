@@ -1,13 +1,13 @@
 package dev.shelfmark.tool.check;
 
-import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.audit.status.ClusterStatus;
+import dev.shelfmark.audit.status.QuarantineStatus;
+import dev.shelfmark.audit.status.Refusals;
+import dev.shelfmark.audit.status.StateMeaning;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cli.TopicCopy;
 import dev.shelfmark.tool.support.cluster.MarkerStatus;
-import dev.shelfmark.tool.support.cluster.QuarantineStatus;
-import dev.shelfmark.tool.support.cluster.Refusals;
-import dev.shelfmark.tool.support.cluster.StateMeaning;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -30,9 +30,6 @@ import org.jspecify.annotations.Nullable;
  * bucket. Changes nothing.
  */
 public final class ConsistencyChecker {
-
-    private static final Set<ClusterState> STATES_OF_A_COPY =
-            Set.of(ClusterState.IMPORTING, ClusterState.DRAINING_TO_READY, ClusterState.BRIDGED);
 
     private final Sources sources;
     private final CheckOptions options;
@@ -117,12 +114,18 @@ public final class ConsistencyChecker {
         };
     }
 
-    /** The cluster's state. An unregistered cluster counts as restoring, because brokers are paused in both cases. */
+    /** Reads the cluster's current status. The status in {@link #topics} may be older. */
+    public ClusterStatus readStatus() {
+        return sources.readStatus(context.now());
+    }
+
+    /** Reads the cluster's current {@linkplain ClusterStatus#state state}. */
     public ClusterState state() {
-        return sources.administration()
-                .cluster(sources.clusterId())
-                .map(ClusterRecord::state)
-                .orElse(ClusterState.RESTORING);
+        return readStoredStatus().state();
+    }
+
+    private ClusterStatus readStoredStatus() {
+        return ClusterStatus.read(sources.administration(), sources.clusterId(), context.now());
     }
 
     /**
@@ -130,12 +133,12 @@ public final class ConsistencyChecker {
      * if the cluster is not registered.
      */
     boolean isCopyOfMetadataTopic() {
-        boolean topicIsSource = sources.administration()
-                .cluster(sources.clusterId())
-                .map(cluster -> STATES_OF_A_COPY.contains(cluster.state()))
+        ClusterStatus status = topics.status();
+        boolean topicIsSource = status.record()
+                .map(cluster -> cluster.state().sourceOfTruth() == ClusterState.SourceOfTruth.TOPIC)
                 .orElseGet(this::hasUnmarkedMetadataTopic);
         // If brokers refuse the catalogue, it may be an old backup, so we cannot trust its state.
-        return topicIsSource && !refusals().isCatalogueRefused();
+        return topicIsSource && !status.refusals().isCatalogueRefused();
     }
 
     /**
@@ -151,7 +154,7 @@ public final class ConsistencyChecker {
 
     /** Reads the brokers' current refusals from the store. */
     public Refusals refusals() {
-        return Refusals.read(sources.administration(), sources.clusterId(), context.now(), sources.brokers());
+        return readStatus().refusals();
     }
 
     /** Whether the cluster is ready, and no broker refuses the catalogue. */
@@ -161,7 +164,7 @@ public final class ConsistencyChecker {
 
     /** Reads the current quarantines. The quarantines in {@link #topics} may be older. */
     public QuarantineStatus readQuarantineStatus() {
-        return QuarantineStatus.read(sources.administration(), sources.clusterId());
+        return readStoredStatus().quarantines();
     }
 
     public void requireReady() {
@@ -172,11 +175,22 @@ public final class ConsistencyChecker {
         }
     }
 
-    /** Finds what is wrong with the cluster as a whole, and with the settings of its topics. */
+    /**
+     * Finds what is now wrong with the cluster as a whole, and with the settings of its topics, for a command that is about
+     * to change something. Fails if the heartbeats cannot be read, because they may show a broker of another cluster.
+     */
     public List<Finding> clusterFindings() {
+        ClusterStatus status = readStatus();
+        status.whyHeartbeatsAreUnknown().ifPresent(why -> {
+            throw CommandException.store(why + ". Nothing was changed", null);
+        });
+        return clusterFindings(status);
+    }
+
+    private List<Finding> clusterFindings(ClusterStatus status) {
         return TopicCopy.of(sources.listing())
                 .map(copy -> ClusterRules.evaluateWithoutCatalogue(sources, topics, copy))
-                .orElseGet(() -> ClusterRules.evaluate(sources, topics, context.now(), notes::add));
+                .orElseGet(() -> ClusterRules.evaluate(sources, status, topics, notes::add));
     }
 
     /** What {@link #clusterFindings} noticed besides its findings, such as an untested Kafka version. */
@@ -191,7 +205,7 @@ public final class ConsistencyChecker {
      */
     public CheckSummary check(Consumer<List<Finding>> reported) {
         Consumer<List<Finding>> found = reporting(reported);
-        List<Finding> ofCluster = clusterFindings();
+        List<Finding> ofCluster = clusterFindings(topics.status());
         if (isCopyOfMetadataTopic()) {
             // Brokers are not meant to use the catalogue in this state, and it lacks their changes since the import.
             found.accept(ofCluster.stream()
@@ -207,7 +221,7 @@ public final class ConsistencyChecker {
         if (ofCluster.stream().anyMatch(Finding::needsRecovery)) {
             return checkPartitions(CheckScope.all(CatalogueMode.PAUSED), found);
         }
-        if (state() != ClusterState.READY) {
+        if (topics.status().state() != ClusterState.READY) {
             // Brokers that do not use the catalogue upload nothing, and do not answer timestamp lookups.
             return checkPartitions(found);
         }

@@ -1,12 +1,13 @@
 package dev.shelfmark.tool.check;
 
+import dev.shelfmark.audit.status.NextSteps;
+import dev.shelfmark.audit.status.QuarantineStatus;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.tool.storage.bucket.StoredSegment;
-import dev.shelfmark.tool.support.cluster.QuarantineStatus;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.time.Instant;
 import java.util.Arrays;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param action what repairs the problem; null if no change is known to be safe
  * @param deletableBytes the size of the objects that {@code clean} would delete, either now or once their row has been
  *     retired
+ * @param advice what to do about this finding, in whole sentences; empty if the advice for its kind applies
  */
 public record Finding(
         FindingCause cause,
@@ -37,7 +39,8 @@ public record Finding(
         @Nullable Instant since,
         String detail,
         @Nullable Action action,
-        long deletableBytes) {
+        long deletableBytes,
+        String advice) {
 
     /** The kind of this finding, which says what the operator must do. */
     public FindingType kind() {
@@ -94,7 +97,7 @@ public record Finding(
     public record MoveConsumers() implements Action {}
 
     static Finding of(FindingCause cause, Place place, String detail) {
-        return new Finding(cause, place, null, null, null, null, null, detail, null, 0);
+        return new Finding(cause, place, null, null, null, null, null, detail, null, 0, "");
     }
 
     static Finding of(FindingCause cause, Place place, SegmentRecord row, String detail) {
@@ -106,7 +109,8 @@ public record Finding(
 
     /** Returns a single finding that covers all of a partition's quarantines. */
     public static Finding ofQuarantines(Place place, List<Quarantine> quarantines) {
-        return of(FindingCause.QUARANTINED, place, QuarantineStatus.describe(quarantines));
+        return of(FindingCause.QUARANTINED, place, QuarantineStatus.describe(quarantines))
+                .withAdvice(NextSteps.asSentence(NextSteps.forQuarantine(place.clusterId())));
     }
 
     public boolean isQuarantine() {
@@ -114,25 +118,52 @@ public record Finding(
     }
 
     Finding withSegment(@Nullable String id) {
-        return new Finding(cause, place, id, startOffset, endOffset, epoch, since, detail, action, deletableBytes);
+        return new Finding(
+                cause, place, id, startOffset, endOffset, epoch, since, detail, action, deletableBytes, advice);
     }
 
     Finding withOffsets(@Nullable Long start, @Nullable Long end, @Nullable Integer ofEpoch) {
-        return new Finding(cause, place, segmentId, start, end, ofEpoch, since, detail, action, deletableBytes);
+        return new Finding(cause, place, segmentId, start, end, ofEpoch, since, detail, action, deletableBytes, advice);
     }
 
     Finding withSince(@Nullable Instant began) {
         return new Finding(
-                cause, place, segmentId, startOffset, endOffset, epoch, began, detail, action, deletableBytes);
+                cause, place, segmentId, startOffset, endOffset, epoch, began, detail, action, deletableBytes, advice);
     }
 
     Finding withAction(@Nullable Action newAction) {
         return new Finding(
-                cause, place, segmentId, startOffset, endOffset, epoch, since, detail, newAction, deletableBytes);
+                cause,
+                place,
+                segmentId,
+                startOffset,
+                endOffset,
+                epoch,
+                since,
+                detail,
+                newAction,
+                deletableBytes,
+                advice);
+    }
+
+    Finding withAdvice(String sentences) {
+        return new Finding(
+                cause,
+                place,
+                segmentId,
+                startOffset,
+                endOffset,
+                epoch,
+                since,
+                detail,
+                action,
+                deletableBytes,
+                sentences);
     }
 
     Finding withDeletableBytes(long bytes) {
-        return new Finding(cause, place, segmentId, startOffset, endOffset, epoch, since, detail, action, bytes);
+        return new Finding(
+                cause, place, segmentId, startOffset, endOffset, epoch, since, detail, action, bytes, advice);
     }
 
     /** Returns the objects to delete. Call this only if the action is {@link DeleteObjects}. */

@@ -17,7 +17,7 @@ public enum FindingCause {
     CLOSED(FindingType.CLOSED, Severity.ERROR, Remedy.RECOVER),
     FOREIGN_BROKER(FindingType.FOREIGN_BROKER, Severity.ERROR, Remedy.BY_HAND),
     /**
-     * A broker, or another process with its id, has paused tiered storage, or the cluster's state keeps it paused. A
+     * A broker, or another process with its id, has paused tiered storage, or the cluster's state or a read-only database keeps it paused. A
      * process that was refused is still reported for up to five minutes after it has stopped.
      */
     CLOSED_BROKER(FindingType.BROKER_NOT_TIERING, Severity.ERROR, Remedy.BY_HAND),

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.check;
 
+import dev.shelfmark.audit.status.NextSteps;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -12,20 +13,14 @@ public enum FindingType {
             "Tiered storage is paused in the whole cluster, because the cluster is being restored,"
                     + " is not registered, or its brokers have refused the catalogue. Producers and local"
                     + " reads are unaffected.",
-            "Do not restart brokers. Unless a repair is already running, follow docs/guides/restore.md."),
+            NextSteps.asSentence(NextSteps.AFTER_REFUSAL)),
     FOREIGN_BROKER(
             "The catalogue is being used by a broker that does not belong to this Kafka cluster.",
-            "If another cluster has the same id, for example a copy made from snapshots, stop it"
-                    + " now, because it will delete this cluster's objects. That cluster needs its own"
-                    + " catalogue, and its own bucket or prefix. If you removed a broker without shutting it"
-                    + " down cleanly, run 'shelfmark state forget-broker'."),
+            NextSteps.asSentence(NextSteps.FOR_FOREIGN_BROKER)),
     BROKER_NOT_TIERING(
             "Tiered storage is paused on a broker, or the broker has stopped sending heartbeats. The"
                     + " partitions that it leads are not being tiered.",
-            "If the broker reports a reason, fix that first. Otherwise, search its log for"
-                    + " 'catalogue' and 'store' to see whether it can reach the database. Start the broker if"
-                    + " it is down, or restart it with the plugin if it runs Kafka's own manager. A process"
-                    + " that was refused is still reported for up to five minutes after it stops."),
+            NextSteps.asSentence(NextSteps.FOR_BROKER)),
     SAFEGUARD_OFF(
             "A safeguard, such as a broker's journal or the cutover marker, is not working. Tiering"
                     + " continues, but a further failure or mistake could lose records.",
@@ -35,14 +30,11 @@ public enum FindingType {
     UNFINISHED_ROLLBACK(
             "A rollback is being prepared. In this state, brokers can only tolerate a database"
                     + " outage of a few seconds.",
-            "If 'shelfmark rollback' is no longer running, run it again to finish the rollback, or"
-                    + " run 'shelfmark migrate' to stay with the catalogue."),
+            NextSteps.asSentence(NextSteps.FOR_UNFINISHED_ROLLBACK)),
     QUARANTINED(
             "A partition is quarantined, so brokers have paused its uploads, remote deletions and"
                     + " reads of tiered data. Other partitions are not affected.",
-            "Run a repair, which ends the quarantine once it has verified that the partition's rows"
-                    + " cover the leader's log. However, if the database was restored from a backup, first pause"
-                    + " tiered storage, as docs/guides/restore.md describes."),
+            NextSteps.asSentence(NextSteps.forQuarantine("CLUSTER"))),
     DAMAGED_ROW(
             "A segment's row is unreadable or contradicts the segment, so lookups in its" + " partition may fail.",
             "A repair can rewrite the row from the segment's objects. However, if a newer release of"

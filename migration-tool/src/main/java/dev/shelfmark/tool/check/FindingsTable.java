@@ -1,5 +1,7 @@
 package dev.shelfmark.tool.check;
 
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
 import dev.shelfmark.tool.support.console.Column;
 import dev.shelfmark.tool.support.console.Column.Form;
 import dev.shelfmark.tool.support.console.Formats;
@@ -65,7 +67,7 @@ public final class FindingsTable implements AutoCloseable {
     private final ProgressDisplay messages;
     private final Advice advice;
     private final Map<FindingCause, Long> counts = new EnumMap<>(FindingCause.class);
-    private final Set<FindingType> unresolved = EnumSet.noneOf(FindingType.class);
+    private final SetMultimap<FindingType, String> nextSteps = LinkedHashMultimap.create();
     private final Set<FindingCause> withCommand = EnumSet.noneOf(FindingCause.class);
     private final Set<String> warnings = new TreeSet<>();
     private final List<String> resets = new ArrayList<>();
@@ -100,7 +102,7 @@ public final class FindingsTable implements AutoCloseable {
 
     private void print(List<Finding> same, Outcome result) {
         if (!result.isResolved()) {
-            unresolved.add(same.get(0).kind());
+            nextSteps.put(same.get(0).kind(), advice.nextStep(same.get(0)));
         }
         if (hasCommand(same.get(0))) {
             withCommand.add(same.get(0).cause());
@@ -190,8 +192,8 @@ public final class FindingsTable implements AutoCloseable {
                 .mapToLong(cause -> counts.getOrDefault(cause, 0L))
                 .sum();
         messages.line(Formats.count(count) + " x " + kind + ": " + advice.meaning(kind));
-        if (unresolved.contains(kind)) {
-            messages.paragraph("    ", advice.nextStep(kind));
+        if (nextSteps.containsKey(kind)) {
+            nextSteps.get(kind).forEach(step -> messages.paragraph("    ", step));
             kind.causes().stream()
                     .filter(withCommand::contains)
                     .map(FindingCause::command)

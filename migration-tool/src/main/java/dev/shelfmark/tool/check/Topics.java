@@ -1,5 +1,7 @@
 package dev.shelfmark.tool.check;
 
+import dev.shelfmark.audit.status.ClusterStatus;
+import dev.shelfmark.audit.status.QuarantineStatus;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
@@ -14,7 +16,6 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.tool.storage.bucket.ObjectName;
 import dev.shelfmark.tool.support.cluster.DeletionMarks;
-import dev.shelfmark.tool.support.cluster.QuarantineStatus;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.LogRange;
@@ -52,6 +53,7 @@ public final class Topics {
     private final Sources sources;
     private final @Nullable Brokers brokers;
     private final boolean ownsAllTopics;
+    private final ClusterStatus status;
     private final QuarantineStatus quarantineStatus;
     private final Map<UUID, KnownTopic> topics = new HashMap<>();
     private final Map<PartitionKey, ListedPartition> partitions = new LinkedHashMap<>();
@@ -61,11 +63,12 @@ public final class Topics {
     private final Map<UUID, Boolean> deletedSince = new HashMap<>();
     private final List<Finding> unreadable = new ArrayList<>();
 
-    private Topics(Sources sources, QuarantineStatus quarantineStatus) {
+    private Topics(Sources sources, ClusterStatus status) {
         this.ownsAllTopics = sources.bucketOwnership() == BucketOwnership.ALL_TOPICS;
         this.sources = sources;
         this.brokers = sources.brokers();
-        this.quarantineStatus = quarantineStatus;
+        this.status = status;
+        this.quarantineStatus = status.quarantines();
     }
 
     /**
@@ -75,7 +78,7 @@ public final class Topics {
      * @param inBucket the partitions that have objects; empty if no bucket is configured
      */
     static Topics read(Sources sources, CheckOptions options, Set<PartitionKey> inBucket, Instant now) {
-        Topics read = new Topics(sources, QuarantineStatus.read(sources.administration(), sources.clusterId()));
+        Topics read = new Topics(sources, sources.readStatus(now));
         read.listPartitions(options.selectedTopicsOnly ? sources.filter().topic() : null);
         Brokers brokers = sources.brokers();
         if (brokers != null) {
@@ -145,10 +148,10 @@ public final class Topics {
         Map<Uuid, String> names = new HashMap<>();
         topics.forEach((id, topic) -> names.put(KafkaMapping.uuid(id), topic.name()));
         listed.forEach((id, topic) -> names.put(id, topic.name()));
-        cluster.topicStatuses(names).forEach((uuid, status) -> {
+        cluster.topicStatuses(names).forEach((uuid, onBrokers) -> {
             UUID id = KafkaMapping.uuid(uuid);
             String name = Objects.requireNonNull(names.get(uuid));
-            switch (status.presence()) {
+            switch (onBrokers.presence()) {
                 case PRESENT ->
                     topics.put(
                             id,
@@ -156,7 +159,7 @@ public final class Topics {
                                     name,
                                     TopicExistence.PRESENT,
                                     listed.get(uuid),
-                                    status.leaders(),
+                                    onBrokers.leaders(),
                                     ofOtherClusters.contains(id)));
                 case GONE -> put(id, name, TopicExistence.DELETED);
                 case HIDDEN -> {
@@ -228,10 +231,10 @@ public final class Topics {
             return new KnownTopic(TextualId.of(id), existence, null, Map.of(), ofOtherClusters.contains(id));
         }
         Uuid uuid = KafkaMapping.uuid(id);
-        TopicStatus status = brokers == null
+        TopicStatus onBrokers = brokers == null
                 ? null
                 : brokers.topicStatuses(Map.of(uuid, name)).get(uuid);
-        if (status != null && status.presence() != Presence.GONE) {
+        if (onBrokers != null && onBrokers.presence() != Presence.GONE) {
             hidden.add(id);
             existence = TopicExistence.UNCERTAIN;
         }
@@ -250,6 +253,11 @@ public final class Topics {
     /** The version that a partition had when it was listed, or 0 if it was not listed. */
     long version(PartitionKey key) {
         return partitions.containsKey(key) ? partitions.get(key).version() : 0;
+    }
+
+    /** The cluster's status, as it was read just before the partitions were listed. */
+    public ClusterStatus status() {
+        return status;
     }
 
     /** The quarantines, as they were read just before the partitions were listed. */
@@ -342,10 +350,10 @@ public final class Topics {
         return deletedSince.computeIfAbsent(id, unused -> {
             Uuid uuid = KafkaMapping.uuid(id);
             String name = Objects.requireNonNull(topics.get(id)).name();
-            TopicStatus status = Objects.requireNonNull(brokers)
+            TopicStatus onBrokers = Objects.requireNonNull(brokers)
                     .topicStatuses(Map.of(uuid, name))
                     .get(uuid);
-            return status != null && status.presence() == Presence.GONE;
+            return onBrokers != null && onBrokers.presence() == Presence.GONE;
         });
     }
 

@@ -1,19 +1,17 @@
 package dev.shelfmark.tool.migrate;
 
+import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.admin.StoreAdministration;
-import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.migrate.setup.BrokerInstructions;
 import dev.shelfmark.tool.migrate.setup.RoleOptions;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.cluster.CutoverMarker;
-import dev.shelfmark.tool.support.cluster.Heartbeats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -251,10 +249,8 @@ public final class MigrateCommand extends ToolCommand {
 
     /** Whether the brokers already run the plugin, as they do after a rollback unless the operator has removed it. */
     private boolean brokersRunThePlugin(Migration run) {
-        Instant since =
-                Heartbeats.storeTime(run.administration, context().now()).minus(Heartbeats.SILENT);
-        List<BrokerHeartbeat> beats = run.administration.heartbeats(run.clusterId);
-        return !beats.isEmpty() && beats.stream().allMatch(beat -> beat.at().isAfter(since));
+        ClusterStatus status = run.readStatus();
+        return !status.heartbeats().isEmpty() && status.runningBrokers().equals(status.heartbeats());
     }
 
     private void checkMarker(Migration run) {

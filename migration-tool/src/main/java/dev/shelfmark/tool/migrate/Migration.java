@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.migrate;
 
+import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionKey;
@@ -108,5 +109,10 @@ final class Migration {
         return failure instanceof StoreException.Unavailable
                 || failure instanceof StoreException.OutcomeUnknown
                 || failure.getCause() instanceof RetriableException;
+    }
+
+    /** Reads what the store says about the cluster and its brokers. */
+    ClusterStatus readStatus() {
+        return ClusterStatus.read(administration, clusterId, context.now());
     }
 }

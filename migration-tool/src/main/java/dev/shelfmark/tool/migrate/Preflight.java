@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.migrate;
 
+import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.StoreAdministration.SchemaStatus;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
@@ -7,8 +8,7 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
 import dev.shelfmark.tool.migrate.Obstacle.Kind;
-import dev.shelfmark.tool.support.cluster.QuarantineStatus;
-import dev.shelfmark.tool.support.cluster.Refusals;
+import dev.shelfmark.tool.support.cluster.Statuses;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
@@ -72,14 +72,13 @@ final class Preflight {
     }
 
     private static Optional<Obstacle> refusalOfBrokers(Migration run) {
-        return Refusals.read(run.administration, run.clusterId, run.context.now(), run.kafka).ofCatalogue().stream()
+        ClusterStatus status = Statuses.read(run.administration, run.clusterId, run.kafka, run.context.now());
+        return status.refusals().problemsOfCatalogue().stream()
                 .findFirst()
-                .or(() -> run.administration
-                        .cluster(run.clusterId)
-                        .filter(cluster -> cluster.state() == ClusterState.READY)
-                        .flatMap(ready -> QuarantineStatus.read(run.administration, run.clusterId)
-                                .describeQuarantines(run.store.listing())))
-                .map(refusal -> Obstacle.error(Obstacle.Kind.CATALOGUE_REFUSED, refusal, Migration.RECOVERY));
+                .or(() -> status.state() == ClusterState.READY
+                        ? status.quarantines().problem(run.store.listing())
+                        : Optional.empty())
+                .map(problem -> Obstacle.error(Obstacle.Kind.CATALOGUE_REFUSED, problem.text(), Migration.RECOVERY));
     }
 
     /**

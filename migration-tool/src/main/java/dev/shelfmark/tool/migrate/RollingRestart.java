@@ -3,9 +3,7 @@ package dev.shelfmark.tool.migrate;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.TopicManagerStatus;
 import dev.shelfmark.tool.migrate.setup.BrokerInstructions;
-import dev.shelfmark.tool.support.cluster.Heartbeats;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -128,10 +126,7 @@ final class RollingRestart {
     }
 
     private Map<Integer, BrokerHeartbeat> recentHeartbeats() {
-        Instant since =
-                Heartbeats.storeTime(run.administration, run.context.now()).minus(Heartbeats.SILENT);
-        return run.administration.heartbeats(run.clusterId).stream()
-                .filter(beat -> beat.at().isAfter(since))
+        return run.readStatus().runningBrokers().stream()
                 .collect(Collectors.toMap(BrokerHeartbeat::brokerId, beat -> beat));
     }
 

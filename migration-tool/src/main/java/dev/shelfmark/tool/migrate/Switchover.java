@@ -1,11 +1,10 @@
 package dev.shelfmark.tool.migrate;
 
+import dev.shelfmark.audit.status.StateMeaning;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.tool.support.cluster.Refusals;
-import dev.shelfmark.tool.support.cluster.StateMeaning;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
 import java.time.Duration;
@@ -236,9 +235,9 @@ final class Switchover {
      */
     private Optional<String> refusal() {
         try {
-            return Refusals.read(run.administration, run.clusterId, run.context.now()).ofCatalogue().stream()
+            return run.readStatus().refusals().problemsOfCatalogue().stream()
                     .findFirst()
-                    .map(why -> why + ". Next, " + Refusals.NEXT_STEP);
+                    .map(refusal -> refusal.text() + ". Next, " + refusal.next());
         } catch (StoreException alsoFailing) {
             // The failure that is being reported matters more.
             return Optional.empty();

@@ -4,12 +4,10 @@ import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerHeartbeat.Mode;
 import dev.shelfmark.store.cluster.TopicManagerStatus;
-import dev.shelfmark.tool.support.cluster.Heartbeats;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -84,10 +82,8 @@ final class TopicManagers {
 
     /** Returns the brokers whose recent heartbeat shows that they are on the short lease of a migration or rollback. */
     List<Integer> withShortLease() {
-        Instant since =
-                Heartbeats.storeTime(run.administration, run.context.now()).minus(Heartbeats.SILENT);
-        return reporting(status -> true).stream()
-                .filter(beat -> beat.at().isAfter(since))
+        return run.readStatus().runningBrokers().stream()
+                .filter(beat -> beat.mode() == Mode.BRIDGE)
                 .map(BrokerHeartbeat::brokerId)
                 .toList();
     }

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.repair;
 
+import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
@@ -7,8 +8,8 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.check.CheckSession;
 import dev.shelfmark.tool.check.ConsistencyChecker;
 import dev.shelfmark.tool.support.cluster.CutoverMarker;
-import dev.shelfmark.tool.support.cluster.Heartbeats;
 import dev.shelfmark.tool.support.cluster.MarkerStatus;
+import dev.shelfmark.tool.support.cluster.Statuses;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
@@ -115,9 +116,9 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
     }
 
     private Set<Integer> brokersOffCatalogue(ClusterRecord cluster, Brokers brokers, Set<BrokerHeartbeat> earlier) {
-        return Heartbeats.brokersWithout(
+        return Statuses.brokersWithout(
                 brokers.registeredBrokers(),
-                Heartbeats.ofRunningBrokers(administration(), clusterId(), checker.now()),
+                ClusterStatus.read(administration(), clusterId(), checker.now()).runningBrokers(),
                 beat -> !earlier.contains(beat)
                         && beat.acknowledged() == ClusterState.READY
                         && beat.acknowledgedRevision() == cluster.revision());

@@ -1,6 +1,9 @@
 package dev.shelfmark.tool.repair;
 
 import com.google.common.collect.Lists;
+import dev.shelfmark.audit.status.ClusterStatus;
+import dev.shelfmark.audit.status.QuarantineStatus;
+import dev.shelfmark.audit.status.StateMeaning;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.Selection;
@@ -14,9 +17,6 @@ import dev.shelfmark.tool.storage.bucket.Bucket;
 import dev.shelfmark.tool.storage.bucket.SegmentName;
 import dev.shelfmark.tool.storage.bucket.StoredObject;
 import dev.shelfmark.tool.support.cli.Workers;
-import dev.shelfmark.tool.support.cluster.QuarantineStatus;
-import dev.shelfmark.tool.support.cluster.Refusals;
-import dev.shelfmark.tool.support.cluster.StateMeaning;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.util.HashMap;
 import java.util.List;
@@ -41,13 +41,13 @@ record ObjectDeleter(ConsistencyChecker checker, Bucket bucket, Workers requests
         Map<String, QuarantineStatus> statuses = new HashMap<>();
         for (ClusterRecord cluster : checker.sources().listing().clusters()) {
             String id = cluster.clusterId();
-            QuarantineStatus quarantineStatus = QuarantineStatus.read(administration, id);
-            if (cluster.state() != ClusterState.READY) {
-                throw untrusted(id, "is " + StateMeaning.name(cluster.state()));
-            } else if (Refusals.read(administration, id, checker.now()).isCatalogueRefused()) {
+            ClusterStatus status = ClusterStatus.read(administration, id, checker.now());
+            if (status.state() != ClusterState.READY) {
+                throw untrusted(id, "is " + StateMeaning.name(status.state()));
+            } else if (status.refusals().isCatalogueRefused()) {
                 throw untrusted(id, "has brokers that refuse the catalogue");
             }
-            statuses.put(id, quarantineStatus);
+            statuses.put(id, status.quarantines());
         }
         return statuses;
     }

@@ -17,7 +17,7 @@ import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
 import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.cluster.Expiry;
-import dev.shelfmark.tool.support.cluster.Heartbeats;
+import dev.shelfmark.tool.support.cluster.Statuses;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
@@ -194,7 +194,7 @@ record OfflineRepair(
 
     private boolean havePaused(Map<Integer, Boolean> brokers, Recovery recovery) {
         var heartbeats = checker.sources().administration().heartbeats(clusterId());
-        return Heartbeats.brokersWithout(brokers, heartbeats, recovery::isAcknowledgedBy)
+        return Statuses.brokersWithout(brokers, heartbeats, recovery::isAcknowledgedBy)
                 .isEmpty();
     }
 

@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.repair;
 
 import com.google.common.collect.Lists;
+import dev.shelfmark.audit.status.QuarantineStatus;
 import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
@@ -18,7 +19,6 @@ import dev.shelfmark.tool.check.Finding;
 import dev.shelfmark.tool.check.FindingCause;
 import dev.shelfmark.tool.check.Outcome;
 import dev.shelfmark.tool.check.Topics;
-import dev.shelfmark.tool.support.cluster.QuarantineStatus;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;

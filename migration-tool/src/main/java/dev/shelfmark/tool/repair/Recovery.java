@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.repair;
 
+import dev.shelfmark.audit.status.Refusals;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
@@ -8,7 +9,6 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
-import dev.shelfmark.tool.support.cluster.Refusals;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;

@@ -1,5 +1,8 @@
 package dev.shelfmark.tool.restore;
 
+import dev.shelfmark.audit.status.ClusterStatus;
+import dev.shelfmark.audit.status.Problem;
+import dev.shelfmark.audit.status.StateMeaning;
 import dev.shelfmark.catalogue.CatalogueListener;
 import dev.shelfmark.catalogue.CatalogueSettings;
 import dev.shelfmark.catalogue.SegmentCatalogue;
@@ -26,9 +29,6 @@ import dev.shelfmark.tool.support.cli.StoreHandle;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cli.Workers;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
-import dev.shelfmark.tool.support.cluster.QuarantineStatus;
-import dev.shelfmark.tool.support.cluster.Refusals;
-import dev.shelfmark.tool.support.cluster.StateMeaning;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -96,23 +96,22 @@ final class RowTransfer {
                     + ", so its catalogue may lack segments. First run 'shelfmark repair' with --bucket until"
                     + " it succeeds (docs/guides/restore.md)");
         }
-        List<String> refusals =
-                Refusals.read(administration, lost.clusterId(), context.now()).ofCatalogue();
+        ClusterStatus status = ClusterStatus.read(administration, lost.clusterId(), context.now());
+        List<Problem> refusals = status.refusals().problemsOfCatalogue();
         if (!refusals.isEmpty()) {
             throw CommandException.refused(
-                    refusals.get(0)
+                    refusals.get(0).text()
                             + "; if that broker is gone too, run 'shelfmark state forget-broker', then 'shelfmark repair' with the bucket");
         }
         if (!reconciled) {
-            requireNoQuarantine(lost.clusterId());
+            requireNoQuarantine(status);
         }
     }
 
-    private void requireNoQuarantine(String clusterId) {
-        QuarantineStatus quarantineStatus = QuarantineStatus.read(administration, clusterId);
-        Optional<String> why = quarantineStatus.describeQuarantines(store.listing());
+    private void requireNoQuarantine(ClusterStatus status) {
+        Optional<Problem> why = status.quarantines().problem(store.listing());
         if (why.isPresent()) {
-            throw CommandException.refused(why.get() + ". The catalogue of cluster " + clusterId
+            throw CommandException.refused(why.get().text() + ". The catalogue of cluster " + status.clusterId()
                     + " may therefore lack segments. First set the cluster to restoring, and run 'shelfmark"
                     + " repair' with --bucket until it succeeds (docs/guides/restore.md)");
         }

@@ -48,6 +48,15 @@ final class ForeignBucketTest extends TieredCluster {
     }
 
     @Test
+    void topicsNamesTheRightPrefix() {
+        shell.registered();
+        whole(segment(0, 99));
+
+        assertThat(offline("topics --prefix staging").exits(2).err()).contains("--prefix 'prod/'");
+        offline("topics --prefix prod/").exits(0);
+    }
+
+    @Test
     void aPrefixThatIsNoFolderMustBeGiven() throws IOException {
         Path topic =
                 object(orders, upload(segment(0, 99)), "log").resolve("../..").normalize();

@@ -13,8 +13,8 @@ import dev.shelfmark.store.cluster.TopicManagerStatus;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
 import dev.shelfmark.tool.support.cluster.CutoverMarker;
-import dev.shelfmark.tool.support.cluster.Heartbeats;
 import dev.shelfmark.tool.support.cluster.MarkerStatus;
+import dev.shelfmark.tool.support.cluster.Statuses;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -313,12 +313,14 @@ final class SafeguardsTest extends TieredCluster {
     void aBrokerThatWasRemovedAfterARollbackIsNotForeign() {
         shell.cluster(new ClusterRecord(Shell.CLUSTER, ClusterState.BRIDGED, 3, MONTH_AGO, "bob", ""));
         report(9, Shell.NOW, Map.of());
-        assertThat(Heartbeats.foreignBrokers(shell.provider.administration(), shell.brokers, Shell.NOW))
+        assertThat(Statuses.read(shell.provider.administration(), Shell.CLUSTER, shell.brokers, Shell.NOW)
+                        .foreignBrokers())
                 .containsExactly(9);
 
         shell.store().putRegistration(Shell.CLUSTER, 9, BrokerRegistration.stopped(""));
 
-        assertThat(Heartbeats.foreignBrokers(shell.provider.administration(), shell.brokers, Shell.NOW))
+        assertThat(Statuses.read(shell.provider.administration(), Shell.CLUSTER, shell.brokers, Shell.NOW)
+                        .foreignBrokers())
                 .isEmpty();
     }
 

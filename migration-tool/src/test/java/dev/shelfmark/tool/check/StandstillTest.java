@@ -3,8 +3,12 @@ package dev.shelfmark.tool.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.shelfmark.audit.Catalogue;
+import dev.shelfmark.audit.Filter;
+import dev.shelfmark.audit.status.NextSteps;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.plugin.guard.Verdict;
+import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
@@ -39,15 +43,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * For each way in which a broker can be closed, silent or refused, {@code check} has a finding, {@code explain} names
- * the cause first, and {@code state} names it too. The ways come from the plugin's own types, so a new state, refusal,
- * quarantine or verdict is tested, or fails here until it has a row.
+ * For each way in which a broker can be paused, silent or refused, {@code check}, {@code explain}, {@code state} and the
+ * audit API name the same cause and the same next step. The ways come from the plugin's own types, so a new state,
+ * refusal, quarantine or verdict is tested, or fails here until it has a row.
  */
 @Tag("integration")
 final class StandstillTest extends TieredCluster {
 
     private static final String ID = "catalogue";
     private static final String REASON = "what the broker has found";
+    private static final String READ_ONLY = "the database is read-only";
     private static final BrokerRegistration RUNNING = BrokerRegistration.running("1@kafka", "");
     private static final Instant SEVEN_MINUTES_AGO = Shell.NOW.minusSeconds(420);
 
@@ -58,6 +63,16 @@ final class StandstillTest extends TieredCluster {
      * @param trace leaves in the catalogue what brokers leave
      */
     private record Way(String name, FindingCause finding, String words, Consumer<StandstillTest> trace) {
+
+        boolean mayLackRows() {
+            return finding.remedy() == FindingCause.Remedy.RECOVER || words.equals(READ_ONLY);
+        }
+
+        /** Only Kafka knows that a stopped broker runs again, or that a broker is not its own. */
+        boolean needsKafka() {
+            return words.contains("shut down") || finding == FindingCause.FOREIGN_BROKER;
+        }
+
         @Override
         public String toString() {
             return name;
@@ -83,7 +98,9 @@ final class StandstillTest extends TieredCluster {
                         Stream.of(Refusal.Kind.values()).flatMap(StandstillTest::ofRefusal),
                         Stream.of(Quarantine.Cause.values()).map(StandstillTest::ofQuarantine),
                         Stream.of(Verdict.class.getPermittedSubclasses()).flatMap(StandstillTest::ofVerdict),
-                        ofFailedPolls())
+                        ofFailedPolls(),
+                        ofOtherBrokers(),
+                        ofDatabase())
                 .flatMap(Function.identity());
     }
 
@@ -165,26 +182,116 @@ final class StandstillTest extends TieredCluster {
                         test -> test.shell.provider.hasUnreadableCoordination = true));
     }
 
+    private static Stream<Way> ofOtherBrokers() {
+        return Stream.of(
+                new Way("a follower has paused", FindingCause.CLOSED_BROKER, REASON, test -> {
+                    test.shell.brokers.registered.put(2, true);
+                    test.waitingHeartbeat(2, Shell.NOW);
+                }),
+                new Way("a staging process", FindingCause.CLOSED_BROKER, REASON, StandstillTest::stagingProcessRefuses),
+                new Way(
+                        "a broker of another cluster",
+                        FindingCause.FOREIGN_BROKER,
+                        "broker 9",
+                        test -> test.heartbeat(9, 1)));
+    }
+
+    private static Stream<Way> ofDatabase() {
+        return Stream.of(new Way("a full disk", FindingCause.CLOSED_BROKER, READ_ONLY, test -> {
+            test.heartbeat(1, 1, SEVEN_MINUTES_AGO);
+            test.shell.provider.isReadOnlyServer = true;
+        }));
+    }
+
     @ParameterizedTest
     @MethodSource("ways")
-    void everyCommandNamesTheCause(Way way) throws IOException {
+    void everyCommandNamesTheSameCauseAndNextStep(Way way) throws IOException {
         heartbeat(1, 1);
         assertAllIsWell();
 
         way.trace().accept(this);
 
-        assertThat(check("").exits(1).out().lines())
-                .anySatisfy(row -> assertThat(row).endsWith("," + way.finding()).contains(way.words()));
         JsonNode statements = explain();
         assertThat(statements.get(0).get("text").asText()).contains(way.words());
-        assertThat(statements.get(0).get("next").asText()).isNotEmpty();
-        assertThat(statements.findValuesAsText("situation")).doesNotContain("ACTIVE_SEGMENT");
+        String next = statements.get(0).get("next").asText().replaceFirst("[.]$", "");
+        assertThat(next).isNotEmpty();
 
-        if (!way.words().contains("shut down")) {
-            // Only Kafka knows that such a broker runs again.
+        Shell.Result check = check("").exits(1);
+        assertThat(check.out().lines())
+                .anySatisfy(row -> assertThat(row).endsWith("," + way.finding()).contains(way.words()));
+        assertThat(check.err()).contains("    " + next + ".\n");
+
+        Shell.Result state = shell.runConfigured("state" + BROKERS).exits(0);
+        assertThat(state.warnings()).anyMatch(warning -> warning.contains(way.words()));
+        assertThat(state.nextSteps()).first().asString().isEqualToIgnoringCase("next: " + Shell.CLUSTER + ": " + next);
+
+        // The audit API warns only of what may keep rows out of its answers.
+        if (way.mayLackRows()) {
+            assertThat(auditWarnings()).singleElement().asString().contains(way.words(), next);
+        }
+        if (!way.needsKafka()) {
             assertThat(shell.runConfigured("state").exits(0).err()).contains(way.words());
             shell.runConfigured("check").exits(1);
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("waysThatStopTheLeader")
+    void explainDoesNotBlameTheActiveSegmentForAStandstill(Way way) throws IOException {
+        heartbeat(1, 1);
+
+        way.trace().accept(this);
+
+        assertThat(explain().findValuesAsText("situation")).doesNotContain("ACTIVE_SEGMENT");
+    }
+
+    static Stream<Way> waysThatStopTheLeader() {
+        List<String> ofOthers = ofOtherBrokers().map(Way::name).toList();
+        return ways().filter(way -> !ofOthers.contains(way.name()));
+    }
+
+    @Test
+    void withoutKafkaAStagingProcessStillGetsItsOwnDatabase() {
+        heartbeat(1, 1);
+        stagingProcessRefuses();
+
+        for (String command : List.of("state", "topics", "check", "check" + BROKERS, "repair" + BROKERS)) {
+            assertThat(shell.runConfigured(command).nextSteps())
+                    .as(command)
+                    .singleElement()
+                    .asString()
+                    .contains("give that process its own database");
+        }
+        assertThat(auditWarnings()).singleElement().asString().contains("Give that process its own database");
+    }
+
+    @Test
+    void aProcessThatOnlyLooksLikeAStrangerStillKeepsObjectsFromBeingDeleted() {
+        heartbeat(1, 1);
+        upload(segment(0, 99));
+        clean("").exits(0);
+        stagingProcessRefuses();
+        shell.brokers.registered.put(9, true);
+
+        assertThat(causes()).contains("REFUSED_BY_BROKER");
+        clean("").exits(1);
+    }
+
+    @Test
+    void aBrokerThatShutDownLongAgoWhileItWasWaitingIsNoProblem() throws IOException {
+        heartbeat(1, 1);
+        waitingHeartbeat(2, MONTH_AGO);
+        shell.store().putRegistration(Shell.CLUSTER, 2, BrokerRegistration.stopped(""));
+
+        assertAllIsWell();
+    }
+
+    @Test
+    void unreadableHeartbeatsAreAFindingAndStopARepair() {
+        shell.provider.failureOfHeartbeats = new StoreException.Corrupt("a heartbeat cannot be read", null);
+
+        assertThat(causes()).containsExactly("NOT_EXAMINED");
+        assertThat(repair(" --yes").exit()).isNotZero();
     }
 
     @Test
@@ -219,9 +326,7 @@ final class StandstillTest extends TieredCluster {
                 .hasLineCount(2)
                 .containsOnlyOnce(REASON)
                 .contains("brokers 1, 2, 3 report")
-                .endsWith(
-                        Shell.CLUSTER
-                                + ": make sure that this is the right database, and then run 'shelfmark repair' with the brokers and the bucket\n");
+                .endsWith(Shell.CLUSTER + ": " + NextSteps.AFTER_REFUSAL + "\n");
     }
 
     @Test
@@ -265,6 +370,39 @@ final class StandstillTest extends TieredCluster {
                 .startsWith("IDENTITY")
                 .contains("ACTIVE_SEGMENT");
         assertThat(shell.runConfigured("state").err()).isEmpty();
+        assertThat(auditWarnings()).isEmpty();
+    }
+
+    private List<String> auditWarnings() {
+        try (Catalogue api = shell.auditApi()) {
+            return api.warnings(Filter.all());
+        }
+    }
+
+    /** A process whose broker id is known neither to Kafka nor to the catalogue remembers another catalogue. */
+    private void stagingProcessRefuses() {
+        Refusal refusal = new Refusal(Refusal.Kind.OTHER_CATALOGUE, ID, Set.of("staging"), REASON);
+        shell.store()
+                .putRegistration(
+                        Shell.CLUSTER,
+                        9,
+                        BrokerRegistration.NONE.withRefusal(new ProcessRefusal("9@staging", Shell.NOW, refusal)));
+    }
+
+    private void waitingHeartbeat(int broker, Instant at) {
+        shell.store()
+                .heartbeat(new BrokerHeartbeat(
+                        Shell.CLUSTER,
+                        broker,
+                        "a start",
+                        2,
+                        BrokerHeartbeat.Mode.CATALOGUE,
+                        "1",
+                        null,
+                        0,
+                        Duration.ofSeconds(30),
+                        at,
+                        REASON));
     }
 
     private JsonNode explain() throws IOException {

@@ -7,6 +7,7 @@ import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
@@ -23,7 +24,6 @@ import dev.shelfmark.tool.check.CheckRun;
 import dev.shelfmark.tool.check.FindingCause;
 import dev.shelfmark.tool.check.TieredCluster;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
-import dev.shelfmark.tool.support.cluster.QuarantineStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -503,7 +503,8 @@ final class RecoveryTest extends TieredCluster {
     }
 
     private boolean isQuarantined(AuditFixture partition) {
-        return !QuarantineStatus.read(shell.provider.administration(), Shell.CLUSTER)
+        return !ClusterStatus.read(shell.provider.administration(), Shell.CLUSTER, Shell.NOW)
+                .quarantines()
                 .readQuarantines(shell.store().listing(), partition.key())
                 .isEmpty();
     }

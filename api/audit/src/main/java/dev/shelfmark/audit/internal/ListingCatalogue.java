@@ -10,6 +10,7 @@ import dev.shelfmark.audit.Partition;
 import dev.shelfmark.audit.Segment;
 import dev.shelfmark.audit.Topic;
 import dev.shelfmark.audit.UnreadableRow;
+import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
@@ -137,7 +138,8 @@ public final class ListingCatalogue implements Catalogue {
     @Override
     public List<String> warnings(Filter filter) {
         return ask(() -> rows.clusters(filter).stream()
-                .flatMap(cluster -> new Warnings(store, cluster, filter, clock.instant()).all())
+                .map(cluster -> ClusterStatus.read(store.administration(), cluster.clusterId(), clock.instant()))
+                .flatMap(status -> Warnings.of(status, store.listing(), filter))
                 .toList());
     }
 

@@ -113,6 +113,14 @@ public interface StoreAdministration extends AutoCloseable {
         return Optional.empty();
     }
 
+    /**
+     * Whether the back end refuses everybody's changes, as a database may whose disk is full. A store that {@linkplain
+     * dev.shelfmark.store.StoreContext.Role#READER only reads} may still answer then. Needs an auditor's privileges.
+     */
+    default boolean isReadOnly() {
+        return false;
+    }
+
     /** Returns the records of all clusters, ordered by cluster id. */
     List<ClusterRecord> clusters();
 

@@ -1,7 +1,9 @@
 package dev.shelfmark.tool.audit.report;
 
 import com.google.common.collect.HashMultiset;
+import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.Multiset;
+import com.google.common.collect.SetMultimap;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.ListedPartition;
@@ -31,6 +33,7 @@ final class ReportFindings {
     private final Advice advice;
     private final Map<FindingType, List<Row>> shown = new EnumMap<>(FindingType.class);
     private final Multiset<FindingCause> causes = HashMultiset.create();
+    private final SetMultimap<FindingType, String> nextSteps = LinkedHashMultimap.create();
     private final Multiset<PartitionKey> keys = HashMultiset.create();
     private final Map<PartitionKey, ListedPartition> partitions = new HashMap<>();
 
@@ -47,6 +50,7 @@ final class ReportFindings {
             partitions.put(place.key(), new ListedPartition(place.key(), place.topic(), 0, 0, PartitionDeletion.NONE));
         }
         causes.add(finding.cause());
+        nextSteps.put(finding.kind(), advice.nextStep(finding));
         List<Row> rows = shown.computeIfAbsent(finding.kind(), unused -> new ArrayList<>());
         if (rows.size() < SHOWN_PER_KIND) {
             rows.add(new Row(place.clusterId(), name, finding.detail()));
@@ -81,7 +85,7 @@ final class ReportFindings {
                     .distinct()
                     .map(command -> " Command: " + command)
                     .collect(Collectors.joining());
-            String explanation = advice.meaning(kind) + " " + advice.nextStep(kind) + commands;
+            String explanation = advice.meaning(kind) + " " + String.join(" ", nextSteps.get(kind)) + commands;
             sections.add(new Section(kind.name(), Formats.count(count), explanation, rows, count > rows.size()));
         });
         return sections;

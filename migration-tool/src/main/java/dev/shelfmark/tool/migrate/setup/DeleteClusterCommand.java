@@ -1,15 +1,14 @@
 package dev.shelfmark.tool.migrate.setup;
 
+import dev.shelfmark.audit.status.ClusterStatus;
+import dev.shelfmark.audit.status.StateMeaning;
 import dev.shelfmark.store.admin.ListedPartition;
-import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.support.cli.Confirmation;
 import dev.shelfmark.tool.support.cli.ToolCommand;
-import dev.shelfmark.tool.support.cluster.Heartbeats;
-import dev.shelfmark.tool.support.cluster.Refusals;
-import dev.shelfmark.tool.support.cluster.StateMeaning;
+import dev.shelfmark.tool.support.cluster.Statuses;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.time.Duration;
@@ -68,21 +67,20 @@ public final class DeleteClusterCommand extends ToolCommand {
     }
 
     private void requireNoRunningBrokers(ClusterRecord cluster) {
-        StoreAdministration administration = target().administration();
-        if (!brokersAreGone
-                && Refusals.read(administration, clusterId, context().now()).isCatalogueRefused()) {
+        ClusterStatus status = ClusterStatus.read(
+                target().administration(), clusterId, context().now());
+        if (!brokersAreGone && status.refusals().isCatalogueRefused()) {
             throw CommandException.refused("brokers of cluster " + clusterId
                     + " may still be running, because brokers that have refused the catalogue do not write"
                     + " heartbeats. Follow docs/guides/restore.md, or add --brokers-are-gone");
         }
         // We require a day of silence, so that maintenance or an outage is not mistaken for a cluster that is gone. If
         // the cluster is already restoring, a few minutes are enough.
-        Duration silence = cluster.state() == ClusterState.RESTORING ? Heartbeats.SILENT : Duration.ofDays(1);
-        administration.heartbeats(clusterId).stream()
+        Duration silence = cluster.state() == ClusterState.RESTORING ? ClusterStatus.SILENCE : Duration.ofDays(1);
+        status.heartbeats().stream()
                 .max(Comparator.comparing(BrokerHeartbeat::at))
                 .ifPresent(last -> {
-                    Heartbeats.requireSilence(
-                            administration, last, silence, context().now());
+                    Statuses.requireSilence(status, last, silence);
                     out().println("its last heartbeat was at " + Formats.time(last.at()));
                 });
     }

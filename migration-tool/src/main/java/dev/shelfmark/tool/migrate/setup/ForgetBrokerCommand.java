@@ -1,11 +1,12 @@
 package dev.shelfmark.tool.migrate.setup;
 
+import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.Confirmation;
 import dev.shelfmark.tool.support.cli.ToolCommand;
-import dev.shelfmark.tool.support.cluster.Heartbeats;
+import dev.shelfmark.tool.support.cluster.Statuses;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.util.Optional;
@@ -42,15 +43,16 @@ public final class ForgetBrokerCommand extends ToolCommand {
         String broker = "broker " + brokerId + " of cluster " + clusterId;
         StoreAdministration administration = target().administration();
         requireUnregistered();
-        Optional<BrokerHeartbeat> last = administration.heartbeats(clusterId).stream()
+        ClusterStatus status =
+                ClusterStatus.read(administration, clusterId, context().now());
+        Optional<BrokerHeartbeat> last = status.heartbeats().stream()
                 .filter(beat -> beat.brokerId() == brokerId)
                 .findFirst();
         if (last.isEmpty() && !hasProgress(administration)) {
             throw CommandException.refused(
                     "the catalogue has no record of " + broker + "; see 'shelfmark state --brokers'");
         }
-        last.ifPresent(beat -> Heartbeats.requireSilence(
-                administration, beat, Heartbeats.SILENT, context().now()));
+        last.ifPresent(beat -> Statuses.requireSilence(status, beat, ClusterStatus.SILENCE));
         if (confirmation.isGiven()) {
             administration.forgetBroker(clusterId, brokerId);
         }

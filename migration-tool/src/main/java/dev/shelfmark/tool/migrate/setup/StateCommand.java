@@ -1,28 +1,31 @@
 package dev.shelfmark.tool.migrate.setup;
 
+import dev.shelfmark.audit.status.ClusterStatus;
+import dev.shelfmark.audit.status.Problem;
+import dev.shelfmark.audit.status.StateMeaning;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.StoreException;
-import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
+import dev.shelfmark.tool.support.cli.StoreHandle;
 import dev.shelfmark.tool.support.cli.ToolCommand;
-import dev.shelfmark.tool.support.cluster.BrokerProblems;
-import dev.shelfmark.tool.support.cluster.BrokerSafeguards;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
 import dev.shelfmark.tool.support.cluster.MarkerStatus;
-import dev.shelfmark.tool.support.cluster.QuarantineStatus;
-import dev.shelfmark.tool.support.cluster.Refusals;
-import dev.shelfmark.tool.support.cluster.StateMeaning;
+import dev.shelfmark.tool.support.cluster.Statuses;
 import dev.shelfmark.tool.support.console.Column;
 import dev.shelfmark.tool.support.console.Column.Form;
 import dev.shelfmark.tool.support.console.OutputOption;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -36,7 +39,7 @@ import picocli.CommandLine.Option;
             "It also warns about brokers that are silent or have paused tiered storage, about"
                     + " quarantines, and about safeguards that are off. These warnings do not change the exit"
                     + " code, so use 'shelfmark check' for monitoring.",
-            "If brokers are configured, it also checks the cutover marker. To change a cluster's"
+            "If brokers are configured, it asks them which brokers run, and checks the cutover marker. To change a cluster's"
                     + " state, use 'shelfmark state set'."
         },
         footer = {"", "Example: the clusters, then their brokers", "  shelfmark state", "  shelfmark state --brokers"})
@@ -82,54 +85,40 @@ public final class StateCommand extends ToolCommand {
 
     @Override
     protected void run() {
-        StoreAdministration administration = administrationOfCatalogue();
-        List<ClusterRecord> clusters = administration.clusters();
-        List<BrokerHeartbeat> beats = clusters.stream()
-                .flatMap(cluster -> administration.heartbeats(cluster.clusterId()).stream())
-                .toList();
+        List<ClusterStatus> statuses = readStatuses();
         if (brokers) {
-            print(BROKERS, beats, "no broker has written a heartbeat");
+            statuses.forEach(status -> Statuses.print(
+                    status.clusterId(),
+                    status.problems().stream()
+                            .filter(StoreHandle::isAlwaysShown)
+                            .toList(),
+                    err()));
+            print(
+                    BROKERS,
+                    statuses.stream()
+                            .flatMap(status -> status.heartbeats().stream())
+                            .toList(),
+                    "no broker has written a heartbeat");
             return;
         }
-        for (ClusterRecord cluster : clusters) {
-            String id = cluster.clusterId();
-            String state = id + " is " + StateMeaning.name(cluster.state());
-            Refusals refusals = Refusals.read(administration, id, context().now());
-            if (refusals.isCatalogueRefused()) {
-                // If brokers refuse the catalogue, the stored state may be outdated, so the usual next step for that
-                // state could be wrong.
-                err().next(id + ": " + Refusals.NEXT_STEP);
-            } else {
-                StateMeaning.nextStep(cluster).ifPresent(step -> err().next(state + ": " + step));
-            }
-            List<BrokerProblems.Problem> problems = BrokerProblems.read(
-                    administration, cluster, refusals, null, context().now());
-            problems.forEach(problem -> err().warning(id + ": " + problem.text()));
-            beats.stream()
-                    .filter(beat ->
-                            beat.clusterId().equals(id) && !beat.waitingFor().isEmpty())
-                    .filter(beat -> !refusals.isCatalogueRefused())
-                    .filter(beat -> problems.stream().noneMatch(problem -> problem.brokerId() == beat.brokerId()))
-                    .forEach(beat ->
-                            err().warning(id + ": broker " + beat.brokerId() + " is waiting for " + beat.waitingFor()));
-            printSafeguards(administration, id);
-            if (cluster.state() == ClusterState.READY && !refusals.isCatalogueRefused()) {
-                printQuarantines(id, QuarantineStatus.read(administration, id));
-            }
+        Map<String, List<Problem>> withKafka = problemsWithKafka(statuses);
+        for (ClusterStatus status : statuses) {
+            List<Problem> problems = withKafka.get(status.clusterId());
+            printProblems(status, problems == null ? problems(status, null) : problems);
         }
-        printMarkers(
-                administration,
-                clusters.stream().filter(MarkerStatus::isExpected).toList());
-        print(CLUSTERS, clusters, ClusterRecords.NO_CLUSTER);
+        print(
+                CLUSTERS,
+                statuses.stream().flatMap(status -> status.record().stream()).toList(),
+                ClusterRecords.NO_CLUSTER);
     }
 
     /**
      * Opens the store. If it has no schema, we give our own advice, because the store would recommend
      * {@code upgrade-schema}, which does not register a cluster.
      */
-    private StoreAdministration administrationOfCatalogue() {
+    private List<ClusterStatus> readStatuses() {
         try {
-            return target().administration();
+            return target().statuses();
         } catch (StoreException.SchemaMismatch e) {
             if (target().schemaAdministration().schema().current() > 0) {
                 throw e;
@@ -142,60 +131,50 @@ public final class StateCommand extends ToolCommand {
         }
     }
 
-    private void printSafeguards(StoreAdministration administration, String clusterId) {
-        for (BrokerSafeguards.Notice notice :
-                BrokerSafeguards.read(administration, clusterId, context().now())) {
-            if (notice.level() == BrokerSafeguards.Level.NOTE) {
-                err().note(clusterId + ": " + notice.text());
-            } else {
-                err().warning(clusterId + ": " + notice.text());
-            }
-        }
-    }
-
     /**
-     * Checks the cutover markers. People run this command when things are broken, so if the brokers do not answer, we
-     * wait only briefly and print a warning.
+     * Returns the problems of the cluster that the configured brokers form, by its id. People run this command when things are
+     * broken, so if the brokers do not answer, we wait only briefly and print a warning.
      */
-    private void printMarkers(StoreAdministration administration, List<ClusterRecord> clusters) {
-        if (clusters.isEmpty()) {
-            return;
-        }
-        try (Brokers connected = kafka.connect(context(), null)) {
-            String theirCluster = "";
-            if (connected != null) {
-                connected.endBy(Deadline.in(KAFKA_LIMIT));
-                theirCluster = connected.clusterId();
+    private Map<String, List<Problem>> problemsWithKafka(List<ClusterStatus> statuses) {
+        try (Brokers connected = statuses.isEmpty() ? null : kafka.connect(context(), null)) {
+            if (connected == null) {
+                return Map.of();
             }
-            for (ClusterRecord cluster : clusters) {
-                Brokers ofCluster = cluster.clusterId().equals(theirCluster) ? connected : null;
-                printMarker(cluster.clusterId(), MarkerStatus.read(administration, cluster, ofCluster));
-            }
+            connected.endBy(Deadline.in(KAFKA_LIMIT));
+            String theirs = connected.clusterId();
+            return statuses.stream()
+                    .filter(status -> status.clusterId().equals(theirs))
+                    .collect(Collectors.toMap(
+                            ClusterStatus::clusterId,
+                            status -> problems(Statuses.withKafka(status, connected), connected)));
         } catch (CommandException e) {
-            err().warning(MarkerStatus.unreadable(String.valueOf(e.getMessage()))
-                    .text());
+            err().warning("the cutover marker could not be examined, nor which brokers Kafka has: " + e.getMessage());
+            return Map.of();
         }
     }
 
-    private void printMarker(String clusterId, MarkerStatus marker) {
-        switch (marker.kind()) {
-            case MISSING -> {
-                err().warning(clusterId + ": " + marker.text());
-                err().next(clusterId
-                        + ": run 'shelfmark repair --yes', and do not start any broker with its old settings");
-            }
-            case UNREADABLE -> err().warning(clusterId + ": " + marker.text());
-            case NEVER_WRITTEN, NOT_CONFIGURED -> err().note(clusterId + ": " + marker.text());
-            case FINE -> {}
+    private List<Problem> problems(ClusterStatus status, @Nullable Brokers ofCluster) {
+        List<Problem> problems = new ArrayList<>(status.problems());
+        // The recovery that ends a refusal or the state restoring also ends the quarantines.
+        if (status.state() == ClusterState.READY && !status.refusals().stopsBrokers()) {
+            status.quarantines().problem(target().listing()).ifPresent(problems::add);
         }
+        status.record()
+                .flatMap(cluster -> MarkerStatus.read(target().administration(), cluster, ofCluster)
+                        .problem())
+                .ifPresent(problems::add);
+        return problems;
     }
 
-    private void printQuarantines(String clusterId, QuarantineStatus quarantineStatus) {
-
-        quarantineStatus.describeQuarantines(target().listing()).ifPresent(which -> {
-            err().warning(clusterId + ": " + which);
-            err().next(clusterId + ": " + quarantineStatus.nextStep(clusterId, target().listing()));
-        });
+    private void printProblems(ClusterStatus status, List<Problem> problems) {
+        Statuses.print(status.clusterId(), problems, err());
+        // A cluster that is between the steps of a migration has a next step, but no problem.
+        status.record()
+                .flatMap(StateMeaning::nextStep)
+                .filter(step -> problems.stream()
+                        .noneMatch(problem -> problem.next().equals(step) || problem.kind() == Problem.Kind.REFUSED))
+                .ifPresent(step ->
+                        err().next(status.clusterId() + " is " + StateMeaning.name(status.state()) + ": " + step));
     }
 
     private <R> void print(List<Column<R>> columns, List<R> rows, String ifNone) {

@@ -1,5 +1,7 @@
 package dev.shelfmark.tool.migrate.setup;
 
+import dev.shelfmark.audit.status.ClusterStatus;
+import dev.shelfmark.audit.status.StateMeaning;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
@@ -8,9 +10,7 @@ import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.cluster.Expiry;
-import dev.shelfmark.tool.support.cluster.Refusals;
 import dev.shelfmark.tool.support.cluster.SharedTopics;
-import dev.shelfmark.tool.support.cluster.StateMeaning;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.util.List;
@@ -80,8 +80,9 @@ public final class StateSetCommand extends ToolCommand {
         }
         requireSafe(current);
         target().clusters().move(current, next, note);
-        boolean refused = Refusals.read(
+        boolean refused = ClusterStatus.read(
                         target().administration(), clusterId, context().now())
+                .refusals()
                 .isCatalogueRefused();
         out().println("cluster " + clusterId + " is " + StateMeaning.name(next) + ": "
                 + (refused

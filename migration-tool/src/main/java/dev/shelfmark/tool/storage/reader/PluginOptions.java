@@ -28,7 +28,7 @@ public final class PluginOptions {
             paramLabel = "FILE",
             description = "A broker's server.properties, which is used to load the storage plugin for reading"
                     + " records. In the file: broker.config. The default is the broker's file given as"
-                    + " 'bucket' or --config.")
+                    + " --bucket, 'bucket' or --config.")
     private @Nullable Path brokerConfig;
 
     @Option(
@@ -57,7 +57,17 @@ public final class PluginOptions {
         ConfigOption config = ConfigOption.of(command);
         return Optional.ofNullable(brokerConfig)
                 .or(() -> config.setting(CommandKeys.BROKER_CONFIG).map(Path::of))
-                .or(() -> config.setting(CommandKeys.BUCKET).map(Path::of).filter(Files::isRegularFile));
+                .or(() -> bucketOption().flatMap(PluginOptions::existingFile))
+                .or(() -> config.setting(CommandKeys.BUCKET).flatMap(PluginOptions::existingFile));
+    }
+
+    private Optional<String> bucketOption() {
+        return Optional.ofNullable(command.findOption("--bucket")).map(option -> option.<String>getValue());
+    }
+
+    /** Returns the broker's file that stands for a bucket; empty if the bucket is an address or a directory. */
+    private static Optional<Path> existingFile(String bucket) {
+        return Optional.of(Path.of(bucket)).filter(Files::isRegularFile);
     }
 
     /**

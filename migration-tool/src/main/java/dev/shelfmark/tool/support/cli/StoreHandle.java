@@ -1,5 +1,7 @@
 package dev.shelfmark.tool.support.cli;
 
+import dev.shelfmark.audit.status.ClusterStatus;
+import dev.shelfmark.audit.status.Problem;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.StoreContext;
@@ -9,11 +11,12 @@ import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
-import dev.shelfmark.tool.support.cluster.Refusals;
 import dev.shelfmark.tool.support.cluster.SchemaUpgrade;
+import dev.shelfmark.tool.support.cluster.Statuses;
 import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -87,13 +90,38 @@ public final class StoreHandle {
         return schemaAdministration();
     }
 
-    /** Says once in a command which catalogues their brokers refuse, and fails if a broker is too old for the command. */
+    /**
+     * Says once in a command which catalogues are refused by their brokers or read-only, and fails if a broker is too old for
+     * the command.
+     */
     public void warnOfRefusals() {
         if (!warned) {
-            warned = true;
-            SchemaUpgrade.requireNoOlderBrokers(schemaAdministration(), context.now());
-            Refusals.warn(schemaAdministration(), context.now(), err);
+            for (ClusterStatus status : statuses()) {
+                Statuses.print(
+                        status.clusterId(),
+                        status.problems().stream()
+                                .filter(StoreHandle::isAlwaysShown)
+                                .toList(),
+                        err);
+            }
         }
+    }
+
+    /** Whether every command that uses the store shows this problem. */
+    public static boolean isAlwaysShown(Problem problem) {
+        return problem.kind() == Problem.Kind.REFUSED || problem.kind() == Problem.Kind.READ_ONLY;
+    }
+
+    /**
+     * Reads the status of each cluster. The caller shows the problems, in place of {@link #warnOfRefusals}.
+     *
+     * @throws CommandException if a broker is too old for the command
+     */
+    public List<ClusterStatus> statuses() {
+        warned = true;
+        List<ClusterStatus> statuses = ClusterStatus.readAll(schemaAdministration(), context.now());
+        SchemaUpgrade.requireNoOlderBrokers(statuses);
+        return statuses;
     }
 
     /** Returns the cluster records, whose changes carry the command's user and time. */

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.support.cluster;
 
+import dev.shelfmark.audit.status.StateMeaning;
 import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.StoreException;

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.support.cluster;
 
+import dev.shelfmark.audit.status.Problem;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
@@ -130,6 +131,20 @@ public record MarkerStatus(Kind kind, String text) {
                     + MetadataTopic.NAME);
         }
         return mayRead ? FINE : lacks("Read");
+    }
+
+    /** Returns what an operator should know about the marker; empty if it is fine. */
+    public Optional<Problem> problem() {
+        return switch (kind) {
+            case FINE -> Optional.empty();
+            case MISSING ->
+                Optional.of(Problem.of(
+                        Problem.Kind.MISSING_MARKER,
+                        text,
+                        "run 'shelfmark repair --yes', and do not start any broker with its old settings"));
+            case UNREADABLE -> Optional.of(Problem.of(Problem.Kind.NOT_EXAMINED, text, ""));
+            case NEVER_WRITTEN, NOT_CONFIGURED -> Optional.of(Problem.of(Problem.Kind.NOTE, text, ""));
+        };
     }
 
     /** Returns the status of a marker that could not be examined because of a failure. */

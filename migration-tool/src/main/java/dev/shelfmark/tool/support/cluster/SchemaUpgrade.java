@@ -1,12 +1,9 @@
 package dev.shelfmark.tool.support.cluster;
 
-import dev.shelfmark.store.StoreException;
+import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.admin.StoreAdministration.SchemaStatus;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
-import dev.shelfmark.store.cluster.BrokerRegistration;
-import dev.shelfmark.store.cluster.ClusterRecord;
-import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -46,16 +43,13 @@ public record SchemaUpgrade(List<BrokerHeartbeat> running, List<BrokerHeartbeat>
         boolean pausesThem = schema.current() >= OLDEST_PREVIOUS_SCHEMA
                 && schema.current() <= PREVIOUS_SCHEMA
                 && schema.supported() > PREVIOUS_SCHEMA;
-        List<ClusterRecord> clusters = pausesThem ? administration.clusters() : List.of();
         List<BrokerHeartbeat> running = new ArrayList<>();
         List<BrokerHeartbeat> stopped = new ArrayList<>();
-        for (ClusterRecord cluster : clusters) {
-            Optional<CoordinationState> coordination =
-                    Refusals.readableCoordination(administration, cluster.clusterId());
-            for (BrokerHeartbeat beat : administration.heartbeats(cluster.clusterId())) {
+        for (ClusterStatus status :
+                pausesThem ? ClusterStatus.readAll(administration, now) : List.<ClusterStatus>of()) {
+            for (BrokerHeartbeat beat : status.heartbeats()) {
                 if (isOfPreviousRelease(beat)) {
-                    (hasStopped(beat, coordination, Heartbeats.storeTime(administration, now)) ? stopped : running)
-                            .add(beat);
+                    (status.liveness(beat) == ClusterStatus.Liveness.RUNNING ? running : stopped).add(beat);
                 }
             }
         }
@@ -66,14 +60,13 @@ public record SchemaUpgrade(List<BrokerHeartbeat> running, List<BrokerHeartbeat>
      * Fails if a running broker is older than the previous release, because this command could write records that such
      * a broker misreads. The schema version cannot rule that out, because several releases work with the same version.
      */
-    public static void requireNoOlderBrokers(StoreAdministration administration, Instant now) {
-        List<BrokerHeartbeat> older = new ArrayList<>();
-        for (ClusterRecord cluster : administration.clusters()) {
-            readableHeartbeats(administration, cluster).stream()
-                    .filter(beat -> OLDER_RELEASES.matcher(beat.version()).matches())
-                    .filter(beat -> !isSilent(beat, Heartbeats.storeTime(administration, now)))
-                    .forEach(older::add);
-        }
+    public static void requireNoOlderBrokers(List<ClusterStatus> clusters) {
+        // A damaged heartbeat must not stop the commands that report or repair it.
+        List<BrokerHeartbeat> older = clusters.stream()
+                .filter(status -> status.whyHeartbeatsAreUnknown().isEmpty())
+                .flatMap(status -> status.runningBrokers().stream())
+                .filter(beat -> OLDER_RELEASES.matcher(beat.version()).matches())
+                .toList();
         if (!older.isEmpty()) {
             throw CommandException.refused(
                     "this release cannot work with Shelfmark " + older.get(0).version()
@@ -82,31 +75,8 @@ public record SchemaUpgrade(List<BrokerHeartbeat> running, List<BrokerHeartbeat>
         }
     }
 
-    /** A damaged heartbeat must not stop the commands that report or repair it. */
-    private static List<BrokerHeartbeat> readableHeartbeats(StoreAdministration administration, ClusterRecord cluster) {
-        try {
-            return administration.heartbeats(cluster.clusterId());
-        } catch (StoreException.Corrupt e) {
-            return List.of();
-        }
-    }
-
     private static boolean isOfPreviousRelease(BrokerHeartbeat beat) {
         return beat.version().startsWith(PREVIOUS_RELEASE + ".");
-    }
-
-    private static boolean isSilent(BrokerHeartbeat beat, Instant now) {
-        return beat.at().plus(Heartbeats.SILENT).isBefore(now);
-    }
-
-    private static boolean hasStopped(BrokerHeartbeat beat, Optional<CoordinationState> coordination, Instant now) {
-        // A broker runs without registering while Kafka's topic is the source of truth.
-        boolean hasShutDown = beat.mode() == BrokerHeartbeat.Mode.CATALOGUE
-                && coordination
-                        .map(found ->
-                                found.broker(beat.brokerId()).registration().state())
-                        .equals(Optional.of(BrokerRegistration.State.STOPPED));
-        return hasShutDown || isSilent(beat, now);
     }
 
     /** Returns why the schema must not be upgraded yet. */
@@ -116,7 +86,8 @@ public record SchemaUpgrade(List<BrokerHeartbeat> running, List<BrokerHeartbeat>
         }
         return Optional.of("the new schema would pause tiered storage on brokers that still run release "
                 + PREVIOUS_RELEASE + ": " + describe(running) + ". Upgrade their plugin first (" + STEPS
-                + "). A broker that was killed counts as running for " + Heartbeats.SILENT.toMinutes() + " minutes");
+                + "). A broker that was killed counts as running for " + ClusterStatus.SILENCE.toMinutes()
+                + " minutes");
     }
 
     /** Fails while a broker of the previous release uses the catalogue. */

@@ -185,6 +185,13 @@ final class BrokerErrors {
                     settings + "sasl.jaas.config must be the name of a login module, 'required', pairs of"
                             + " key=\"value\", and a semicolon");
         }
+        if (cause instanceof IllegalArgumentException
+                && message.contains("java.security.auth.login.config' is not set")) {
+            return CommandException.usage(
+                    settings + "they have no sasl.jaas.config. To use a JAAS file instead, put"
+                            + " -Djava.security.auth.login.config=FILE into SHELFMARK_JAVA_OPTS, because KAFKA_OPTS is not read",
+                    cause);
+        }
         return CommandException.usage(settings + reason(failure, cause), cause);
     }
 

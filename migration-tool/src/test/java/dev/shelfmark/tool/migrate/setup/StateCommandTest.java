@@ -2,6 +2,7 @@ package dev.shelfmark.tool.migrate.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.audit.status.StateMeaning;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
@@ -9,7 +10,6 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.BridgedBrokers;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
-import dev.shelfmark.tool.support.cluster.StateMeaning;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.UUID;

@@ -3,11 +3,14 @@ package dev.shelfmark.tool.storage.reader;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import picocli.CommandLine.Model.CommandSpec;
 import com.google.common.io.ByteStreams;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.storage.bucket.BucketOptions;
+import dev.shelfmark.tool.support.cli.ConfigOption;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.Json;
 import java.io.IOException;
@@ -33,6 +36,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /** {@code check --read-data} on segments that Kafka's own classes wrote. */
 @Tag("integration")
@@ -97,6 +101,19 @@ final class ReadDataTest {
         orders.write(new SimpleRecord(40_000, new byte[9 << 20])).write(1).upload();
 
         assertThat(orders.run("check --read-data").exits(0).err()).contains("in full and intact: 4 segments, 9.0 MiB");
+    }
+
+    @Test
+    void aBrokersFileThatNamesTheBucketAlsoNamesThePlugin() {
+        PluginOptions plugin = new PluginOptions();
+        CommandLine command = new CommandLine(CommandSpec.create())
+                .addMixin("config", new ConfigOption())
+                .addMixin("bucket", new BucketOptions())
+                .addMixin("plugin", plugin);
+
+        command.parseArgs("--bucket", orders.brokerFile.toString());
+
+        assertThat(plugin.file()).isEqualTo(orders.brokerFile);
     }
 
     @Test

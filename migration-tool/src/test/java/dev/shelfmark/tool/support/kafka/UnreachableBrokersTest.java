@@ -60,6 +60,15 @@ class UnreachableBrokersTest {
     }
 
     @Test
+    void aMissingLoginNamesTheVariableThatTakesAJaasFile() {
+        CommandException failure =
+                failure("127.0.0.1:1", Map.of("security.protocol", "SASL_PLAINTEXT", "sasl.mechanism", "PLAIN"));
+
+        assertThat(failure.exitCode()).isEqualTo(ExitCode.USAGE);
+        assertThat(failure).hasMessageContaining("-Djava.security.auth.login.config=FILE into SHELFMARK_JAVA_OPTS");
+    }
+
+    @Test
     void malformedAddressIsAUsageError() {
         assertThat(failure("broker").exitCode()).isEqualTo(ExitCode.USAGE);
     }

@@ -1,4 +1,4 @@
-package dev.shelfmark.tool.support.cluster;
+package dev.shelfmark.audit.status;
 
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -34,9 +34,7 @@ public final class StateMeaning {
     /** The operator's next step; empty if there is none. */
     public static Optional<String> nextStep(ClusterRecord cluster) {
         if (cluster.preparingRollback()) {
-            return Optional.of("a rollback is being prepared, so brokers can only tolerate a database outage of a few"
-                    + " seconds. If 'shelfmark rollback' is not running, run it again, or run 'shelfmark"
-                    + " migrate' to stay with the catalogue");
+            return Optional.of(NextSteps.FOR_UNFINISHED_ROLLBACK);
         }
         if (cluster.state() == ClusterState.RESTORING && cluster.registeredAsNew()) {
             return Optional.of("run 'shelfmark migrate' again, unless it is running");
@@ -56,15 +54,10 @@ public final class StateMeaning {
             case BRIDGED ->
                 Optional.of("brokers need the database until they are restarted without the plugin; to migrate again, "
                         + "run 'shelfmark migrate'");
-            case RESTORING -> Optional.of("follow docs/guides/restore.md (during a move: docs/guides/lifecycle.md)");
+            case RESTORING ->
+                Optional.of(
+                        "do not restart brokers. Unless a repair is already running, follow docs/guides/restore.md (during a move: docs/guides/lifecycle.md)");
             case READY -> Optional.empty();
         };
-    }
-
-    /** Says that a cutover or a rollback holds up all uploads, and what ends that; empty in other states. */
-    public static Optional<String> pause(ClusterState state) {
-        return nextStep(state)
-                .filter(step -> state.draining())
-                .map(step -> "the cluster is " + name(state) + ": " + step);
     }
 }

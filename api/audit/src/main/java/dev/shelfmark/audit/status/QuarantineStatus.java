@@ -1,14 +1,12 @@
-package dev.shelfmark.tool.support.cluster;
+package dev.shelfmark.audit.status;
 
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
-import dev.shelfmark.tool.support.console.Formats;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -22,31 +20,24 @@ import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The partitions that brokers have quarantined, or that a repair has locked, as of one read. */
+/** The partitions that brokers have quarantined, or that a repair has locked, as of one read. It is empty if the coordination state cannot be parsed, so ask {@link Refusals} too. */
 public final class QuarantineStatus {
-
-    /** What ends a quarantine. */
-    public static final String REPAIR_COMMAND = "shelfmark repair";
 
     private static final int EXAMPLES = 5;
 
+    private final String clusterId;
     private final @Nullable CoordinationState coordination;
     private final Map<PartitionKey, Set<Quarantine>> named = new LinkedHashMap<>();
     private final Map<PartitionKey, String> topicNames = new HashMap<>();
     private int omitted;
 
-    private QuarantineStatus(@Nullable CoordinationState coordination) {
+    QuarantineStatus(String clusterId, @Nullable CoordinationState coordination) {
+        this.clusterId = clusterId;
         this.coordination = coordination;
         if (coordination != null) {
             coordination.quarantines().forEach(this::add);
             omitted = coordination.unlistedQuarantines();
         }
-    }
-
-    /** Reads the status of a cluster. The status is empty while brokers refuse the catalogue: ask {@link Refusals} too. */
-    public static QuarantineStatus read(StoreAdministration administration, String clusterId) {
-        return new QuarantineStatus(
-                Refusals.readableCoordination(administration, clusterId).orElse(null));
     }
 
     private void add(QuarantinedPartition partition) {
@@ -103,18 +94,16 @@ public final class QuarantineStatus {
         }
     }
 
-    /** Names the quarantined partitions and their causes in a sentence without a full stop; empty if there are none. */
-    public Optional<String> describeQuarantines(CatalogueListing listing) {
-        return describeQuarantines(listing, (key, topic) -> true);
+    /** Names the quarantined partitions and their causes; empty if there are none. */
+    public Optional<Problem> problem(CatalogueListing listing) {
+        return problem(listing, (key, topic) -> true);
     }
 
-    /** The same for the partitions that are selected by their key and their topic's name. */
-    public Optional<String> describeQuarantines(CatalogueListing listing, BiPredicate<PartitionKey, String> selected) {
+    /** The same for the partitions that are selected by their key and their topic's name, which is empty if unknown. */
+    public Optional<Problem> problem(CatalogueListing listing, BiPredicate<PartitionKey, String> selected) {
         List<String> partitions = new ArrayList<>();
         for (PartitionKey key : named.keySet()) {
-            // Without its name, the topic may be any.
-            boolean isSelected =
-                    topicNameOf(key).map(topic -> selected.test(key, topic)).orElse(true);
+            boolean isSelected = selected.test(key, topicNameOf(key).orElse(""));
             List<Quarantine> quarantines = isSelected ? readQuarantines(listing, key) : List.of();
             if (!quarantines.isEmpty()) {
                 partitions.add(topicNameOf(key).orElse(TextualId.of(key.topicId())) + "-" + key.partition() + " ("
@@ -122,38 +111,24 @@ public final class QuarantineStatus {
             }
         }
         if (partitions.isEmpty()) {
-            return describeUnlisted();
+            return unlisted();
         }
         int more = Math.max(0, partitions.size() - EXAMPLES) + omitted;
-        return Optional.of("brokers have quarantined "
-                + partitions.stream().sorted().limit(EXAMPLES).collect(Collectors.joining(", "))
-                + (more == 0 ? "" : " and " + Formats.count(more) + " more"));
-    }
-
-    /**
-     * Returns what ends the quarantines, without a full stop. A broker cannot tell a restored backup from a failover. After
-     * a restore, the partitions without a quarantine may be out of date too, so only a recovery of all of them will do.
-     */
-    public String nextStep(String clusterId, CatalogueListing listing) {
-        String repair = "run '" + REPAIR_COMMAND + "'";
-        boolean lostUploads = named.keySet().stream()
-                .flatMap(key -> readQuarantines(listing, key).stream())
-                .anyMatch(quarantine -> quarantine.cause() == Quarantine.Cause.ROLLED_BACK);
-        if (!lostUploads) {
-            return repair;
-        }
-        return "the database may be older than the brokers' logs. If it was restored from a backup, first pause tiered"
-                + " storage with 'shelfmark state set " + clusterId
-                + " restoring --yes --note recovery', and then follow"
-                + " docs/guides/restore.md. Otherwise, " + repair;
+        return quarantined(partitions.stream().sorted().limit(EXAMPLES).collect(Collectors.joining(", "))
+                + (more == 0 ? "" : " and " + more + " more"));
     }
 
     /** Says that any partition may be quarantined, if a broker has more quarantines than it can list; otherwise empty. */
-    public Optional<String> describeUnlisted() {
+    public Optional<Problem> unlisted() {
         return omitted == 0
                 ? Optional.empty()
-                : Optional.of("brokers have quarantined at least " + Formats.count(omitted, "partition")
+                : quarantined("at least " + omitted + (omitted == 1 ? " partition" : " partitions")
                         + " more than they can list, so any partition may be affected");
+    }
+
+    private Optional<Problem> quarantined(String which) {
+        return Optional.of(Problem.of(
+                Problem.Kind.QUARANTINED, "brokers have quarantined " + which, NextSteps.forQuarantine(clusterId)));
     }
 
     /** Describes the causes of a partition's quarantines, without a full stop. */

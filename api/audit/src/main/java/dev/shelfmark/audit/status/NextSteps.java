@@ -1,0 +1,55 @@
+package dev.shelfmark.audit.status;
+
+/** What ends each {@link Problem}. The steps are in lower case and have no full stop. */
+public final class NextSteps {
+
+    public static final String AFTER_REFUSAL =
+            "do not restart brokers. Unless a repair is already running, make sure that this is the right database,"
+                    + " and then run 'shelfmark repair' with the brokers and the bucket (docs/guides/restore.md)";
+
+    static final String FOR_OTHER_PROCESS = "give that process its own database";
+
+    static final String FOR_LIKELY_OTHER_PROCESS = FOR_OTHER_PROCESS
+            + ". Only if Kafka lists it as a broker of this cluster, follow docs/guides/restore.md instead";
+
+    static final String FOR_UNREGISTERED_CLUSTER =
+            "if the cluster has used Shelfmark before, do not restart brokers, and follow docs/guides/restore.md."
+                    + " Otherwise, run 'shelfmark migrate', or 'shelfmark init' for a new cluster";
+
+    static final String FOR_READ_ONLY_DATABASE =
+            "if the database's disk is full, make room, and let the database accept changes again. If another server has"
+                    + " taken over, point the brokers and this command at that server";
+
+    public static final String FOR_FOREIGN_BROKER =
+            "if another cluster has the same id, for example a copy made from snapshots, stop it"
+                    + " now, because it will delete this cluster's objects. That cluster needs its own"
+                    + " catalogue, and its own bucket or prefix. If you removed a broker without shutting it"
+                    + " down cleanly, run 'shelfmark state forget-broker'";
+
+    public static final String FOR_BROKER =
+            "if the broker reports a reason, fix that first. Otherwise, search its log for"
+                    + " 'catalogue' and 'store' to see whether it can reach the database. Start the broker if"
+                    + " it is down, or restart it with the plugin if it runs Kafka's own manager. A process"
+                    + " that was refused is still reported for up to five minutes after it stops";
+
+    public static final String FOR_UNFINISHED_ROLLBACK =
+            "if 'shelfmark rollback' is no longer running, run it again to finish the rollback, or"
+                    + " run 'shelfmark migrate' to stay with the catalogue";
+
+    private NextSteps() {}
+
+    /**
+     * Returns what ends a quarantine. A broker cannot tell a restored backup from a failover, and after a restore the
+     * partitions without a quarantine may be out of date too, so only a recovery of all of them will do.
+     */
+    public static String forQuarantine(String clusterId) {
+        return "run 'shelfmark repair'. However, if the database was restored from a backup, first pause tiered storage with"
+                + " 'shelfmark state set " + clusterId
+                + " restoring --yes --note recovery', and follow docs/guides/restore.md";
+    }
+
+    /** Returns a step with a capital letter and a full stop. */
+    public static String asSentence(String step) {
+        return step.isEmpty() ? "" : Character.toUpperCase(step.charAt(0)) + step.substring(1) + ".";
+    }
+}

@@ -1,0 +1,82 @@
+package dev.shelfmark.tool.support.cluster;
+
+import dev.shelfmark.audit.status.ClusterStatus;
+import dev.shelfmark.audit.status.Problem;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.BrokerHeartbeat;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.console.Messages;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Adds what Kafka knows to a cluster's status, and words a status for the console. */
+public final class Statuses {
+
+    private Statuses() {}
+
+    /**
+     * Reads a cluster's status.
+     *
+     * @param brokers null if none are named, or if they form another cluster
+     */
+    public static ClusterStatus read(
+            StoreAdministration store, String clusterId, @Nullable Brokers brokers, Instant now) {
+        ClusterStatus stored = ClusterStatus.read(store, clusterId, now);
+        return brokers == null ? stored : withKafka(stored, brokers);
+    }
+
+    /** Asks Kafka which brokers the cluster has. */
+    public static ClusterStatus withKafka(ClusterStatus stored, Brokers brokers) {
+        Map<Integer, Boolean> known = new HashMap<>(brokers.registeredBrokers());
+        if (!stored.withKafkaBrokers(known).foreignBrokers().isEmpty()) {
+            // Kafka 3.9 does not list a broker that is down. Only then is it worth describing every topic.
+            brokers.layout().knownBrokers().forEach(id -> known.putIfAbsent(id, false));
+        }
+        return stored.withKafkaBrokers(known);
+    }
+
+    /** Prints a cluster's problems, and then each next step once. */
+    public static void print(String clusterId, List<Problem> problems, Messages messages) {
+        for (Problem problem : problems) {
+            if (problem.kind() == Problem.Kind.NOTE) {
+                messages.note(clusterId + ": " + problem.text());
+            } else {
+                messages.warning(clusterId + ": " + problem.text());
+            }
+        }
+        problems.stream()
+                .map(Problem::next)
+                .filter(step -> !step.isEmpty())
+                .distinct()
+                .forEach(step -> messages.next(clusterId + ": " + step));
+    }
+
+    /** Returns which of these {@link Brokers#registeredBrokers} are active, but have no heartbeat that matches {@code such}. */
+    public static Set<Integer> brokersWithout(
+            Map<Integer, Boolean> brokers, List<BrokerHeartbeat> heartbeats, Predicate<BrokerHeartbeat> such) {
+        Map<Integer, Boolean> left = new TreeMap<>(brokers);
+        left.values().removeIf(active -> !active);
+        heartbeats.stream().filter(such).forEach(beat -> left.remove(beat.brokerId()));
+        return left.keySet();
+    }
+
+    /** Fails unless a broker's last heartbeat is at least this old. */
+    public static void requireSilence(ClusterStatus status, BrokerHeartbeat last, Duration silence) {
+        if (status.isWithin(silence, last)) {
+            throw CommandException.refused("broker " + last.brokerId() + " of cluster " + last.clusterId()
+                    + " may still be running, because it wrote a heartbeat at " + Formats.time(last.at())
+                    + ". If it has stopped permanently, try again after "
+                    + Formats.time(last.at().plus(silence))
+                    + ", or see docs/guides/lifecycle.md");
+        }
+    }
+}
