@@ -1,12 +1,10 @@
 package dev.shelfmark.tool.audit;
 
-import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.tool.audit.Statement.Subject;
 import dev.shelfmark.tool.audit.TopicExplanation.Preview;
 import dev.shelfmark.tool.check.BucketComparison;
-import dev.shelfmark.tool.check.BucketFindings;
 import dev.shelfmark.tool.check.CheckOptions;
 import dev.shelfmark.tool.check.ConsistencyChecker;
 import dev.shelfmark.tool.check.Sources;
@@ -15,7 +13,6 @@ import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.SelectionOptions;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.cli.TopicCopy;
-import dev.shelfmark.tool.support.cluster.Statuses;
 import dev.shelfmark.tool.support.cluster.UploadProgress;
 import dev.shelfmark.tool.support.console.Column;
 import dev.shelfmark.tool.support.console.Column.Form;
@@ -25,6 +22,7 @@ import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -132,50 +130,55 @@ public final class ExplainCommand extends ToolCommand {
         listing.verify();
         target().warnOfRefusals();
         try (Brokers brokers = brokerOptions.connect(context(), cluster)) {
-            CheckOptions options = CheckOptions.stalledAfter(stalledAfter);
-            options.expect(target().retention());
-            options.listSelectedTopicsOnly();
-            // These two come first, because they may take minutes, after which the leaders' answers would be old.
+            // This comes first, because it may take minutes, after which the leaders' answers would be old.
             Optional<List<String>> problemsOfCopy = TopicCopy.of(listing).map(TopicCopy::problems);
-            BucketFindings withBucket = compareBucket(listing, brokers, options);
-            Instant now = context().now();
-            TopicLookup.Topic found = new TopicLookup(listing, brokers, cluster).find(topic, now);
-            CatalogueStatus status = problemsOfCopy.isPresent()
-                    ? CatalogueStatus.UNHINDERED
-                    : CatalogueStatus.of(
-                            Statuses.read(target().administration(), found.clusterId(), brokers, now),
-                            listing,
-                            found,
-                            now);
-            TopicExplanation explanation = new TopicExplainer(found, status, brokers, now, stalledAfter)
-                    .explain(listing, withBucket, options, overrides, key -> showProgress(key, found))
-                    .withOmissions(withBucket.notExamined());
+            TopicLookup lookup = new TopicLookup(listing, brokers, cluster);
+            TopicExplanation explanation =
+                    explain(lookup, lookup.find(topic, context().now()), overrides);
             return problemsOfCopy.map(explanation::fromMetadataTopic).orElse(explanation);
         }
     }
 
-    /** A failure does not end the command, because an operator needs the other answers most when the storage is down. */
-    private BucketFindings compareBucket(CatalogueListing listing, @Nullable Brokers brokers, CheckOptions options) {
+    /** A failure of the bucket does not end the command, because an operator needs the other answers most when the storage is down. */
+    private TopicExplanation explain(TopicLookup lookup, TopicLookup.Topic found, RetentionCycle.Overrides overrides) {
+        List<String> omissions = new ArrayList<>();
         try (BucketComparison bucket = BucketComparison.ofFile(command, context())) {
-            if (bucket == null) {
-                return BucketFindings.NONE;
+            if (bucket != null) {
+                ConsistencyChecker checker = newChecker(lookup, found);
+                if (checker.isInUse()) {
+                    bucket.listFor(checker);
+                }
+                // Listing may have taken minutes, so we ask the leaders again.
+                return explainer(checker, lookup.find(topic, context().now()))
+                        .explain(checker, overrides, () -> bucket.doubtAboutTopic(checker));
             }
-            TopicLookup.Topic found = new TopicLookup(listing, brokers, cluster)
-                    .find(topic, context().now());
-            String topicId = TextualId.of(found.keys().get(0).topicId());
-            PartitionFilter filter = new PartitionFilter(found.clusterId(), topicId, Set.of());
-            Sources sources = new Sources(found.clusterId(), filter, listing, target().administration(), brokers);
-            return BucketFindings.of(new ConsistencyChecker(sources, options, context(), progress()), bucket);
         } catch (CommandException e) {
-            return BucketFindings.after(e);
+            omissions.add(BucketComparison.whyNotExamined(e));
         }
+        ConsistencyChecker checker = newChecker(lookup, found);
+        return explainer(checker, found)
+                .explain(checker, overrides, Optional::empty)
+                .withOmissions(omissions);
     }
 
-    private void showProgress(PartitionKey key, TopicLookup.Topic found) {
-        context().requireRunning();
-        progress()
-                .showStatus(() -> "reading partition " + key.partition() + " of "
-                        + found.keys().size());
+    private ConsistencyChecker newChecker(TopicLookup lookup, TopicLookup.Topic found) {
+        CheckOptions options = CheckOptions.stalledAfter(stalledAfter);
+        options.expect(target().retention());
+        options.listSelectedTopicsOnly();
+        PartitionFilter filter = new PartitionFilter(
+                found.clusterId(), TextualId.of(found.keys().get(0).topicId()), Set.of());
+        Sources sources =
+                new Sources(found.clusterId(), filter, lookup.listing(), target().administration(), lookup.brokers());
+        return new ConsistencyChecker(sources, options, context(), progress());
+    }
+
+    private TopicExplainer explainer(ConsistencyChecker checker, TopicLookup.Topic found) {
+        Instant now = context().now();
+        CatalogueListing listing = checker.sources().listing();
+        CatalogueStatus status = listing instanceof TopicCopy
+                ? CatalogueStatus.UNHINDERED
+                : CatalogueStatus.of(checker.topics().status(), listing, found, now);
+        return new TopicExplainer(found, status, checker.sources().brokers(), now, stalledAfter);
     }
 
     private void printPreview(TopicExplanation explanation) {

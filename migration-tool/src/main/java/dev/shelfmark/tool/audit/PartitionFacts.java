@@ -6,7 +6,6 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.check.Finding;
 import dev.shelfmark.tool.check.FindingCause;
 import dev.shelfmark.tool.check.PartitionRows;
-import dev.shelfmark.tool.check.TopicCheck;
 import dev.shelfmark.tool.support.cluster.UploadProgress;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import java.util.List;
@@ -27,9 +26,8 @@ record PartitionFacts(
         UploadProgress uploads,
         boolean damaged) {
 
-    static PartitionFacts of(int number, @Nullable PartitionLog log, TopicCheck.Checked checked) {
-        PartitionRows rows = checked.rows();
-        boolean damaged = checked.findings().stream()
+    static PartitionFacts of(int number, @Nullable PartitionLog log, PartitionRows rows, List<Finding> findings) {
+        boolean damaged = findings.stream()
                 .map(Finding::cause)
                 .anyMatch(cause -> cause == FindingCause.HEAD_MISMATCH || cause == FindingCause.UNREADABLE_ROW);
         return new PartitionFacts(

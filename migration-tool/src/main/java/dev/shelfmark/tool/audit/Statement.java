@@ -103,8 +103,7 @@ record Statement(
         REMOTE_FUTURE_TIMESTAMP(Subject.RETENTION),
         PREVIEW(Subject.PREVIEW),
         BROKERS_NOT_ASKED(Subject.UNKNOWN),
-        NOT_EXAMINED(Subject.UNKNOWN, FindingType.NOT_EXAMINED),
-        OLD_KAFKA(Subject.UNKNOWN);
+        NOT_EXAMINED(Subject.UNKNOWN, FindingType.NOT_EXAMINED);
 
         private final Subject subject;
 

@@ -2,29 +2,27 @@ package dev.shelfmark.tool.audit;
 
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.tool.audit.Statement.Situation;
 import dev.shelfmark.tool.audit.TopicExplanation.Preview;
 import dev.shelfmark.tool.check.Advice;
-import dev.shelfmark.tool.check.BucketFindings;
-import dev.shelfmark.tool.check.CheckOptions;
+import dev.shelfmark.tool.check.CheckSummary;
+import dev.shelfmark.tool.check.ConsistencyChecker;
 import dev.shelfmark.tool.check.Finding;
-import dev.shelfmark.tool.check.TopicCheck;
-import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.check.FindingType;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
-import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,82 +37,83 @@ record TopicExplainer(
         Instant now,
         Duration stalledAfter) {
 
+    /**
+     * Checks the topic, and explains what the check has read and found.
+     *
+     * @param doubtAboutBucket says why missing objects may be a false alarm; only asked if objects are missing
+     */
     TopicExplanation explain(
-            CatalogueListing listing,
-            BucketFindings withBucket,
-            CheckOptions options,
+            ConsistencyChecker checker,
             RetentionCycle.Overrides overrides,
-            Consumer<PartitionKey> beforeEachPartition) {
+            Supplier<Optional<String>> doubtAboutBucket) {
         TopicSizes sizes = new TopicSizes(now);
+        FindingExplainer explainer =
+                new FindingExplainer(Advice.of(checker.sources().listing()));
         List<PartitionNote> notes = new ArrayList<>();
-        List<RetentionCycle> passes = new ArrayList<>();
-        List<Statement> statements = new ArrayList<>();
-        Map<TopicPartition, Long> latestTiered = readLatestTieredOffsets(statements::add);
+        List<RetentionCycle> cycles = new ArrayList<>();
+        List<Finding> later = new ArrayList<>();
+        Set<Integer> neverUploaded = new HashSet<>();
         Map<TopicPartition, Map<Integer, Long>> replicaSizes =
                 brokers == null ? Map.of() : brokers.replicaSizes(topic.name());
-
-        TopicCheck check = new TopicCheck(listing, brokers, topic.name(), topic.logs(), withBucket, options, now);
-        FindingExplainer findings = new FindingExplainer(Advice.of(listing));
-        for (PartitionKey key : topic.keys()) {
-            beforeEachPartition.accept(key);
-            PartitionLog log = topic.logs().get(key);
-            TopicCheck.Checked checked =
-                    check.check(key, tieredOffsets(log, latestTiered), !catalogue.blocksUploads(log));
-            PartitionFacts partition = PartitionFacts.of(key.partition(), log, checked);
-            sizes.add(partition);
-            notes.addAll(findings.notes(checked.findings().stream()
-                    .filter(finding -> isWorthStating(finding, log))
-                    .toList()));
-            notes.addAll(explainPartition(partition));
-            notes.addAll(explainDisks(partition, replicaSizes));
-            passes.add(RetentionCycle.of(partition, overrides, now));
-        }
-        statements.addAll(explainTopic(sizes));
-        Set<Integer> queued = check.queuedPartitions();
-        notes.replaceAll(note -> note.situation() == Situation.STALLED && queued.contains(note.partition())
-                ? new PartitionNote(
-                        note.partition(),
-                        Situation.BACKLOG,
-                        0,
-                        "its first upload is waiting while the leader uploads the backlog of other partitions.",
-                        "",
-                        "queued")
-                : note);
-        List<Finding> last = check.finish();
-        statements.addAll(findings.ofTopic(last));
-        notes.addAll(findings.notes(last));
+        Set<PartitionKey> stoppedLeaders = topic.keys().stream()
+                .filter(key -> catalogue.blocksUploads(topic.logs().get(key)))
+                .collect(Collectors.toSet());
+        CheckSummary summary = checker.checkTopic(
+                Set.copyOf(topic.keys()),
+                stoppedLeaders,
+                (checked, rows) -> {
+                    PartitionKey key = checked.place().key();
+                    PartitionFacts partition =
+                            PartitionFacts.of(key.partition(), topic.logs().get(key), rows, checked.findings());
+                    sizes.add(partition);
+                    notes.addAll(explainer.notes(worthStating(checked.findings())));
+                    notes.addAll(explainPartition(partition));
+                    notes.addAll(explainDisks(partition, replicaSizes));
+                    cycles.add(RetentionCycle.of(partition, overrides, now));
+                    if (rows.summary().version() == 0) {
+                        neverUploaded.add(key.partition());
+                    }
+                },
+                later::addAll);
+        notes.replaceAll(note -> neverUploaded.contains(note.partition()) ? asQueuedUnlessFound(note, later) : note);
+        notes.addAll(explainer.notes(worthStating(later)));
+        List<Statement> statements = new ArrayList<>(explainTopic(sizes));
+        statements.addAll(explainer.ofTopic(later));
         statements.addAll(PartitionNote.merge(notes));
+        List<String> omissions =
+                new ArrayList<>(summary.isComplete() || !catalogue.isSourceOfTruth() ? List.of() : summary.warnings());
+        if (notes.stream().anyMatch(note -> note.kind() == FindingType.MISSING_OBJECT)) {
+            doubtAboutBucket.get().ifPresent(omissions::add);
+        }
         return new TopicExplanation(
-                statements,
-                passes.stream().map(cycle -> preview(cycle, statements)).toList());
+                        statements,
+                        cycles.stream().map(cycle -> preview(cycle, statements)).toList())
+                .withOmissions(omissions);
     }
 
-    /** Asks the leaders that have answered before, if the catalogue's rows can be compared with their answers. */
-    private Map<TopicPartition, Long> readLatestTieredOffsets(Consumer<Statement> unknown) {
-        if (brokers == null || !catalogue.isSourceOfTruth()) {
-            return Map.of();
+    /** Only the check of all partitions can tell a first upload that has stalled from one that waits for its turn. */
+    private static PartitionNote asQueuedUnlessFound(PartitionNote note, List<Finding> findings) {
+        boolean isStalled = findings.stream()
+                .anyMatch(finding -> finding.kind() == FindingType.STALLED_UPLOAD
+                        && finding.place().key().partition() == note.partition());
+        if (note.situation() != Situation.STALLED || isStalled) {
+            return note;
         }
-        try {
-            return brokers.latestTieredOffsets(topic.logs().values().stream()
-                    .filter(log -> log.topic().tiered() && log.start() >= 0 && log.localStart() >= 0)
-                    .map(PartitionLog::partition)
-                    .collect(Collectors.toSet()));
-        } catch (CommandException e) {
-            if (!(e.getCause() instanceof UnsupportedVersionException)) {
-                throw e;
-            }
-            unknown.accept(Statement.of(
-                    Situation.OLD_KAFKA, "Could not check for missing segments, because " + e.getMessage() + "."));
-            return Map.of();
-        }
+        return new PartitionNote(
+                note.partition(),
+                Situation.BACKLOG,
+                0,
+                "its first upload is waiting while the leader uploads the backlog of other partitions.",
+                "",
+                "queued");
     }
 
-    /** Returns null if the leader has not answered, or if the partition's rows cannot be compared with its answer. */
-    private @Nullable TieredOffsets tieredOffsets(@Nullable PartitionLog log, Map<TopicPartition, Long> latestTiered) {
-        if (log == null || catalogue.mayLackRows(log) || !latestTiered.containsKey(log.partition())) {
-            return null;
-        }
-        return new TieredOffsets(log.localStart(), latestTiered.get(log.partition()));
+    private List<Finding> worthStating(List<Finding> findings) {
+        return findings.stream()
+                .filter(finding -> finding.place().partition() != null)
+                .filter(finding ->
+                        isWorthStating(finding, topic.logs().get(finding.place().key())))
+                .toList();
     }
 
     /** Whether a finding adds something to what the catalogue's status and the notes about uploads already say. */
@@ -122,7 +121,7 @@ record TopicExplainer(
         return catalogue.isSourceOfTruth()
                 && switch (finding.kind()) {
                     case STALLED_UPLOAD, QUARANTINED -> false;
-                    case GAP -> log == null || !catalogue.mayLackRows(log);
+                    case GAP, ONLY_LOCAL -> log == null || !catalogue.mayLackRows(log);
                     default -> true;
                 };
     }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
@@ -96,7 +97,17 @@ public final class CheckRun {
 
     /** Checks each partition, and passes its findings to the consumer, ordered by cause. */
     CheckSummary run(Consumer<List<Finding>> found) {
-        forEachPartition(partition -> found.accept(partition.findings()));
+        return run((partition, rows) -> found.accept(partition.findings()), found);
+    }
+
+    /**
+     * Checks each partition.
+     *
+     * @param checked receives each partition's result, with the rows that it is based on
+     * @param found receives the findings that are only known once all partitions have been checked
+     */
+    CheckSummary run(BiConsumer<CheckedPartition, PartitionRows> checked, Consumer<List<Finding>> found) {
+        forEachPartition(checked);
         unreadableSummaries(reportedAsDamaged).forEach(summary -> found.accept(List.of(summary)));
         if (stalls != null) {
             stalls.neverStarted(false).forEach(stall -> found.accept(List.of(stall)));
@@ -119,11 +130,12 @@ public final class CheckRun {
     }
 
     /** Checks each partition, and passes the result to the consumer. */
-    void forEachPartition(Consumer<CheckedPartition> checked) {
+    void forEachPartition(BiConsumer<CheckedPartition, PartitionRows> checked) {
         Map<PartitionKey, TieredOffsets> offsets = readTieredOffsets();
-        reader.forEach(
-                key -> whyOffsetsAreUnknown == null ? offsets.get(key) : TieredOffsets.UNKNOWN,
-                snapshot -> checked.accept(check(snapshot)));
+        reader.forEach(key -> whyOffsetsAreUnknown == null ? offsets.get(key) : TieredOffsets.UNKNOWN, first -> {
+            Evaluation evaluation = evaluateUntilStable(first);
+            checked.accept(conclude(evaluation), evaluation.snapshot().rows());
+        });
     }
 
     private Map<PartitionKey, TieredOffsets> readTieredOffsets() {
@@ -160,8 +172,7 @@ public final class CheckRun {
         return KafkaMapping.key(sources.clusterId(), id);
     }
 
-    private CheckedPartition check(PartitionSnapshot first) {
-        Evaluation evaluation = evaluateUntilStable(first);
+    private CheckedPartition conclude(Evaluation evaluation) {
         PartitionSnapshot snapshot = evaluation.snapshot();
         if (topics.listed().containsKey(snapshot.key()) || snapshot.hasObjects()) {
             partitions++;

@@ -11,4 +11,9 @@ import java.util.Set;
  *     summary was lost
  */
 public record CheckedPartition(
-        Finding.Place place, List<Finding> findings, Set<CheckSummary.Omission> omissions, long newestVersion) {}
+        Finding.Place place, List<Finding> findings, Set<CheckSummary.Omission> omissions, long newestVersion) {
+
+    CheckedPartition withFindings(List<Finding> others) {
+        return new CheckedPartition(place, others, omissions, newestVersion);
+    }
+}

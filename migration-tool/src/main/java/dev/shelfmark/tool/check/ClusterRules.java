@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** Finds what is wrong with a cluster as a whole: its state, its brokers, and the settings of its topics. */
 public final class ClusterRules {
@@ -46,7 +45,7 @@ public final class ClusterRules {
                             () -> notes.accept(problem.text()));
         }
         checkPurging(store, (cause, detail) -> findings.add(Finding.of(cause, place, detail)), notes);
-        topics.all().forEach((topicId, topic) -> checkCleanupPolicy(sources, topicId, topic.info(), findings));
+        findings.addAll(ofTopicSettings(sources, topics));
         return findings;
     }
 
@@ -58,7 +57,7 @@ public final class ClusterRules {
         Finding.Place place = new Finding.Place(sources.clusterId(), "", "", null);
         List<Finding> findings = new ArrayList<>();
         copy.problems().forEach(problem -> findings.add(Finding.of(FindingCause.NOT_EXAMINED, place, problem)));
-        topics.all().forEach((topicId, topic) -> checkCleanupPolicy(sources, topicId, topic.info(), findings));
+        findings.addAll(ofTopicSettings(sources, topics));
         return findings;
     }
 
@@ -91,14 +90,20 @@ public final class ClusterRules {
                 });
     }
 
-    private static void checkCleanupPolicy(Sources sources, UUID id, @Nullable TopicInfo topic, List<Finding> into) {
-        if (topic != null && sources.filter().selects(new PartitionKey(sources.clusterId(), id, 0), topic.name())) {
-            ofSettings(sources.clusterId(), id, topic).ifPresent(into::add);
-        }
+    /** Returns the findings about the settings of the selected topics. */
+    static List<Finding> ofTopicSettings(Sources sources, Topics topics) {
+        List<Finding> findings = new ArrayList<>();
+        topics.all().forEach((id, known) -> {
+            TopicInfo topic = known.info();
+            if (topic != null && sources.filter().selects(new PartitionKey(sources.clusterId(), id, 0), topic.name())) {
+                ofSettings(sources.clusterId(), id, topic).ifPresent(findings::add);
+            }
+        });
+        return findings;
     }
 
     /** Returns a finding if a tiered topic combines an empty cleanup policy with a retention limit. */
-    static Optional<Finding> ofSettings(String clusterId, UUID id, TopicInfo topic) {
+    private static Optional<Finding> ofSettings(String clusterId, UUID id, TopicInfo topic) {
         boolean hasRetention = topic.retentionMs() >= 0 || topic.retentionBytes() >= 0;
         if (!topic.tiered() || !topic.cleanupPolicy().isEmpty() || !hasRetention) {
             return Optional.empty();

@@ -4,6 +4,7 @@ import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.audit.status.QuarantineStatus;
 import dev.shelfmark.audit.status.Refusals;
 import dev.shelfmark.audit.status.StateMeaning;
+import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cli.TopicCopy;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -157,9 +159,10 @@ public final class ConsistencyChecker {
         return readStatus().refusals();
     }
 
-    /** Whether the cluster is ready, and no broker refuses the catalogue. */
-    boolean isInUse() {
-        return state() == ClusterState.READY && !refusals().isCatalogueRefused();
+    /** Whether the cluster was ready when the topics were read, and no broker refused the catalogue. */
+    public boolean isInUse() {
+        return topics.status().state() == ClusterState.READY
+                && !topics.status().refusals().isCatalogueRefused();
     }
 
     /** Reads the current quarantines. The quarantines in {@link #topics} may be older. */
@@ -241,17 +244,46 @@ public final class ConsistencyChecker {
 
     /** Passes the result for each partition of a scope to the consumer, even if the partition has no findings. */
     public void checkEach(CheckScope scope, Consumer<CheckedPartition> checked) {
-        new CheckRun(this, scope, null).forEachPartition(checked);
+        new CheckRun(this, scope, null).forEachPartition((partition, rows) -> checked.accept(partition));
         progress.end();
+    }
+
+    /**
+     * Checks the partitions of the selected topic as {@link #check} does, but in any state of the cluster, and also passes on
+     * their rows.
+     *
+     * @param keys the topic's partitions, which are examined even if they have never been tiered
+     * @param stoppedLeaders the partitions whose leaders are known not to use the catalogue. We do not look for their
+     *     stalls, because such a leader does not answer requests for offsets by timestamp
+     * @param later receives the findings about the whole topic, and those that are only known at the end
+     */
+    public CheckSummary checkTopic(
+            Set<PartitionKey> keys,
+            Set<PartitionKey> stoppedLeaders,
+            BiConsumer<CheckedPartition, PartitionRows> each,
+            Consumer<List<Finding>> later) {
+        later.accept(ClusterRules.ofTopicSettings(sources, topics));
+        StallCheck stalls = StallCheck.of(sources, topics, context.clock()).except(stoppedLeaders);
+        CheckSummary summary = new CheckRun(this, new CheckScope(CatalogueMode.IN_USE, keys::contains, keys), stalls)
+                .run(
+                        (partition, rows) ->
+                                each.accept(partition.withFindings(reportable(partition.findings())), rows),
+                        reporting(later));
+        progress.end();
+        return summary;
     }
 
     /**
      * Wraps a consumer so that it gets only the findings that an operator should see. A repair needs the others too.
      */
-    Consumer<List<Finding>> reporting(Consumer<List<Finding>> reported) {
-        return findings -> reported.accept(GapRules.withoutRepetitions(findings).stream()
+    private Consumer<List<Finding>> reporting(Consumer<List<Finding>> reported) {
+        return findings -> reported.accept(reportable(findings));
+    }
+
+    private List<Finding> reportable(List<Finding> findings) {
+        return GapRules.withoutRepetitions(findings).stream()
                 .filter(this::isWorthReporting)
-                .toList());
+                .toList();
     }
 
     private CheckSummary run(CheckRun check, Consumer<List<Finding>> found) {

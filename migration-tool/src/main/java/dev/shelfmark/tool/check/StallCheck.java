@@ -4,6 +4,7 @@ import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
+import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.tool.support.cluster.UploadProgress;
@@ -40,6 +41,7 @@ final class StallCheck {
     private final ListMultimap<Integer, Finding> neverStarted = ArrayListMultimap.create();
 
     private final Set<Integer> leadersCatchingUp = new HashSet<>();
+    private final Set<PartitionKey> skipped = new HashSet<>();
     private boolean lackedSizes;
 
     /** Creates a check after asking the brokers, if any are configured, about the logs of the selected topics. */
@@ -60,6 +62,12 @@ final class StallCheck {
         this.now = now;
     }
 
+    /** Leaves out these partitions, and returns this check. */
+    StallCheck except(Set<PartitionKey> keys) {
+        skipped.addAll(keys);
+        return this;
+    }
+
     /**
      * Returns the first offset on the leader's disk when this check was created, or -1. Records that are waiting for
      * their upload are counted from this offset.
@@ -74,7 +82,9 @@ final class StallCheck {
      * or deletions that are part of it.
      */
     List<Finding> withStalls(PartitionSnapshot snapshot, List<Finding> findings) {
-        if (!snapshot.topic().existence().exists() || findings.stream().anyMatch(Finding::needsRecovery)) {
+        if (skipped.contains(snapshot.key())
+                || !snapshot.topic().existence().exists()
+                || findings.stream().anyMatch(Finding::needsRecovery)) {
             return findings;
         }
         return withStalledDeletion(snapshot, withStalledUpload(snapshot, findings));

@@ -239,7 +239,7 @@ final class ExplainCommandTest {
                 "local.retention.ms=" + DAY,
                 setting);
         TopicPartition partition = new TopicPartition("orders", number);
-        shell.brokers.logs.put(
+        shell.brokers.putLog(
                 new TopicIdPartition(KafkaMapping.uuid(orders.key().topicId()), partition),
                 new PartitionLog(partition, topic, 1, 0, 200, stableOffset, 310, localBytes, newestMs));
         shell.brokers.timestamps.put(partition, new TreeSet<>(Set.of(NOW - 4 * DAY, NOW)));

@@ -165,7 +165,7 @@ final class ExplainWithoutStoreTest {
                 Stream.concat(Stream.of("segment.bytes=" + 64 * MIB), Stream.of(settings))
                         .toArray(String[]::new));
         shell.brokers.topics.put(ORDERS.topicId(), topic);
-        shell.brokers.logs.put(
+        shell.brokers.putLog(
                 ORDERS, new PartitionLog(ORDERS.topicPartition(), topic, 1, 0, localStart, 310, 310, bytes, NOW));
     }
 

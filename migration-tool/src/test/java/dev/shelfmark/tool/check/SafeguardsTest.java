@@ -188,7 +188,7 @@ final class SafeguardsTest extends TieredCluster {
         }
         assertThat(warningsOfState().lines())
                 .anySatisfy(line -> assertThat(line)
-                        .startsWith(isNote ? "note " : "warning ")
+                        .startsWith(isNote ? "note: " : "warning: ")
                         .contains(row.words()));
 
         row.switchOn().accept(this);
@@ -231,7 +231,7 @@ final class SafeguardsTest extends TieredCluster {
     void stateWorksWhileTheBrokersAreAway() {
         shell.brokers.away = true;
 
-        assertThat(warningsOfState()).contains("the cutover marker could not be examined: no answer");
+        assertThat(warningsOfState()).contains("the cutover marker could not be examined", "no answer");
     }
 
     @Test

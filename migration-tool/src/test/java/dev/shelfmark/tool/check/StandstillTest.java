@@ -268,7 +268,6 @@ final class StandstillTest extends TieredCluster {
     @Test
     void aProcessThatOnlyLooksLikeAStrangerStillKeepsObjectsFromBeingDeleted() {
         heartbeat(1, 1);
-        upload(segment(0, 99));
         clean("").exits(0);
         stagingProcessRefuses();
         shell.brokers.registered.put(9, true);

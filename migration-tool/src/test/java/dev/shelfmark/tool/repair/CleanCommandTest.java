@@ -179,7 +179,8 @@ final class CleanCommandTest extends TieredCluster {
         SegmentRecord needed = upload(segment(0, 50));
         shell.registered("other");
         clean("").exits(0);
-        shell.brokers.onRegistered = () -> {
+        shell.brokers.onLogRanges = () -> {
+            shell.brokers.onLogRanges = () -> {};
             upload(at(Shell.NOW, orphan), "indexes");
             upload(completed, "indexes");
             new AuditFixture(

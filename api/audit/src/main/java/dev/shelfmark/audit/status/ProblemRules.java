@@ -88,7 +88,9 @@ record ProblemRules(ClusterStatus status) {
             return problem.apply(
                     Kind.RESTORING,
                     "the cluster was set to restoring by " + cluster.changedBy()
-                            + (cluster.note().isEmpty() ? "" : ": " + cluster.note()));
+                            + (cluster.note().isEmpty()
+                                    ? ""
+                                    : ": " + cluster.note().replaceAll("\\s+", " ")));
         }
         return Optional.empty();
     }

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -101,11 +102,8 @@ public final class StateCommand extends ToolCommand {
                     "no broker has written a heartbeat");
             return;
         }
-        Map<String, List<Problem>> withKafka = problemsWithKafka(statuses);
-        for (ClusterStatus status : statuses) {
-            List<Problem> problems = withKafka.get(status.clusterId());
-            printProblems(status, problems == null ? problems(status, null) : problems);
-        }
+        Map<String, List<Problem>> problems = readProblems(statuses);
+        statuses.forEach(status -> printProblems(status, Objects.requireNonNull(problems.get(status.clusterId()))));
         print(
                 CLUSTERS,
                 statuses.stream().flatMap(status -> status.record().stream()).toList(),
@@ -132,37 +130,38 @@ public final class StateCommand extends ToolCommand {
     }
 
     /**
-     * Returns the problems of the cluster that the configured brokers form, by its id. People run this command when things are
-     * broken, so if the brokers do not answer, we wait only briefly and print a warning.
+     * Returns the problems of each cluster, by its id. People run this command when things are broken, so if the brokers do not
+     * answer, we wait only briefly and make do with the store.
      */
-    private Map<String, List<Problem>> problemsWithKafka(List<ClusterStatus> statuses) {
+    private Map<String, List<Problem>> readProblems(List<ClusterStatus> statuses) {
         try (Brokers connected = statuses.isEmpty() ? null : kafka.connect(context(), null)) {
-            if (connected == null) {
-                return Map.of();
+            if (connected != null) {
+                connected.endBy(Deadline.in(KAFKA_LIMIT));
             }
-            connected.endBy(Deadline.in(KAFKA_LIMIT));
-            String theirs = connected.clusterId();
             return statuses.stream()
-                    .filter(status -> status.clusterId().equals(theirs))
-                    .collect(Collectors.toMap(
-                            ClusterStatus::clusterId,
-                            status -> problems(Statuses.withKafka(status, connected), connected)));
+                    .collect(Collectors.toMap(ClusterStatus::clusterId, status -> problemsWith(connected, status)));
         } catch (CommandException e) {
-            err().warning("the cutover marker could not be examined, nor which brokers Kafka has: " + e.getMessage());
-            return Map.of();
+            err().warning("Kafka's list of brokers and the cutover marker could not be examined: " + e.getMessage());
+            return statuses.stream().collect(Collectors.toMap(ClusterStatus::clusterId, this::problemsOf));
         }
     }
 
-    private List<Problem> problems(ClusterStatus status, @Nullable Brokers ofCluster) {
+    private List<Problem> problemsWith(@Nullable Brokers connected, ClusterStatus status) {
+        Brokers ofCluster = connected != null && connected.clusterId().equals(status.clusterId()) ? connected : null;
+        List<Problem> problems = problemsOf(ofCluster == null ? status : Statuses.withKafka(status, ofCluster));
+        status.record()
+                .flatMap(cluster -> MarkerStatus.read(target().administration(), cluster, ofCluster)
+                        .problem())
+                .ifPresent(problems::add);
+        return problems;
+    }
+
+    private List<Problem> problemsOf(ClusterStatus status) {
         List<Problem> problems = new ArrayList<>(status.problems());
         // The recovery that ends a refusal or the state restoring also ends the quarantines.
         if (status.state() == ClusterState.READY && !status.refusals().stopsBrokers()) {
             status.quarantines().problem(target().listing()).ifPresent(problems::add);
         }
-        status.record()
-                .flatMap(cluster -> MarkerStatus.read(target().administration(), cluster, ofCluster)
-                        .problem())
-                .ifPresent(problems::add);
         return problems;
     }
 

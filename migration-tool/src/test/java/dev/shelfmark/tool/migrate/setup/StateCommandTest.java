@@ -136,7 +136,7 @@ class StateCommandTest {
 
         assertThat(shell.runConfigured("state").err())
                 .contains("docs/guides/restore.md")
-                .hasLineCount(1);
+                .hasLineCount(2);
     }
 
     @Test

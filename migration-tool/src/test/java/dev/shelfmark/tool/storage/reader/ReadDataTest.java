@@ -3,14 +3,12 @@ package dev.shelfmark.tool.storage.reader;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import picocli.CommandLine.Model.CommandSpec;
 import com.google.common.io.ByteStreams;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
-import dev.shelfmark.tool.storage.bucket.BucketOptions;
-import dev.shelfmark.tool.support.cli.ConfigOption;
+import dev.shelfmark.tool.check.CheckCommand;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.Json;
 import java.io.IOException;
@@ -25,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -105,14 +104,14 @@ final class ReadDataTest {
 
     @Test
     void aBrokersFileThatNamesTheBucketAlsoNamesThePlugin() {
-        PluginOptions plugin = new PluginOptions();
-        CommandLine command = new CommandLine(CommandSpec.create())
-                .addMixin("config", new ConfigOption())
-                .addMixin("bucket", new BucketOptions())
-                .addMixin("plugin", plugin);
+        CommandLine check = new CommandLine(new CheckCommand())
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .registerConverter(Duration.class, any -> Duration.ofMinutes(1));
 
-        command.parseArgs("--bucket", orders.brokerFile.toString());
+        check.parseArgs("--bucket", orders.brokerFile.toString());
 
+        PluginOptions plugin =
+                (PluginOptions) Objects.requireNonNull(check.getMixins().get("plugin"));
         assertThat(plugin.file()).isEqualTo(orders.brokerFile);
     }
 

@@ -6,6 +6,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.MetadataTopic.Offsets;
+import java.io.Writer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -253,6 +254,15 @@ public final class MemoryBrokers implements Brokers {
         return topic;
     }
 
+    /** Gives a partition a log, and makes the other answers about the partition and its topic agree with it. */
+    public void putLog(TopicIdPartition partition, PartitionLog log) {
+        logs.put(partition, log);
+        topics.put(partition.topicId(), log.topic());
+        if (log.topic().tiered()) {
+            localStarts.put(partition, log.localStart());
+        }
+    }
+
     @Override
     public Map<Uuid, TopicInfo> topics() {
         Map<Uuid, TopicInfo> seen = new HashMap<>(topics);
@@ -272,6 +282,10 @@ public final class MemoryBrokers implements Brokers {
             } else {
                 Map<Integer, Integer> leaders = new HashMap<>();
                 Integer leads = leaderless.contains(name) ? null : leader;
+                logs.keySet().stream()
+                        .filter(partition ->
+                                leads != null && partition.topicId().equals(id))
+                        .forEach(partition -> leaders.put(partition.partition(), leads));
                 for (int i = 0; leads != null && i < LED_PARTITIONS; i++) {
                     leaders.put(i, leads);
                 }
