@@ -5,6 +5,7 @@ import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
 import static org.apache.kafka.common.config.ConfigDef.Importance.MEDIUM;
 import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
 import static org.apache.kafka.common.config.ConfigDef.Range.between;
+import static org.apache.kafka.common.config.ConfigDef.Type.BOOLEAN;
 import static org.apache.kafka.common.config.ConfigDef.Type.INT;
 import static org.apache.kafka.common.config.ConfigDef.Type.LONG;
 import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
@@ -47,6 +48,7 @@ public final class RlmmConfig {
     public static final String CACHE_OUTAGE_MAX_STALENESS_MS = "cache.outage.max.staleness.ms";
     public static final String CLUSTER_STATE_POLL_MS = "cluster.state.poll.ms";
     public static final String STATE_DIRECTORY = "state.directory";
+    public static final String RETENTION_PROTECTION_ENABLE = "retention.protection.enable";
 
     public static final String MIGRATION_LEASE_MS = "migration.lease.ms";
 
@@ -169,6 +171,12 @@ public final class RlmmConfig {
                         "",
                         LOW,
                         "The directory for the journal, from which the broker replays commits that the database has lost. The journal takes about 50 MiB at most. Each broker needs a directory of its own, on a disk that survives restarts. The directory is created if necessary, and must not be a subdirectory of a log directory. If this is empty, the broker uses its first log directory.")
+                .define(
+                        RETENTION_PROTECTION_ENABLE,
+                        BOOLEAN,
+                        true,
+                        LOW,
+                        "Whether the plugin leaves segments out of the lists that Kafka's retention gets, so that `retention.bytes` deletes no more than it should, for example while deletions fail. If this is false, retention gets its lists unchanged, as with Kafka's default manager, and `shelfmark check` prints a note.")
                 .define(
                         MIGRATION_LEASE_MS,
                         LONG,
@@ -341,6 +349,11 @@ public final class RlmmConfig {
     /** Returns how many partitions may be written at the same time. */
     public int writeThreads() {
         return values.getInt(WRITE_THREADS);
+    }
+
+    /** Whether retention's lists may be shortened to protect records. */
+    public boolean protectsRetention() {
+        return values.getBoolean(RETENTION_PROTECTION_ENABLE);
     }
 
     /** Returns the value of a setting whose name ends in {@code .ms}. */

@@ -144,7 +144,7 @@ public final class CataloguePlugin {
         Bridge.Catalogue catalogueSide =
                 new Bridge.Catalogue(watch, gate, writes, deletions, failover, this::countSegments);
         this.bridge = new Bridge(catalogueSide, config, loader, probe, metrics, environment);
-        RetentionCycles retention = new RetentionCycles(clusterId, localLogs);
+        RetentionCycles retention = new RetentionCycles(clusterId, localLogs, config.protectsRetention());
         Announcements announcements = new Announcements(clusterId, failover, catalogue, reads, deletions, metrics);
         this.calls = new BrokerCalls(bridge, reads, announcements, deletions, retention);
 
@@ -159,6 +159,7 @@ public final class CataloguePlugin {
         safeguards.watch(Safeguard.PERSISTENT_STATE, guard::lostStateNote);
         safeguards.watch(Safeguard.THREAD_NAMES, retention::unknownThreadNote);
         safeguards.watch(Safeguard.RETENTION, retention::problemNote);
+        safeguards.watch(Safeguard.RETENTION_PROTECTION, retention::disabledNote);
     }
 
     /** Lets the journal's replay use the gate, which is built later. No replay runs before the first poll. */

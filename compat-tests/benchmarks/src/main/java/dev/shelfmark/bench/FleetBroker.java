@@ -140,8 +140,8 @@ final class FleetBroker implements AutoCloseable {
             throw new AssertionError(partition + " has " + original + " of its " + layout.live() + " segments");
         }
         Iterator<RemoteLogSegmentMetadata> ofEpoch = plugin.listRemoteLogSegments(partition, Layout.EPOCH);
-        // A cycle that meets one of this broker's deletions sees nothing else.
-        if (!hasLeftovers) {
+        // The clean-up that follows one of this broker's deletions sees nothing else, or nothing if that has ended.
+        if (!hasLeftovers && (ofEpoch.hasNext() || unanswered.contains(partition))) {
             layout.checkListed(ofEpoch.next(), partition, 0);
         }
         unanswered.remove(partition);

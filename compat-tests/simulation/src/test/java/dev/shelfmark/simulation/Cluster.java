@@ -101,7 +101,7 @@ final class Cluster {
 
         @Override
         public LogStart logStart(String topic, PartitionKey key) throws IOException {
-            return new LogStart(replica(key).logStart, true);
+            return replica(key).logStartOnDisk();
         }
 
         private Replica replica(PartitionKey key) throws IOException {

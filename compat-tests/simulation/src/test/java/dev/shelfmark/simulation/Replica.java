@@ -1,6 +1,7 @@
 package dev.shelfmark.simulation;
 
 import dev.shelfmark.plugin.broker.EpochOffset;
+import dev.shelfmark.plugin.broker.LocalLogs.LogStart;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -60,6 +61,11 @@ final class Replica {
     EpochOffset lastRemoteOffset() {
         long offset = localStart() - 1;
         return offset < epochFileStart ? EpochOffset.NONE : new EpochOffset(epochAt(offset), offset);
+    }
+
+    /** Returns the log start as the plugin reads it, which a kill does not set back. */
+    LogStart logStartOnDisk() {
+        return new LogStart(Math.max(logStart, epochFileStart), epochAt(logStart), localStart(), false);
     }
 
     int epochAt(long offset) {

@@ -2,6 +2,7 @@ package dev.shelfmark.plugin.broker;
 
 import dev.shelfmark.store.PartitionKey;
 import java.io.IOException;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
 /**
  * Reads the state of a broker's logs from Kafka's own files and metrics, independently of the catalogue and the
@@ -25,11 +26,29 @@ public interface LocalLogs {
     LogStart logStart(String topic, PartitionKey key) throws IOException;
 
     /**
-     * A log start offset.
+     * Where a log starts.
      *
-     * @param isExact false if the offset comes from the leader epoch checkpoint file. Such an offset is too high if the
-     *     broker was killed and restarted with an older log start offset, and too low in a replica that was built from
-     *     the remote tier. Either error lasts until the log start offset moves again
+     * @param offset the log start offset. If a kill has set that offset back, this is still the offset before the kill.
+     *     Without a metric that belongs to the log, it is too low in a replica that was built from the remote tier
+     * @param epoch the log's first leader epoch
+     * @param localOffset the base offset of the first segment on the broker's disk
+     * @param isMetricHidden whether a JMX filter hides Kafka's metric of the log start offset
      */
-    record LogStart(long offset, boolean isExact) {}
+    record LogStart(long offset, int epoch, long localOffset, boolean isMetricHidden) {
+
+        static final LogStart OF_NEW_LOG = new LogStart(0, 0, 0, false);
+
+        /** Whether a segment lies before the log. After an unclean election, only its epochs may show that. */
+        boolean isAfter(RemoteLogSegmentMetadata segment) {
+            return segment.endOffset() < offset || segment.segmentLeaderEpochs().lastKey() < epoch;
+        }
+
+        LogStart atLeast(long earlierOffset) {
+            return new LogStart(Math.max(offset, earlierOffset), epoch, localOffset, isMetricHidden);
+        }
+
+        LogStart withoutLocalSegments() {
+            return new LogStart(offset, epoch, Long.MAX_VALUE, isMetricHidden);
+        }
+    }
 }

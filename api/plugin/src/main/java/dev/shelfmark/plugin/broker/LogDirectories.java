@@ -11,10 +11,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import javax.management.JMException;
 import javax.management.MalformedObjectNameException;
 import javax.management.ObjectName;
 
@@ -23,8 +23,6 @@ import javax.management.ObjectName;
  * find the others in the names of Kafka's MBeans. Thread-safe.
  */
 public final class LogDirectories implements LocalLogs {
-
-    static final String LOG_START_MBEAN = "kafka.log:type=Log,name=LogStartOffset";
 
     private static final String MBEANS = "kafka.log:type=LogManager,name=LogDirectoryOffline";
     private static final String META_PROPERTIES = "meta.properties";
@@ -102,32 +100,56 @@ public final class LogDirectories implements LocalLogs {
     /**
      * {@inheritDoc}
      *
-     * <p>Kafka's LogStartOffset metric has the exact offset. If a JMX filter hides it, we use the start of the first
-     * leader epoch.
+     * <p>The start of the first leader epoch is usually right, and certainly belongs to this log. However, Kafka writes
+     * that file a moment late, and leaves it too low in a replica that was built from the remote tier. We therefore
+     * prefer Kafka's metric if it is higher, unless it may belong to another log.
      */
     @Override
     public LogStart logStart(String topic, PartitionKey key) throws IOException {
         try {
-            ObjectName metric = new ObjectName(LOG_START_MBEAN + ",topic=" + topic + ",partition=" + key.partition());
-            return ManagementFactory.getPlatformMBeanServer().getAttribute(metric, "Value") instanceof Long offset
-                    ? new LogStart(offset, true)
-                    : startOfFirstEpoch(topic, key);
-        } catch (JMException hidden) {
-            return startOfFirstEpoch(topic, key);
-        }
-    }
-
-    private LogStart startOfFirstEpoch(String topic, PartitionKey key) throws IOException {
-        try {
-            Optional<Path> log = find(topic, key);
-            if (log.isEmpty()) {
-                return new LogStart(0, true);
+            Optional<Path> found = find(topic, key);
+            if (found.isEmpty()) {
+                return LogStart.OF_NEW_LOG.withoutLocalSegments();
             }
-            List<EpochOffset> epochs = epochStarts(log.get());
-            return new LogStart(epochs.isEmpty() ? 0 : epochs.get(0).offset(), false);
+            Path log = found.get();
+            LogMetrics metrics = new LogMetrics(topic, key.partition());
+            OptionalLong measured = metrics.logStartOffset();
+            List<EpochOffset> epochs = epochStarts(log);
+            EpochOffset firstEpoch = epochs.isEmpty() ? new EpochOffset(0, 0) : epochs.get(0);
+            long offset = firstEpoch.offset();
+            if (measured.orElse(0) > offset && !hasNamesake(log) && describes(metrics, log)) {
+                offset = measured.getAsLong();
+            }
+            return new LogStart(offset, firstEpoch.epoch(), firstLocalOffset(log), measured.isEmpty());
         } catch (IllegalArgumentException e) {
             throw unknownFormat(e);
         }
+    }
+
+    /** Whether the broker has a stray or deleted log of the same name, such as {@code orders-0.5a1b-stray}. */
+    private boolean hasNamesake(Path log) {
+        Pattern namesake = Pattern.compile(Pattern.quote(log.getFileName() + ".") + "[^.-]+-(stray|delete)");
+        // Kafka loads no log from a directory that cannot be listed.
+        return all().stream()
+                .flatMap(directory -> Stream.ofNullable(directory.toFile().list()))
+                .flatMap(Stream::of)
+                .anyMatch(namesake.asMatchPredicate());
+    }
+
+    /**
+     * Whether metrics are those of the log in a folder, which matters because they outlast a namesake's folder. They
+     * must match the files, or else change while we look, which the metrics of an abandoned log never do.
+     */
+    private static boolean describes(LogMetrics metrics, Path log) throws IOException {
+        LogMetrics.Size measured = metrics.size();
+        List<String> segments = segmentNames(log);
+        long bytes = segments.stream()
+                .mapToLong(name -> log.resolve(name).toFile().length())
+                .sum();
+        // All empty logs have the same size, but the name of the only segment tells where such a log ends.
+        boolean matches = measured.equals(new LogMetrics.Size(segments.size(), bytes))
+                && (bytes > 0 || metrics.logEndOffset().equals(OptionalLong.of(firstLocalOffset(log))));
+        return matches || !measured.equals(metrics.size());
     }
 
     private static IOException unknownFormat(IllegalArgumentException cause) {
@@ -170,15 +192,18 @@ public final class LogDirectories implements LocalLogs {
     }
 
     private static long firstLocalOffset(Path log) throws IOException {
+        return segmentNames(log).stream()
+                .mapToLong(name -> Long.parseLong(name.substring(0, name.indexOf('.'))))
+                .min()
+                .orElse(0);
+    }
+
+    private static List<String> segmentNames(Path log) throws IOException {
         String[] names = log.toFile().list();
         if (names == null) {
             throw new IOException(log + " cannot be listed");
         }
-        return Stream.of(names)
-                .filter(SEGMENT.asMatchPredicate())
-                .mapToLong(name -> Long.parseLong(name.substring(0, name.indexOf('.'))))
-                .min()
-                .orElse(0);
+        return Stream.of(names).filter(SEGMENT.asMatchPredicate()).toList();
     }
 
     private static EpochOffset withEpoch(long offset, Path log) throws IOException {
@@ -210,10 +235,8 @@ public final class LogDirectories implements LocalLogs {
      * @throws IOException if one of Kafka's files cannot be read
      */
     public int countTieredLogs() throws IOException {
-        Set<Path> directories = new LinkedHashSet<>(List.of(first.toAbsolutePath()));
-        directories.addAll(named());
         int count = 0;
-        for (Path directory : directories) {
+        for (Path directory : all()) {
             for (String line : linesIfPresent(directory.resolve("log-start-offset-checkpoint"))) {
                 // After the version and the count, each line has a topic, a partition and an offset.
                 String[] words = line.split(" ", -1);
@@ -228,6 +251,12 @@ public final class LogDirectories implements LocalLogs {
     private static boolean startsBeforeItsSegments(Path directory, String[] words) throws IOException {
         Path log = directory.resolve(words[0] + "-" + words[1]);
         return Files.isDirectory(log) && Long.parseLong(words[2]) < firstLocalOffset(log);
+    }
+
+    private Set<Path> all() {
+        Set<Path> directories = new LinkedHashSet<>(List.of(first.toAbsolutePath()));
+        directories.addAll(named());
+        return directories;
     }
 
     private List<Path> named() {

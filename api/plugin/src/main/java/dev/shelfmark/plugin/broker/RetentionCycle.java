@@ -3,198 +3,141 @@ package dev.shelfmark.plugin.broker;
 import static org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState.COPY_SEGMENT_FINISHED;
 import static org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState.DELETE_SEGMENT_STARTED;
 
-import java.util.HashSet;
-import java.util.Iterator;
-import java.util.Set;
-import java.util.Spliterator;
-import java.util.Spliterators;
-import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
-import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
+import dev.shelfmark.plugin.broker.LocalLogs.LogStart;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
 /**
  * Decides which segments one run of Kafka's retention task may see, so that it deletes no more than
- * {@code retention.bytes} requires. Segments are only ever left out of the epochs' lists, and never changed.
+ * {@code retention.bytes} requires. Segments are only ever left out of a list, and never changed.
  *
  * <p>Kafka lists the partition, adds up the sizes, goes through each epoch's list until it finds a segment to keep,
  * moves the log start offset, and then deletes one segment after the other. Its sum is too high in two situations:
  *
  * <ul>
- *   <li><b>Segments lie below the log start offset</b>, for example because their deletion has failed. They count
- *       towards the size, but Kafka does not subtract them when it selects them for deletion. With 20 segments and a
- *       limit of 16, a cycle expires 4, and if their deletion fails, the next cycle expires 4 more.
- *   <li><b>The broker does not know the highest tiered offset</b>, so segments that are both local and tiered count
- *       twice. Before Kafka 4.4 (KAFKA-20732), a restarted leader learns that offset only from its copy task. In every
- *       version, a newly elected leader relies on its last poll as a follower until its copy task runs.
+ *   <li><b>Segments lie below the log start offset</b>, for example because their deletion has failed. With 20 segments
+ *       and a limit of 16, a cycle expires 4, and if their deletion fails, the next cycle expires 4 more.
+ *   <li><b>The leader does not know the highest tiered offset yet</b>, so it counts a segment twice if it is both local
+ *       and tiered (KAFKA-20732).
  * </ul>
  *
- * <p>In both situations the cycle sees only the <i>leftovers</i>: the segments that Kafka deletes without moving the
- * log start offset. A shortened list must hold nothing else, because Kafka would move that offset past the hidden
- * segments too.
+ * <p>An {@link Ordinary} cycle therefore sees neither of these, and is followed by a {@link CleanUp} if there are
+ * <i>leftovers</i>: segments that Kafka deletes without moving the log start offset. It is safe to hide the beginning
+ * of a list below that offset, and the end of a list. A segment in between must stay, because Kafka would otherwise
+ * move the log start offset past it.
  *
- * <p>Not thread-safe. Kafka runs a partition's cycles one after the other.
+ * <p>Each segment is judged when it is listed, because a failover or a repair can bring rows back at any moment. Not
+ * thread-safe; a cycle belongs to one thread.
  */
-final class RetentionCycle {
+sealed interface RetentionCycle {
 
-    private final boolean expiresSegmentsInDeletion;
-    private final long logStartOffset;
+    /** Whether a segment belongs in the partition's list, which Kafka reads to its end before any other list. */
+    boolean showsInPartition(RemoteLogSegmentMetadata segment);
 
-    /** The highest tiered offset that the plugin had given to Kafka when this cycle began. */
-    private final long toldOffset;
+    /** Whether a segment belongs in the list of one of its epochs, from which Kafka selects what to delete. */
+    boolean showsInEpoch(RemoteLogSegmentMetadata segment);
 
-    /**
-     * The {@link #toldOffset} of the previous cycle. A newer answer goes to another thread, so Kafka may not have
-     * applied it yet when this cycle measures the local segments.
-     */
-    private final long knownOffset;
+    /** How Kafka's retention treats a segment in DELETE_SEGMENT_STARTED. */
+    enum UnfinishedDeletions {
+        /** From 4.0 on, Kafka finishes the deletion without counting the segment or moving the log start offset. */
+        ARE_RETRIED,
+        /** Kafka 3.9 counts and expires the segment like a finished one. */
+        EXPIRE_AGAIN;
 
-    /**
-     * The leftovers that the previous cycle did not try to delete. We ignore them, or they would block retention
-     * forever. For example, Kafka keeps a segment from a diverged log while its epoch is above the log's first epoch.
-     */
-    private final Set<RemoteLogSegmentId> ignored;
-
-    /**
-     * Whether an earlier cycle has added up sizes. We have to remember this, because newer Kafka versions reveal it
-     * only once per leadership.
-     */
-    private final boolean hasAddedUpSizesBefore;
-
-    private final int earlierWaits;
-    private final Set<RemoteLogSegmentId> leftovers = new HashSet<>();
-    private final Set<Integer> listedEpochs = new HashSet<>();
-
-    private boolean addsUpSizes;
-    private long highestEndOffset = -1;
-    private boolean hasFoundLeftovers;
-    private boolean hasTriedToDelete;
-    private boolean hasFailed;
-
-    /**
-     * Creates a placeholder that precedes a leader's first real cycle.
-     *
-     * @param expiresSegmentsInDeletion whether Kafka counts and expires a segment in DELETE_SEGMENT_STARTED like a finished one,
-     *     as 3.9 does. Later versions finish its deletion without moving the log start offset
-     */
-    RetentionCycle(boolean expiresSegmentsInDeletion) {
-        this.expiresSegmentsInDeletion = expiresSegmentsInDeletion;
-        this.logStartOffset = 0;
-        this.toldOffset = -1;
-        this.knownOffset = -1;
-        this.ignored = Set.of();
-        this.earlierWaits = 0;
-        this.hasAddedUpSizesBefore = false;
-    }
-
-    /**
-     * Creates the cycle that follows {@code previous}.
-     *
-     * @param logStartOffset the log's start offset. If this is too low, fewer segments count as leftovers, and Kafka
-     *     behaves as with its own manager
-     */
-    RetentionCycle(RetentionCycle previous, long logStartOffset, long toldOffset) {
-        this.expiresSegmentsInDeletion = previous.expiresSegmentsInDeletion;
-        this.logStartOffset = logStartOffset;
-        this.toldOffset = toldOffset;
-        this.knownOffset = previous.toldOffset;
-        this.ignored = previous.hasEndedWithoutDeleting() ? previous.leftovers : Set.of();
-        this.earlierWaits = previous.waitsForHighestOffset() ? previous.earlierWaits + 1 : 0;
-        this.hasAddedUpSizesBefore = previous.addsUpSizes;
-        this.addsUpSizes = previous.addsUpSizes;
-    }
-
-    private boolean hasEndedWithoutDeleting() {
-        return !listedEpochs.isEmpty() && !hasTriedToDelete && !hasFailed;
-    }
-
-    private boolean waitsForHighestOffset() {
-        return addsUpSizes && knownOffset < highestEndOffset;
-    }
-
-    long logStartOffset() {
-        return logStartOffset;
-    }
-
-    /**
-     * Returns how many cycles in a row, just before this one, expired nothing because the broker did not know the
-     * highest tiered offset.
-     */
-    int earlierWaits() {
-        return earlierWaits;
-    }
-
-    /** Returns the partition's list unchanged, and notes its leftovers. Kafka uses this list only for metrics. */
-    Iterator<RemoteLogSegmentMetadata> ofPartition(Iterator<RemoteLogSegmentMetadata> segments) {
-        return stream(segments)
-                .peek(segment -> {
-                    examine(segment);
-                    if (isLeftover(segment)) {
-                        leftovers.add(segment.remoteLogSegmentId());
-                    }
-                })
-                .iterator();
-    }
-
-    /** Records that Kafka has asked for an epoch's list, whether or not that list can be read. */
-    void onListing(int epoch) {
-        // With retention by size, Kafka lists each epoch twice: to add up the sizes, and to select segments. A repeat
-        // after a deletion does not count, because Kafka then lists the epochs below the new log start offset.
-        boolean isRepeated = !listedEpochs.add(epoch);
-        if (isRepeated && !hasTriedToDelete) {
-            addsUpSizes = true;
+        private boolean retries(RemoteLogSegmentMetadata segment) {
+            return this == ARE_RETRIED && segment.state() == DELETE_SEGMENT_STARTED;
         }
     }
 
-    /**
-     * Returns the segments of an epoch that this cycle may see. We examine every list, because a failover or a repair
-     * can bring rows back at any moment. So we have seen every segment that Kafka counts before it selects any.
-     */
-    Iterator<RemoteLogSegmentMetadata> ofEpoch(Iterator<RemoteLogSegmentMetadata> segments) {
-        return stream(segments).peek(this::examine).filter(this::maySee).iterator();
-    }
+    /** A cycle that sees what Kafka should count, and so expires segments by the topic's limits. */
+    final class Ordinary implements RetentionCycle {
 
-    private void examine(RemoteLogSegmentMetadata segment) {
-        hasFoundLeftovers |= isLeftover(segment) && !ignored.contains(segment.remoteLogSegmentId());
-        if (segment.state() == COPY_SEGMENT_FINISHED) {
-            highestEndOffset = Math.max(highestEndOffset, segment.endOffset());
+        private final LogStart log;
+        private final long knownOffset;
+        private final UnfinishedDeletions deletions;
+        private final Runnable onLeftover;
+        private final OffsetRanges finished = new OffsetRanges();
+
+        /** The start of the first segment that Kafka may also count as a local one. */
+        private long countsTwiceFrom = Long.MAX_VALUE;
+
+        /**
+         * @param knownOffset the highest tiered offset that the leader is certain to know
+         * @param onLeftover is told whenever a leftover is hidden
+         */
+        Ordinary(LogStart log, long knownOffset, UnfinishedDeletions deletions, Runnable onLeftover) {
+            this.log = log;
+            this.knownOffset = knownOffset;
+            this.deletions = deletions;
+            this.onLeftover = onLeftover;
         }
-    }
 
-    private boolean maySee(RemoteLogSegmentMetadata segment) {
-        if (isLeftover(segment)) {
+        /**
+         * {@inheritDoc}
+         *
+         * <p>Once this list has had the same sum as the epochs' lists, Kafka 4.3 takes its sum from here alone. The
+         * leftovers must therefore be missing here too. Segments that count twice must stay, so that the sums differ.
+         */
+        @Override
+        public boolean showsInPartition(RemoteLogSegmentMetadata segment) {
+            return examine(segment);
+        }
+
+        @Override
+        public boolean showsInEpoch(RemoteLogSegmentMetadata segment) {
+            return examine(segment) && segment.startOffset() < countsTwiceFrom && !isReplaced(segment);
+        }
+
+        /** Takes note of a segment, and returns false if it is a leftover. */
+        private boolean examine(RemoteLogSegmentMetadata segment) {
+            if (log.isAfter(segment) || deletions.retries(segment)) {
+                onLeftover.run();
+                return false;
+            }
+            if (segment.state() == COPY_SEGMENT_FINISHED) {
+                finished.add(segment.startOffset(), segment.endOffset());
+                if (segment.endOffset() >= log.localOffset() && segment.endOffset() > knownOffset) {
+                    countsTwiceFrom = Math.min(countsTwiceFrom, segment.startOffset());
+                }
+            }
             return true;
         }
-        if (hasFoundLeftovers || waitsForHighestOffset()) {
-            return false;
+
+        /**
+         * Whether a segment in deletion has its offsets in finished segments or on disk, as after tiering was turned
+         * off and on. Kafka 3.9 would count them twice. Any other segment in deletion must stay, or it would never go.
+         */
+        private boolean isReplaced(RemoteLogSegmentMetadata segment) {
+            if (segment.state() != DELETE_SEGMENT_STARTED) {
+                return false;
+            }
+            long notTiered = finished.firstMissingFrom(Math.max(segment.startOffset(), log.offset()));
+            boolean awaitsUpload = notTiered >= log.localOffset() && notTiered > finished.highest();
+            return notTiered > segment.endOffset() || awaitsUpload;
         }
-        if (expiresSegmentsInDeletion && addsUpSizes) {
-            // Kafka 3.9 would count both a segment that is being deleted and the copy that has replaced it. We can hide
-            // such segments only once we know that Kafka adds up sizes, so its first sum may include them.
-            return hasAddedUpSizesBefore && segment.state() != DELETE_SEGMENT_STARTED;
+
+        /** Whether segments were hidden because the leader may not know that they are tiered. */
+        boolean waitsForHighestOffset() {
+            return countsTwiceFrom != Long.MAX_VALUE;
         }
-        return true;
     }
 
-    private boolean isLeftover(RemoteLogSegmentMetadata segment) {
-        boolean isBelowLogStart = segment.endOffset() < logStartOffset;
-        return switch (segment.state()) {
-            case COPY_SEGMENT_FINISHED -> isBelowLogStart;
-            case DELETE_SEGMENT_STARTED -> isBelowLogStart || !expiresSegmentsInDeletion;
-            default -> false;
-        };
-    }
+    /**
+     * A cycle that can select only leftovers, so it does not matter that its sum is wrong.
+     *
+     * @param onlyBelowLogStart whether to leave out the other leftovers. Kafka gives up at the first deletion that
+     *     fails, and it turns to the epochs below the log start offset last, so one object that cannot be deleted would
+     *     otherwise keep those segments for ever
+     */
+    record CleanUp(LogStart log, UnfinishedDeletions deletions, boolean onlyBelowLogStart) implements RetentionCycle {
 
-    void onDeletion() {
-        hasTriedToDelete = true;
-    }
+        @Override
+        public boolean showsInPartition(RemoteLogSegmentMetadata segment) {
+            return true;
+        }
 
-    /** Records that a read has failed, which ends the cycle early. */
-    void onReadFailure() {
-        hasFailed = true;
-    }
-
-    private static Stream<RemoteLogSegmentMetadata> stream(Iterator<RemoteLogSegmentMetadata> segments) {
-        return StreamSupport.stream(Spliterators.spliteratorUnknownSize(segments, Spliterator.ORDERED), false);
+        @Override
+        public boolean showsInEpoch(RemoteLogSegmentMetadata segment) {
+            return log.isAfter(segment) || (!onlyBelowLogStart && deletions.retries(segment));
+        }
     }
 }

@@ -1,6 +1,9 @@
 package dev.shelfmark.plugin.broker;
 
+import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.plugin.broker.LocalLogs.LogStart;
+import dev.shelfmark.plugin.broker.RetentionCycle.UnfinishedDeletions;
 import dev.shelfmark.retry.LogThrottle;
 import java.io.IOException;
 import java.time.Duration;
@@ -10,9 +13,13 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Spliterator;
+import java.util.Spliterators;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
@@ -21,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recognises Kafka's retention cycles among the broker's calls, and gathers what each {@link RetentionCycle} needs to know.
+ * Recognises Kafka's retention cycles among the broker's calls, and chooses the kind of each {@link RetentionCycle}.
  *
  * <p>A cycle begins when a thread lists a partition, and belongs to that thread. Only a thread that is known by its
  * name to run retention gets shortened lists, because the copy task would interpret an empty list as an order to move
@@ -32,27 +39,18 @@ public final class RetentionCycles {
 
     private static final Logger LOG = LoggerFactory.getLogger(RetentionCycles.class);
 
-    /**
-     * We warn after this many cycles without the highest tiered offset, because the copy task does not seem to be
-     * running.
-     */
-    private static final int WAITS_UNTIL_WARNING = 10;
+    /** After this many cycles without the highest tiered offset, the copy task does not seem to be running. */
+    private static final int LONG_WAIT = 10;
 
-    /**
-     * The {@code toldOffset} of a leader that has asked for the highest tiered offset. That leader stays up to date,
-     * because it makes all later uploads itself.
-     */
+    /** Stands for the offset of a leader that has asked. It stays up to date, because it makes all later uploads. */
     private static final long EVERY_OFFSET = Long.MAX_VALUE;
 
     private final String clusterId;
     private final LocalLogs logs;
-    private final boolean expiresSegmentsInDeletion;
+    private final boolean isEnabled;
+    private final UnfinishedDeletions deletions;
+    private final Map<TopicIdPartition, Replica> replicas = new ConcurrentHashMap<>();
     private final Map<TopicIdPartition, Leadership> led = new ConcurrentHashMap<>();
-
-    /**
-     * For each partition, the highest tiered offset last given to the broker. Kafka keeps using it after an election.
-     */
-    private final Map<TopicIdPartition, Long> lastAnswers = new ConcurrentHashMap<>();
 
     @SuppressWarnings("ThreadLocalUsage") // Not static, because a JVM may run several brokers.
     private final ThreadLocal<@Nullable Task> currentTask = new ThreadLocal<>();
@@ -64,38 +62,57 @@ public final class RetentionCycles {
     private record Task(
             TopicIdPartition partition, @Nullable RetentionCycle cycle) {}
 
-    /** The state of one period in which this broker leads a partition. */
-    private final class Leadership {
-        private volatile RetentionCycle lastCycle = new RetentionCycle(expiresSegmentsInDeletion);
+    /** What outlasts an election. */
+    private static final class Replica {
+        /** The highest tiered offset last given to the broker. */
+        private volatile long lastAnswer = -1;
 
-        /**
-         * Whether the broker has asked for the highest tiered offset since its election. From then on, its own uploads
-         * keep that offset current.
-         */
+        /** Kept across elections, so that leftovers go even if no leadership lasts for two cycles. */
+        private volatile boolean isCleanUpDue;
+
+        private volatile boolean cleansOnlyBelowLogStart;
+    }
+
+    /** The state of one period in which this broker leads a partition. */
+    private static final class Leadership {
+        private volatile LogStart logStart = LogStart.OF_NEW_LOG;
         private volatile boolean hasAsked;
 
-        /** A warning for operators about the partition's retention, or null if there is none. */
+        /** The highest tiered offset that the broker had been given when the previous cycle began. */
+        private volatile long toldOffset = -1;
+
+        private volatile RetentionCycle.@Nullable Ordinary lastOrdinary;
+        private volatile long waits;
+
+        /** Why the log start offset is uncertain, or null if it is not. */
         private volatile @Nullable String problem;
     }
 
-    public RetentionCycles(String clusterId, LocalLogs logs) {
-        // Kafka 4.0 added isReady, so its absence identifies 3.9 even under a vendor's own version number.
-        this(
-                clusterId,
-                logs,
-                Stream.of(RemoteLogMetadataManager.class.getMethods())
-                        .noneMatch(method -> method.getName().equals("isReady")));
+    public RetentionCycles(String clusterId, LocalLogs logs, boolean isEnabled) {
+        this(clusterId, logs, isEnabled, deletionsOfThisBroker());
     }
 
-    RetentionCycles(String clusterId, LocalLogs logs, boolean expiresSegmentsInDeletion) {
+    RetentionCycles(String clusterId, LocalLogs logs, boolean isEnabled, UnfinishedDeletions deletions) {
         this.clusterId = clusterId;
         this.logs = logs;
-        this.expiresSegmentsInDeletion = expiresSegmentsInDeletion;
+        this.isEnabled = isEnabled;
+        this.deletions = deletions;
+    }
+
+    /** Kafka 4.0 added isReady, so its absence identifies 3.9 even under a vendor's own version number. */
+    private static UnfinishedDeletions deletionsOfThisBroker() {
+        return Stream.of(RemoteLogMetadataManager.class.getMethods())
+                        .anyMatch(method -> method.getName().equals("isReady"))
+                ? UnfinishedDeletions.ARE_RETRIED
+                : UnfinishedDeletions.EXPIRE_AGAIN;
     }
 
     /** Starts a new leadership for each partition that this broker was not already leading. */
     public void onBecomeLeader(Collection<TopicIdPartition> partitions) {
-        partitions.forEach(partition -> led.computeIfAbsent(partition, unused -> new Leadership()));
+        for (TopicIdPartition partition : partitions) {
+            replicas.computeIfAbsent(partition, unused -> new Replica());
+            led.computeIfAbsent(partition, unused -> new Leadership());
+        }
     }
 
     public void onResignation(Collection<TopicIdPartition> partitions) {
@@ -104,12 +121,12 @@ public final class RetentionCycles {
 
     public void onStopPartitions(Collection<TopicIdPartition> partitions) {
         onResignation(partitions);
-        partitions.forEach(lastAnswers::remove);
+        partitions.forEach(replicas::remove);
     }
 
     /** Records that the calling thread was told a partition's highest tiered offset. */
     public void onHighestOffsetAnswered(TopicIdPartition partition, long offset) {
-        lastAnswers.put(partition, offset);
+        replicas.computeIfAbsent(partition, unused -> new Replica()).lastAnswer = offset;
         // Ignore the follower task, because its poll may have begun before this broker was elected.
         if (BrokerThread.current() != BrokerThread.FOLLOWER) {
             onLeaderAsked(partition);
@@ -124,14 +141,14 @@ public final class RetentionCycles {
         }
     }
 
-    /** Returns all of a partition's segments. If the calling thread runs retention, its cycle begins. */
+    /** Returns the segments of a partition that the calling thread may see. If it runs retention, its cycle begins. */
     public Iterator<RemoteLogSegmentMetadata> begin(
             TopicIdPartition partition, Iterator<RemoteLogSegmentMetadata> segments) {
         BrokerThread caller = BrokerThread.current();
-        if (caller == BrokerThread.RETENTION) {
+        if (caller == BrokerThread.RETENTION && isEnabled) {
             RetentionCycle cycle = nextCycle(partition);
             currentTask.set(new Task(partition, cycle));
-            return cycle.ofPartition(segments);
+            return filter(segments, cycle::showsInPartition);
         }
         if (caller == BrokerThread.OTHER && led.containsKey(partition)) {
             firstUnknownThread.compareAndSet(null, Thread.currentThread().getName());
@@ -143,33 +160,45 @@ public final class RetentionCycles {
     private RetentionCycle nextCycle(TopicIdPartition partition) {
         // The leadership may have just ended, because Kafka announces that before it cancels the task.
         Leadership leadership = Objects.requireNonNullElseGet(led.get(partition), Leadership::new);
-        String problem = null;
-        long logStartOffset = leadership.lastCycle.logStartOffset();
-        try {
-            LocalLogs.LogStart start = logs.logStart(partition.topic(), KafkaMapping.key(clusterId, partition));
-            logStartOffset = start.offset();
-            if (!start.isExact()) {
-                problem = warnOfUnknownLogStart(
-                        partition,
-                        "JMX does not show " + LogDirectories.LOG_START_MBEAN
-                                + "; check metrics.jmx.include and metrics.jmx.exclude");
-            }
-        } catch (IOException e) {
-            problem = warnOfUnknownLogStart(partition, e.toString());
+        Replica replica = Objects.requireNonNullElseGet(replicas.get(partition), Replica::new);
+        readLogStart(partition, leadership);
+
+        // The latest answer may have gone to another thread, which applies it only after this cycle has measured the
+        // log.
+        long knownOffset = leadership.toldOffset;
+        leadership.toldOffset = leadership.hasAsked ? EVERY_OFFSET : replica.lastAnswer;
+
+        if (replica.isCleanUpDue) {
+            boolean onlyBelowLogStart = replica.cleansOnlyBelowLogStart;
+            replica.isCleanUpDue = false;
+            replica.cleansOnlyBelowLogStart = !onlyBelowLogStart;
+            return new RetentionCycle.CleanUp(leadership.logStart, deletions, onlyBelowLogStart);
         }
-        long toldOffset = leadership.hasAsked ? EVERY_OFFSET : lastAnswers.getOrDefault(partition, -1L);
-        RetentionCycle cycle = new RetentionCycle(leadership.lastCycle, logStartOffset, toldOffset);
-        if (cycle.earlierWaits() >= WAITS_UNTIL_WARNING) {
-            problem = "no tiered segment of " + partition.topicPartition() + " expires until this broker begins to copy"
-                    + " the partition, because Kafka would count some segments twice towards retention.bytes."
-                    + " If the topic has remote.log.copy.disable=true, set it to false for a few minutes";
-            if (cycle.earlierWaits() == WAITS_UNTIL_WARNING) {
-                LOG.warn("Cluster {}: {}", clusterId, problem);
-            }
-        }
-        leadership.problem = problem;
-        leadership.lastCycle = cycle;
+        warnOfLongWait(partition, leadership);
+        RetentionCycle.Ordinary cycle = new RetentionCycle.Ordinary(
+                leadership.logStart, knownOffset, deletions, () -> replica.isCleanUpDue = true);
+        leadership.lastOrdinary = cycle;
         return cycle;
+    }
+
+    /** If the log cannot be read, the last offsets stay in force. */
+    private void readLogStart(TopicIdPartition partition, Leadership leadership) {
+        try {
+            LogStart read = logs.logStart(partition.topic(), KafkaMapping.key(clusterId, partition));
+            leadership.logStart = read.atLeast(leadership.logStart.offset());
+            leadership.problem = read.isMetricHidden()
+                    ? warnOfUnknownLogStart(
+                            partition,
+                            "JMX does not show " + LogMetrics.LOG_START_MBEAN
+                                    + "; check metrics.jmx.include and metrics.jmx.exclude")
+                    : null;
+        } catch (IOException e) {
+            leadership.problem = warnOfUnknownLogStart(partition, e.toString());
+            if (leadership.waits >= LONG_WAIT) {
+                // We would never see the local segments go, so Kafka has to count as it does with its own manager.
+                leadership.logStart = leadership.logStart.withoutLocalSegments();
+            }
+        }
     }
 
     /**
@@ -183,27 +212,39 @@ public final class RetentionCycles {
         return warning;
     }
 
+    /**
+     * This warning stays out of the heartbeat, because a healthy topic with disabled copying looks the same from here.
+     * {@code check} can tell the two apart, and reports the uploads that are behind.
+     */
+    private void warnOfLongWait(TopicIdPartition partition, Leadership leadership) {
+        RetentionCycle.Ordinary previous = leadership.lastOrdinary;
+        long waits = previous != null && previous.waitsForHighestOffset() ? leadership.waits + 1 : 0;
+        leadership.waits = waits;
+        if (waits == LONG_WAIT) {
+            warnings.log(
+                    Leadership.class,
+                    omitted -> LOG.warn(
+                            "Cluster {}: Kafka's copy task has not run for {} since this broker became its leader, so"
+                                    + " tiered segments that are also on disk expire only together with their local"
+                                    + " copies. That is harmless with remote.log.copy.disable=true. Otherwise, look"
+                                    + " for uploads that hang",
+                            clusterId,
+                            partition.topicPartition()));
+        }
+    }
+
     /** Whether the calling thread's current task has listed this whole partition, which the copy task never does. */
     public boolean isRunningOn(TopicIdPartition partition) {
         return taskOver(partition).isPresent();
     }
 
-    public void onListing(TopicIdPartition partition, int epoch) {
-        cycleOver(partition).ifPresent(cycle -> cycle.onListing(epoch));
-    }
-
+    /** Returns the segments of an epoch that the calling thread may see. */
     public Iterator<RemoteLogSegmentMetadata> ofEpoch(
             TopicIdPartition partition, Iterator<RemoteLogSegmentMetadata> segments) {
-        return cycleOver(partition).map(cycle -> cycle.ofEpoch(segments)).orElse(segments);
-    }
-
-    /** Records that the calling thread is about to update a segment. Retention does so only to delete the segment. */
-    public void onUpdate(TopicIdPartition partition) {
-        cycleOver(partition).ifPresent(RetentionCycle::onDeletion);
-    }
-
-    public void onReadFailure() {
-        Optional.ofNullable(currentTask.get()).map(Task::cycle).ifPresent(RetentionCycle::onReadFailure);
+        return taskOver(partition)
+                .map(Task::cycle)
+                .map(cycle -> filter(segments, cycle::showsInEpoch))
+                .orElse(segments);
     }
 
     /** Ends the calling thread's cycle, if it has one, because the thread is starting another task. */
@@ -215,15 +256,27 @@ public final class RetentionCycles {
         return Optional.ofNullable(currentTask.get()).filter(task -> task.partition.equals(partition));
     }
 
-    private Optional<RetentionCycle> cycleOver(TopicIdPartition partition) {
-        return taskOver(partition).map(Task::cycle);
+    private static Iterator<RemoteLogSegmentMetadata> filter(
+            Iterator<RemoteLogSegmentMetadata> segments, Predicate<RemoteLogSegmentMetadata> isShown) {
+        return StreamSupport.stream(Spliterators.spliteratorUnknownSize(segments, Spliterator.ORDERED), false)
+                .filter(isShown)
+                .iterator();
     }
 
-    /** Returns a warning for operators if a partition's retention has stopped, or may delete too much. */
+    /** Returns a warning for operators if a partition's retention may delete too much. */
     public Optional<String> problemNote() {
         return led.values().stream()
                 .flatMap(leadership -> Stream.ofNullable(leadership.problem))
                 .min(Comparator.naturalOrder());
+    }
+
+    /** Returns a note for operators if they have turned the protection off. */
+    public Optional<String> disabledNote() {
+        return isEnabled
+                ? Optional.empty()
+                : Optional.of(RlmmConfig.BROKER_PREFIX + RlmmConfig.RETENTION_PROTECTION_ENABLE
+                        + " is false. If deletions fail, retention by size may delete too much, as it does with Kafka's"
+                        + " own manager");
     }
 
     /** Returns a warning for operators if Kafka has listed a partition on a thread with an unknown name. */

@@ -17,12 +17,11 @@
  *       <td>{@code LogDirectories}<td>{@code KafkaVersionsBrokerTest}
  *   <tr><td>names each log directory in an MBean, and keeps a file {@code recovery-point-offset-checkpoint} in each
  *       <td>{@code LogDirectories}<td>{@code KafkaVersionsBrokerTest}
- *   <tr><td>shows each log start offset in an MBean
- *       <td>{@code LogDirectories}<td>{@code RetentionBySizeBrokerTest}
+ *   <tr><td>shows each log's start offset and size in MBeans, and ends the name of an abandoned folder in
+ *       {@code -stray} or {@code -delete}
+ *       <td>{@code LogMetrics}, {@code LogDirectories}<td>{@code RetentionCasesBrokerTest}
  *   <tr><td>deletes all segments of a partition on the thread that announces leaderships
  *       <td>{@code MetadataThread}<td>{@code RenamedThreadsBrokerTest}
- *   <tr><td>lists an epoch twice in a retention cycle when it adds up sizes for the first time in a leadership
- *       <td>{@code RetentionCycle}<td>{@code KafkaVersionsBrokerTest}
  *   <tr><td>counts local and tiered segments twice until a new leader knows the highest tiered offset
  *       <td>{@code RetentionCycle}<td>{@code KafkaVersionsBrokerTest}
  *   <tr><td>runs retention by listing a partition and then its epochs on one thread, and does not move the log start

@@ -58,7 +58,6 @@ public final class BrokerCalls {
 
     public CompletableFuture<Void> update(RemoteLogSegmentMetadataUpdate update) {
         MetadataEvent event = KafkaMapping.event(update).because(metadataThread.reasonFor(update.state()));
-        retention.onUpdate(update.topicIdPartition());
         return bridge.write(new WriteRequest(
                 "update", update.topicIdPartition(), event, topic -> topic.updateRemoteLogSegmentMetadata(update)));
     }
@@ -117,7 +116,6 @@ public final class BrokerCalls {
 
     public Iterator<RemoteLogSegmentMetadata> list(TopicIdPartition partition, int epoch)
             throws RemoteStorageException {
-        retention.onListing(partition, epoch);
         if (!retention.isRunningOn(partition) && LogStartProtection.appliesToCaller() && mustHideSegments(partition)) {
             return Collections.emptyIterator();
         }
@@ -150,11 +148,7 @@ public final class BrokerCalls {
                 case NOWHERE -> throw reads.reject(read);
             };
         } catch (ReplicaNotAvailableException e) {
-            retention.onReadFailure();
             throw BrokerThread.delayed(e);
-        } catch (RemoteStorageException | RuntimeException e) {
-            retention.onReadFailure();
-            throw e;
         }
     }
 

@@ -241,9 +241,12 @@ final class BridgeTest {
     /** Kafka asks for the highest offset once, and from then on knows it from its own uploads. */
     @ParameterizedTest
     @CsvSource({"READY, true", "IMPORTING, true", "IMPORTING, false"})
-    void retentionCountsOnceKafkaKnowsTheHighestOffset(ClusterState state, boolean newPartition) throws Exception {
+    void retentionCountsOnceKafkaKnowsTheHighestOffset(ClusterState state, boolean newPartition, @TempDir Path logs)
+            throws Exception {
+        // Retention waits only for segments that are still on disk.
+        Files.createFile(Files.createDirectory(logs.resolve("orders-0")).resolve("leader-epoch-checkpoint"));
         RemoteLogSegmentMetadata segment = started(0);
-        start(state);
+        start(state, "log.dir", logs.toString());
         soon(() -> assertThat(broker.highestOffsetForEpoch(partition, 0)).isEmpty());
         done(broker.addRemoteLogSegmentMetadata(segment));
         done(broker.updateRemoteLogSegmentMetadata(finished(segment)));
@@ -268,12 +271,10 @@ final class BridgeTest {
         broker.onPartitionLeadershipChanges(Set.of(partition), Set.of());
     }
 
-    /** Kafka lists the epoch once to add up sizes, and then again to select the segments that expire. */
     private boolean aSecondCycleMayExpire() throws Exception {
         FutureTask<Boolean> cycles = new FutureTask<>(() -> {
             listedSegments();
             listedSegments();
-            broker.listRemoteLogSegments(partition, 0).forEachRemaining(segment -> {});
             return broker.listRemoteLogSegments(partition, 0).hasNext();
         });
         new Thread(cycles, "kafka-rlm-expiration-thread-pool-0").start();

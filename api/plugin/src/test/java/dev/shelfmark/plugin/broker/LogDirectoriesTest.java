@@ -13,7 +13,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import javax.management.StandardMBean;
@@ -81,21 +83,87 @@ class LogDirectoriesTest {
         long getValue();
     }
 
-    @Test
-    void theLogStartComesFromKafkasMetric() throws IOException, JMException {
-        log(first.resolve("measured-0"), ORDERS.topicId(), 260);
-        ObjectName name = new ObjectName("kafka.log:type=Log,name=LogStartOffset,topic=measured,partition=0");
-        ManagementFactory.getPlatformMBeanServer()
-                .registerMBean(new StandardMBean(() -> 40, GaugeMXBean.class, true), name);
-        registered.add(name);
+    /** Writes a log of two segments and 70 bytes. Each test needs its own topic, because metrics are global. */
+    private void measuredLog(String topic) throws IOException {
+        Path log = log(first.resolve(topic + "-0"), ORDERS.topicId(), 260);
+        Files.write(log.resolve("00000000000000000900.log"), new byte[70]);
+    }
 
-        assertThat(directories.logStart("measured", ORDERS)).isEqualTo(new LocalLogs.LogStart(40, true));
+    private void metrics(String topic, long logStart, long segments, GaugeMXBean bytes) throws JMException {
+        Map<String, GaugeMXBean> gauges = Map.of(
+                "LogStartOffset",
+                () -> logStart,
+                "LogEndOffset",
+                () -> 900,
+                "NumLogSegments",
+                () -> segments,
+                "Size",
+                bytes);
+        for (Map.Entry<String, GaugeMXBean> gauge : gauges.entrySet()) {
+            ObjectName name =
+                    new ObjectName("kafka.log:type=Log,name=" + gauge.getKey() + ",topic=" + topic + ",partition=0");
+            ManagementFactory.getPlatformMBeanServer()
+                    .registerMBean(new StandardMBean(gauge.getValue(), GaugeMXBean.class, true), name);
+            registered.add(name);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "built-from-the-remote-tier, 240, 2, 70, 240",
+        "stale-and-lower, 0, 2, 70, 100",
+        "of-a-deleted-log, 240, 0, 0, 100",
+        "of-more-segments, 240, 3, 70, 100",
+        "of-another-size, 240, 2, 71, 100"
+    })
+    void kafkasMetricCountsIfItIsHigherAndDescribesTheFolder(
+            String topic, long measured, long segments, long bytes, long expected) throws Exception {
+        measuredLog(topic);
+        metrics(topic, measured, segments, () -> bytes);
+
+        assertThat(directories.logStart(topic, ORDERS)).isEqualTo(new LocalLogs.LogStart(expected, 2, 260, false));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"empty, 900, 240", "empty-and-stale, 260, 100"})
+    void theMetricOfAnEmptyLogCountsOnlyIfItEndsWhereTheFolderDoes(String topic, long end, long expected)
+            throws Exception {
+        Path log = log(first.resolve(topic + "-0"), ORDERS.topicId(), 1);
+        Files.delete(log.resolve("00000000000000000001.log"));
+        Files.move(log.resolve("00000000000000000900.log"), log.resolve("00000000000000000" + end + ".log"));
+        metrics(topic, 240, 1, () -> 0);
+
+        assertThat(directories.logStart(topic, ORDERS).offset()).isEqualTo(expected);
+    }
+
+    @Test
+    void theMetricOfALogThatIsBeingWrittenCounts() throws Exception {
+        measuredLog("growing");
+        metrics("growing", 240, 2, new AtomicLong(60)::incrementAndGet);
+
+        assertThat(directories.logStart("growing", ORDERS).offset()).isEqualTo(240);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "strayed, strayed-0.5a1b-stray, 100",
+        "deleted, deleted-0.5a1b-delete, 100",
+        "moving, moving-0.5a1b-future, 240",
+        "prefix, prefix-0.eu-1.5a1b-stray, 240"
+    })
+    void kafkasMetricIsIgnoredBesideAnAbandonedLogOfTheSameName(String topic, String folder, long expected)
+            throws Exception {
+        measuredLog(topic);
+        metrics(topic, 240, 2, () -> 70);
+        Files.createDirectory(inJmx(logDirectory("second", BROKER)).resolve(folder));
+
+        assertThat(directories.logStart(topic, ORDERS).offset()).isEqualTo(expected);
     }
 
     @Test
     void withoutTheMetricTheLogStartsWithItsFirstEpoch() throws IOException {
         Path epochs = log(first.resolve("orders-0"), ORDERS.topicId(), 260).resolve("leader-epoch-checkpoint");
-        assertThat(directories.logStart("orders", ORDERS)).isEqualTo(new LocalLogs.LogStart(100, false));
+        assertThat(directories.logStart("orders", ORDERS)).isEqualTo(new LocalLogs.LogStart(100, 2, 260, true));
 
         Files.write(epochs, List.of("0", "0"));
         assertThat(directories.logStart("orders", ORDERS).offset()).isZero();

@@ -5,6 +5,7 @@ import static org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState.C
 import static org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState.DELETE_SEGMENT_STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.plugin.broker.RetentionCycle.UnfinishedDeletions;
 import dev.shelfmark.store.PartitionKey;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs a model of Kafka's retention over ten segments of one record each, of which six fit the limit. */
 @ParameterizedClass
@@ -52,16 +54,23 @@ final class RetentionCyclesTest {
     private static final long UNLIMITED = -1;
 
     private final Kafka kafka;
-    private final RetentionCycles cycles;
+    private RetentionCycles cycles;
     private final List<RemoteLogSegmentMetadata> rows = new ArrayList<>();
     private final List<RemoteLogSegmentMetadata> deleted = new ArrayList<>();
     private final Set<RemoteLogSegmentId> ofLostLineage = new HashSet<>();
+    private final Set<RemoteLogSegmentId> ofPassedEpochs = new HashSet<>();
+    private final Set<RemoteLogSegmentId> undeletable = new HashSet<>();
     private String threadName = "";
     private long logStart;
 
-    /** If Kafka's metric is hidden, where the file of leader epochs begins. After a kill, that is above the log start offset. */
+    /** Where the file of leader epochs begins. After a kill, that is above the log start offset. */
     private long fileStart;
 
+    /** No tiered segment is on disk, unless a test says so. */
+    private long localStart = Long.MAX_VALUE;
+
+    private int firstEpoch;
+    private boolean hasMetric = true;
     private boolean isFileReadable = true;
     private boolean isDatabaseRefusing;
     private int readsUntilFailure = Integer.MAX_VALUE;
@@ -76,7 +85,12 @@ final class RetentionCyclesTest {
 
     RetentionCyclesTest(Kafka kafka) {
         this.kafka = kafka;
-        this.cycles = new RetentionCycles("cluster", new Files(), kafka == Kafka.V3_9);
+        this.cycles = cycles(true);
+    }
+
+    private RetentionCycles cycles(boolean isEnabled) {
+        var deletions = kafka == Kafka.V3_9 ? UnfinishedDeletions.EXPIRE_AGAIN : UnfinishedDeletions.ARE_RETRIED;
+        return new RetentionCycles("cluster", new Files(), isEnabled, deletions);
     }
 
     private final class Files implements LocalLogs {
@@ -90,7 +104,8 @@ final class RetentionCyclesTest {
             if (!isFileReadable) {
                 throw new IOException("Input/output error");
             }
-            return new LogStart(Math.max(fileStart, logStart), fileStart == 0);
+            return new LogStart(
+                    hasMetric ? Math.max(fileStart, logStart) : fileStart, firstEpoch, localStart, !hasMetric);
         }
     }
 
@@ -111,12 +126,104 @@ final class RetentionCyclesTest {
     }
 
     @Test
-    void aFirstCycleThatAddsUpSizesExpiresNothingAndShowsTrueSizes() {
+    void theFirstCycleExpiresWhatIsOnlyTieredAndShowsTrueSizes() {
         tooOldBelow = 1;
 
-        assertThat(run(1)).isZero();
-        assertThat(sizeMetric).isEqualTo(10 * BYTES);
         assertThat(run(1)).isEqualTo(4);
+        assertThat(sizeMetric).isEqualTo(10 * BYTES);
+    }
+
+    @Test
+    void withTheProtectionOffKafkaDeletesTooMuchAndOperatorsAreTold() {
+        assertThat(cycles.disabledNote()).isEmpty();
+        cycles = cycles(false);
+        isDatabaseRefusing = true;
+
+        assertThat(run(3)).isEqualTo(10);
+        assertThat(cycles.disabledNote()).get().asString().contains("rlmm.config.retention.protection.enable");
+    }
+
+    @Test
+    void anUploadThatCannotBeDeletedStopsNoExpiry() {
+        limit = UNLIMITED;
+        undeletable.add(add(10, DELETE_SEGMENT_STARTED).remoteLogSegmentId());
+        add(10, COPY_SEGMENT_FINISHED);
+
+        for (tooOldBelow = 1; tooOldBelow <= 10; tooOldBelow++) {
+            assertThat(run(2)).isEqualTo(tooOldBelow);
+            assertThat(deleted).hasSize((int) tooOldBelow);
+        }
+    }
+
+    @Test
+    void anExpiredSegmentThatCannotBeDeletedStopsNoExpiry() {
+        undeletable.add(rows.get(0).remoteLogSegmentId());
+
+        for (int offset = 10; offset < 15; offset++) {
+            add(offset, COPY_SEGMENT_FINISHED);
+            assertThat(run(2)).isEqualTo(offset - 5);
+        }
+    }
+
+    @Test
+    void anUploadThatCannotBeDeletedKeepsNoLeftoverOfAPassedEpoch() {
+        limit = UNLIMITED;
+        undeletable.add(add(10, DELETE_SEGMENT_STARTED).remoteLogSegmentId());
+        RemoteLogSegmentMetadata leftover = rows.get(0);
+        ofPassedEpochs.add(leftover.remoteLogSegmentId());
+        logStart = 1;
+
+        run(4);
+
+        assertThat(deleted).containsExactly(leftover);
+    }
+
+    @Test
+    void anEmptyReplicaThatWinsAnUncleanElectionDeletesTheAbandonedSegments() {
+        restart();
+        localStart = 0;
+        firstEpoch = 1;
+        rows.forEach(row -> ofPassedEpochs.add(row.remoteLogSegmentId()));
+        deletionsUntilFailure = 0;
+        run(2);
+        deletionsUntilFailure = Integer.MAX_VALUE;
+
+        assertThat(run(2)).isZero();
+        assertThat(rows).isEmpty();
+    }
+
+    @Test
+    void aLogThatStaysUnreadableEndsTheWaitForTheHighestOffset() {
+        restart();
+        isFileReadable = false;
+        assertThat(run(5)).isZero();
+
+        assertThat(run(10)).isEqualTo(4);
+    }
+
+    @Test
+    void leftoversGoAlthoughEachLeadershipLastsForOneCycle() {
+        logStart = 4;
+        for (int election = 0; election < 2; election++) {
+            cycles.onResignation(Set.of(ORDERS));
+            cycles.onBecomeLeader(Set.of(ORDERS));
+            assertThat(run(1)).isEqualTo(4);
+        }
+
+        assertThat(rows).hasSize(6);
+    }
+
+    @Test
+    void expiryGoesOnWhileDeleteRecordsPassesASegmentInEveryCycle() {
+        limit = UNLIMITED;
+        logStart = 1;
+        run(1);
+        tooOldBelow = 8;
+        logStart++;
+        run(1);
+        logStart++;
+
+        assertThat(run(1)).isEqualTo(8);
     }
 
     @Test
@@ -142,7 +249,7 @@ final class RetentionCyclesTest {
         run(2);
         add(10, COPY_SEGMENT_FINISHED);
         afterFirstList = () -> rows.addAll(deleted);
-        assertThat(run(1)).isEqualTo(4);
+        assertThat(run(1)).isEqualTo(5);
 
         afterFirstList = () -> {};
         assertThat(run(3)).isEqualTo(5);
@@ -302,7 +409,6 @@ final class RetentionCyclesTest {
         fileStart = 2;
         limit = 10 * BYTES;
         assertThat(run(3)).isZero();
-        assertThat(cycles.problemNote()).get().asString().contains("orders-0", "metrics.jmx.exclude");
 
         limit = 6 * BYTES;
         deletionsUntilFailure = 0;
@@ -310,14 +416,23 @@ final class RetentionCyclesTest {
     }
 
     @Test
-    void segmentsThatKafkaHasIgnoredAreLeftoversAgainOnceTheyExpire() {
+    void recordsThatAKillHasRevivedDoNotCountButGoWithTheNextOnes() {
         fileStart = 6;
-        limit = 10 * BYTES;
-        run(3);
-
-        limit = 6 * BYTES;
         isDatabaseRefusing = true;
-        assertThat(run(5)).isBetween(4L, fileStart);
+        assertThat(run(5)).isZero();
+
+        limit = 3 * BYTES;
+        assertThat(run(5)).isEqualTo(7);
+    }
+
+    @Test
+    void aHiddenMetricIsReportedAndTheLogStartNeverDecreases() {
+        isDatabaseRefusing = true;
+        run(3);
+        hasMetric = false;
+
+        assertThat(run(4)).isEqualTo(4);
+        assertThat(cycles.problemNote()).get().asString().contains("orders-0", "metrics.jmx.exclude");
     }
 
     @Test
@@ -352,7 +467,7 @@ final class RetentionCyclesTest {
         add(0, DELETE_SEGMENT_STARTED);
         tooOldBelow = 1;
 
-        run(1);
+        run(2);
 
         assertThat(rows).hasSize(9);
     }
@@ -395,7 +510,7 @@ final class RetentionCyclesTest {
     @Test
     void aFirstCycleDoesNotMakeKafkaCountALostLineage() {
         ofLostLineage.add(add(7, COPY_SEGMENT_FINISHED).remoteLogSegmentId());
-        localBytes = limit + 1;
+        keepLocallyFrom(0);
         run(1);
         localBytes = 0;
 
@@ -403,25 +518,45 @@ final class RetentionCyclesTest {
     }
 
     @Test
-    void withoutTheHighestOffsetOnlyLeftoversAreDeletedAndOperatorsAreTold() {
+    void withoutTheHighestOffsetLeftoversGoAndTheOthersWaitForIt() {
         restart();
+        keepLocallyFrom(0);
         assertThat(run(5)).isZero();
-        assertThat(cycles.problemNote()).isEmpty();
 
         logStart = 2;
-        assertThat(run(10)).isEqualTo(2);
+        keepLocallyFrom(2);
+        assertThat(run(12)).isEqualTo(2);
         assertThat(rows).hasSize(8);
-        assertThat(cycles.problemNote()).get().asString().contains("orders-0", "remote.log.copy.disable");
-
-        cycles.onHighestOffsetAnswered(ORDERS, 9);
-        assertThat(run(3)).isEqualTo(4);
         assertThat(cycles.problemNote()).isEmpty();
+
+        learnTheHighestOffset();
+        assertThat(run(3)).isEqualTo(4);
+    }
+
+    @Test
+    void withoutTheHighestOffsetWhatIsOnlyTieredExpiresBySizeAndByTime() {
+        restart();
+        keepLocallyFrom(7);
+        assertThat(run(5)).isEqualTo(4);
+
+        tooOldBelow = 10;
+        assertThat(run(5)).isEqualTo(7);
+    }
+
+    @Test
+    void aSegmentThatStraddlesTheLocalStartHidesTheSegmentsWithinIt() {
+        restart();
+        replaceTheFirstSegmentByAnOuterOne(COPY_SEGMENT_FINISHED);
+        keepLocallyFrom(2);
+        tooOldBelow = 2;
+
+        assertThat(run(5)).isZero();
     }
 
     @Test
     void withoutTheHighestOffsetALocalLogOverTheLimitExpiresNothing() {
         restart();
-        localBytes = 10 * BYTES;
+        keepLocallyFrom(0);
         assertThat(run(5)).isZero();
 
         learnTheHighestOffset();
@@ -432,7 +567,7 @@ final class RetentionCyclesTest {
     @Test
     void theCopyTaskMayAskJustAfterKafkaHasMeasuredTheLocalLog() {
         restart();
-        localBytes = 10 * BYTES;
+        keepLocallyFrom(0);
         afterLocalSize = this::learnTheHighestOffset;
 
         assertThat(run(5)).isEqualTo(4);
@@ -441,7 +576,7 @@ final class RetentionCyclesTest {
     @Test
     void anAnswerMayReachTheLogOnlyAfterTheNextCycleHasMeasuredIt() {
         restart();
-        localBytes = 10 * BYTES;
+        keepLocallyFrom(0);
         run(1);
         cycles.onHighestOffsetAnswered(ORDERS, 9);
         afterLocalSize = () -> localBytes = 0;
@@ -450,8 +585,9 @@ final class RetentionCyclesTest {
     }
 
     @Test
-    void aFailedReadDoesNotHideThatKafkaAddsUpSizes() {
+    void aFailedReadDoesNotEndTheWaitForTheHighestOffset() {
         restart();
+        keepLocallyFrom(0);
         readsUntilFailure = 1;
 
         assertThat(run(5)).isZero();
@@ -463,6 +599,12 @@ final class RetentionCyclesTest {
         allAreValid = false;
     }
 
+    /** Kafka counts these segments as local ones, because it does not know that they are tiered. */
+    private void keepLocallyFrom(long offset) {
+        localStart = offset;
+        localBytes = (10 - offset) * BYTES;
+    }
+
     /** The local segments are all tiered, so they count no longer. */
     private void learnTheHighestOffset() {
         cycles.onHighestOffsetAnswered(ORDERS, 9);
@@ -470,21 +612,27 @@ final class RetentionCyclesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"9, 4", "8, 0"})
-    void aFormerFollowerCountsOnlyIfItsLastPollWasCurrent(long polled, long expectedLogStart) {
+    @ValueSource(longs = {9, 8, 5})
+    void aFormerFollowerCountsEachSegmentOnceWhateverItsLastPollSaid(long polled) {
         electAfterAPoll(polled);
+        localStart = 0;
+        localBytes = (9 - polled) * BYTES;
 
-        assertThat(run(5)).isEqualTo(expectedLogStart);
+        assertThat(run(5)).isEqualTo(4);
     }
 
     @Test
-    void aLateUploadOfTheOldLeaderIsNotCountedTwice() {
+    void aLateUploadOfTheOldLeaderIsNotCountedTwiceBeforeTheNewLeaderHasAsked() {
         electAfterAPoll(9);
-        run(1);
+        localStart = 0;
+        localBytes = BYTES;
+        limit = 11 * BYTES;
+        run(2);
         add(10, COPY_SEGMENT_FINISHED);
         assertThat(run(5)).isZero();
 
-        cycles.onLeaderAsked(ORDERS);
+        learnTheHighestOffset();
+        limit = 6 * BYTES;
         assertThat(run(2)).isEqualTo(5);
     }
 
@@ -510,14 +658,40 @@ final class RetentionCyclesTest {
     void anInterruptedDeletionNeverMovesTheLogStart() {
         rows.clear();
         add(8, DELETE_SEGMENT_STARTED);
-        localBytes = limit + BYTES;
+        keepLocallyFrom(0);
 
         assertThat(run(3)).isZero();
         // Kafka 3.9 would expire such a row like any other, so there it waits for the log start offset.
         assertThat(rows).hasSize(kafka == Kafka.V3_9 ? 1 : 0);
         logStart = 9;
-        run(1);
+        run(2);
         assertThat(rows).isEmpty();
+    }
+
+    @Test
+    void aSegmentInDeletionWhoseRecordsAreNowhereElseGoesWhenItExpires() {
+        rows.clear();
+        add(0, DELETE_SEGMENT_STARTED);
+        localStart = 1;
+        tooOldBelow = 1;
+
+        run(2);
+
+        assertThat(rows).isEmpty();
+    }
+
+    @Test
+    void aSegmentInDeletionBetweenFinishedOnesIsNotSkippedOnKafka39() {
+        cycles.onLeaderAsked(ORDERS);
+        limit = UNLIMITED;
+        run(1);
+        rows.remove(3);
+        RemoteLogSegmentMetadata onDisk = add(3, DELETE_SEGMENT_STARTED);
+        localStart = 0;
+
+        cycles.begin(ORDERS, rows.iterator()).forEachRemaining(segment -> {});
+
+        assertThat(ofEpoch().contains(onDisk)).isEqualTo(kafka == Kafka.V3_9);
     }
 
     @Test
@@ -526,7 +700,7 @@ final class RetentionCyclesTest {
         add(7, DELETE_SEGMENT_STARTED);
         add(8, DELETE_SEGMENT_STARTED);
 
-        assertThat(run(1)).isZero();
+        assertThat(run(2)).isZero();
         assertThat(rows).hasSize(kafka == Kafka.V3_9 ? 12 : 10);
     }
 
@@ -572,22 +746,32 @@ final class RetentionCyclesTest {
     private long run(int count) {
         for (int i = 0; i < count; i++) {
             try {
-                delete(select(excessBytes()));
+                runCycle();
             } catch (ReadFailure nextCycleTriesAgain) {
-                cycles.onReadFailure();
+                readsUntilFailure = Integer.MAX_VALUE;
             }
             cycles.end();
         }
         return logStart;
     }
 
-    private long excessBytes() {
+    private void runCycle() {
         // Kafka's own manager lists a partition in any order.
         List<RemoteLogSegmentMetadata> shuffled = new ArrayList<>(rows);
         Collections.reverse(shuffled);
         List<RemoteLogSegmentMetadata> all = toList(cycles.begin(ORDERS, shuffled.iterator()));
         afterFirstList.run();
         sizeMetric = bytes(all.stream(), COPY_SEGMENT_FINISHED, DELETE_SEGMENT_STARTED);
+        if (all.isEmpty()) {
+            return;
+        }
+        List<RemoteLogSegmentMetadata> selected = select(excessBytes(all));
+        // Kafka turns to the epochs below the log start offset last.
+        ofEpoch().stream().filter(this::isOfPassedEpoch).forEach(selected::add);
+        delete(selected);
+    }
+
+    private long excessBytes(List<RemoteLogSegmentMetadata> all) {
         long local = localBytes;
         afterLocalSize.run();
         if (limit == UNLIMITED) {
@@ -613,7 +797,11 @@ final class RetentionCyclesTest {
     }
 
     private boolean isValid(RemoteLogSegmentMetadata segment) {
-        return !ofLostLineage.contains(segment.remoteLogSegmentId());
+        return !ofLostLineage.contains(segment.remoteLogSegmentId()) && !isOfPassedEpoch(segment);
+    }
+
+    private boolean isOfPassedEpoch(RemoteLogSegmentMetadata segment) {
+        return ofPassedEpochs.contains(segment.remoteLogSegmentId());
     }
 
     private List<RemoteLogSegmentMetadata> select(long excessBytes) {
@@ -637,11 +825,10 @@ final class RetentionCyclesTest {
 
     private void delete(List<RemoteLogSegmentMetadata> segments) {
         for (RemoteLogSegmentMetadata segment : segments) {
-            cycles.onUpdate(ORDERS);
             if (isDatabaseRefusing) {
                 return;
             }
-            if (deletionsUntilFailure-- <= 0) {
+            if (undeletable.contains(segment.remoteLogSegmentId()) || deletionsUntilFailure-- <= 0) {
                 rows.set(
                         rows.indexOf(segment),
                         segment.createWithUpdates(new RemoteLogSegmentMetadataUpdate(
@@ -651,10 +838,6 @@ final class RetentionCyclesTest {
             rows.remove(segment);
             deleted.add(segment);
         }
-        if (!segments.isEmpty()) {
-            // Kafka does this with the epochs that the log start offset has passed.
-            ofEpoch();
-        }
     }
 
     private static final class ReadFailure extends RuntimeException {
@@ -662,7 +845,6 @@ final class RetentionCyclesTest {
     }
 
     private List<RemoteLogSegmentMetadata> ofEpoch() {
-        cycles.onListing(ORDERS, 0);
         if (readsUntilFailure-- == 0) {
             throw new ReadFailure();
         }

@@ -54,7 +54,7 @@ class LogComparisonTest {
 
         @Override
         public LogStart logStart(String topic, PartitionKey key) {
-            return new LogStart(logStart, true);
+            return new LogStart(logStart, 0, logStart, false);
         }
     }
 

@@ -22,10 +22,7 @@ public enum Safeguard {
     PERSISTENT_STATE,
     /** The broker recognises Kafka's threads by their names, and so knows which task a call belongs to. */
     THREAD_NAMES,
-    /**
-     * Retention works as configured: tiered segments expire, but size-based retention deletes no more than
-     * {@code retention.bytes} requires.
-     */
+    /** The broker knows its log start offsets, which it needs to keep retention by size from deleting too much. */
     RETENTION,
     /** The broker runs a version of Kafka that this release was tested with. */
     TESTED_KAFKA,
@@ -35,6 +32,8 @@ public enum Safeguard {
     STATEMENT_TIMEOUT,
     /** The broker's login can change neither the cluster's state nor the schema. */
     LEAST_PRIVILEGE,
+    /** The operator has left the protection of retention by size turned on. */
+    RETENTION_PROTECTION,
     /** A safeguard that only a newer release knows. Brokers never report this constant. */
     UNKNOWN;
 

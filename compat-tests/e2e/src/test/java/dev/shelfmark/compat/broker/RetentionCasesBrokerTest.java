@@ -13,9 +13,11 @@ import dev.shelfmark.store.SegmentState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -23,7 +25,9 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,6 +47,7 @@ final class RetentionCasesBrokerTest {
     private static final int RACING_TOPICS = 5;
 
     private static final int RESTARTS = 2;
+    private static final Duration RETENTION = Duration.ofDays(90);
 
     @TempDir
     private Path directory;
@@ -67,8 +72,13 @@ final class RetentionCasesBrokerTest {
             }
             Log uncopied = cases.inBothTiersAndWithinItsLimit("uncopied");
             uncopied.topic.configure("remote.log.copy.disable", "true");
+            Log readOnly = cases.readOnlyAndFarFromItsLimit("read-only");
+            cases.broker.leaveStrayLog(new TopicPartition("stray-low", 0), 0);
+            cases.broker.leaveStrayLog(new TopicPartition("stray-high", 0), RECORDS / 2);
 
+            cases.oneUploadCannotBeDeleted();
             cases.theStorageRefusesDeletions();
+            cases.theMetricBelongsToAStrayLog();
             cases.theDatabaseRefusesUpdates();
             cases.aKillSetsTheLogStartBack();
             cases.restartWithoutAFollowersPoll();
@@ -80,6 +90,33 @@ final class RetentionCasesBrokerTest {
                 log.awaitNoRowsBefore(2);
             }
             cases.copyingIsDisabled(uncopied);
+            readOnly.expireTheOldRecords();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("versions")
+    void retentionIsAsExactAfterElections(String version) {
+        try (Cases cases = new Cases(
+                KafkaDistribution.release(version), TestCluster.builder().brokers(2))) {
+            cases.aFollowerIsElectedWhileCopyingIsDisabled();
+            cases.uncleanElectionsAbandonSegments();
+        }
+    }
+
+    @Test
+    void withTheProtectionOffKafkaGivesUpEveryTieredRecordAndCheckSaysWhy() {
+        TestCluster.Builder unprotected =
+                TestCluster.builder().brokerConfig("rlmm.config.retention.protection.enable", "false");
+        try (Cases cases = new Cases(KafkaDistribution.locate(), unprotected)) {
+            Log log = cases.onlyTiered("orders");
+            assertThat(cases.check().exits(0).output().lines())
+                    .anySatisfy(line -> assertThat(line).startsWith("note:").contains("retention.protection.enable"));
+            cases.broker.storage().failAt(StoragePoint.BEFORE_DELETE);
+
+            log.limitToSegmentsFrom(4);
+
+            log.topic.await(0, "all but empty", now -> now.start() >= log.startOf(log.segments.size() - 1));
         }
     }
 
@@ -123,7 +160,7 @@ final class RetentionCasesBrokerTest {
                 .build();
     }
 
-    /** One broker, on which the cases run one after the other. */
+    /** A cluster on which the cases run one after the other. Most need only its first broker. */
     private final class Cases implements AutoCloseable {
         private final KafkaDistribution kafka;
         private final JdbcCatalogue catalogue = JdbcCatalogue.start();
@@ -131,9 +168,12 @@ final class RetentionCasesBrokerTest {
         private final Broker broker;
 
         Cases(KafkaDistribution kafka) {
+            this(kafka, TestCluster.builder());
+        }
+
+        Cases(KafkaDistribution kafka, TestCluster.Builder builder) {
             this.kafka = kafka;
-            this.cluster = TestCluster.builder()
-                    .kafka(kafka)
+            this.cluster = builder.kafka(kafka)
                     .catalogue(catalogue.brokerProperties())
                     .brokerConfig("rlmm.config.write.timeout.ms", "2000")
                     // So that a kill always sets the log start offset back.
@@ -149,10 +189,37 @@ final class RetentionCasesBrokerTest {
         }
 
         Log inBothTiers(String name) {
-            TieredTopic topic = filled(TopicSpec.named(name, 1).with("local.retention.bytes", "-2"));
-            long active = Collections.max(broker.baseOffsets(topic.partition(0)));
-            topic.await(0, "uploaded", now -> now.latestTiered() + 1 == active);
+            return inBothTiers(TopicSpec.named(name, 1));
+        }
+
+        private Log inBothTiers(TopicSpec spec) {
+            TieredTopic topic = filled(spec.with("local.retention.bytes", "-2"));
+            awaitUploads(topic);
             return new Log(catalogue, topic);
+        }
+
+        private static void awaitUploads(TieredTopic topic) {
+            long active = Collections.max(topic.leader(0).baseOffsets(topic.partition(0)));
+            topic.await(0, "uploaded", now -> now.latestTiered() + 1 == active);
+        }
+
+        /** The first half of the records is older than {@link #RETENTION}. */
+        private Log halfOld(String name) {
+            TieredTopic topic = cluster.create(kafka.suiting(TopicSpec.named(name, 1)));
+            try (Ledger ledger = new Ledger(topic, 0)) {
+                long old = System.currentTimeMillis() - RETENTION.plusDays(10).toMillis();
+                ledger.write(RECORDS / 2, old).write(RECORDS / 2);
+            }
+            topic.awaitTiered(0);
+            return new Log(catalogue, topic);
+        }
+
+        Log readOnlyAndFarFromItsLimit(String name) {
+            Log log = halfOld(name);
+            log.topic.configure("local.retention.bytes", "-2");
+            log.topic.configure("retention.bytes", Long.toString(1L << 40));
+            log.topic.configure("remote.log.copy.disable", "true");
+            return log;
         }
 
         /** Such a log exceeds its limit only if its segments count twice. */
@@ -164,16 +231,113 @@ final class RetentionCasesBrokerTest {
 
         private TieredTopic filled(TopicSpec spec) {
             TieredTopic topic = cluster.create(kafka.suiting(spec));
-            try (Ledger ledger = new Ledger(topic, 0)) {
-                ledger.write(RECORDS);
-            }
+            write(topic, RECORDS);
             return topic;
+        }
+
+        private static void write(TieredTopic topic, int records) {
+            try (Ledger ledger = new Ledger(topic, 0)) {
+                ledger.write(records);
+            }
+        }
+
+        void oneUploadCannotBeDeleted() {
+            Log log = halfOld("locked");
+            broker.storage().of("locked").lockNextUpload();
+            write(log.topic, RECORDS / 8);
+            log.topic.awaitTiered(0);
+            if (!kafka.isBefore("4.0")) {
+                log.awaitFailedCycles();
+            }
+
+            log.expireTheOldRecords();
+
+            assertThat(log.liveRows()).filteredOn(row -> !row.finished()).hasSize(1);
+        }
+
+        /** The broker has started with these stray logs, so it never shows the metrics of the new topics. */
+        void theMetricBelongsToAStrayLog() {
+            for (Log log : List.of(onlyTiered("stray-low"), onlyTiered("stray-high"))) {
+                broker.storage().failAt(StoragePoint.BEFORE_DELETE);
+                log.limitToSegmentsFrom(2);
+                log.awaitFailedCycles();
+                log.assertStartsAt(2);
+                broker.storage().release(StoragePoint.BEFORE_DELETE);
+                log.awaitNoRowsBefore(2);
+
+                WriteFault.Injection lock = catalogue.inject(WriteFault.LOCKED);
+                try (lock) {
+                    log.limitToSegmentsFrom(4);
+                    log.awaitFailedCycles();
+                    log.assertStartsAt(4);
+                }
+                log.awaitNoRowsBefore(4);
+            }
+        }
+
+        void aFollowerIsElectedWhileCopyingIsDisabled() {
+            Log log = inBothTiers(TopicSpec.named("elected", 1, 2));
+            log.topic.configure("remote.log.copy.disable", "true");
+            log.topic.lead(0, 2, List.of(2, 1));
+
+            // The follower's segments may end at other offsets, so the limit is a segment less exact.
+            log.limitToSegmentsFrom(4);
+
+            log.topic.await(0, "shortened", now -> now.start() >= log.startOf(3));
+            SingleBroker.stays(
+                    "the log start",
+                    () -> assertThat(log.topic.offsets(0).start()).isLessThanOrEqualTo(log.startOf(5)));
+        }
+
+        void uncleanElectionsAbandonSegments() {
+            Log original = inBothTiers(TopicSpec.named("diverged", 1, 2));
+            TieredTopic topic = original.topic;
+            Set<SegmentRecord> abandoned = new HashSet<>();
+            for (Broker stale : List.of(cluster.broker(2), broker)) {
+                Broker leader = topic.leader(0);
+                topic.awaitInSync(0, Set.of(1, 2));
+                long divergence = topic.offsets(0).end();
+                stale.stop();
+                write(topic, RECORDS / 8);
+                awaitUploads(topic);
+                original.liveRows().stream()
+                        .filter(row -> row.endOffset() >= divergence)
+                        .forEach(abandoned::add);
+                electUncleanly(topic, stale, leader);
+                write(topic, RECORDS / 4);
+                awaitUploads(topic);
+            }
+            Log log = new Log(catalogue, topic, abandoned);
+            assertThat(abandoned).hasSizeGreaterThan(3);
+
+            broker.storage().failAt(StoragePoint.BEFORE_DELETE);
+            for (int first : List.of(4, 6)) {
+                log.limitToSegmentsFrom(first);
+                log.topic.await(0, "shortened", now -> now.start() >= log.startOf(first));
+                log.awaitFailedCycles();
+                log.assertStartsAt(first);
+            }
+            broker.storage().release(StoragePoint.BEFORE_DELETE);
+            log.awaitNoRowsBefore(6);
+        }
+
+        private void electUncleanly(TieredTopic topic, Broker stale, Broker leader) {
+            leader.stop();
+            cluster.awaitDown(leader);
+            stale.start();
+            cluster.awaitUp(stale);
+            var election = cluster.admin().electLeaders(ElectionType.UNCLEAN, Set.of(topic.partition(0)));
+            Kafka.answer(election.partitions(), "an unclean election");
+            topic.awaitLeader(0, stale::equals);
+            leader.start();
+            cluster.awaitUp(leader);
         }
 
         void theStorageRefusesDeletions() {
             Log limited = onlyTiered("limited");
             Log cut = onlyTiered("cut");
             Log turnedOff = inBothTiers("turned-off");
+            Log shrunk = inBothTiers("shrunk");
             Set<String> oldObjects = turnedOff.topic.remoteSegments(0);
             broker.storage().failAt(StoragePoint.BEFORE_DELETE);
 
@@ -182,6 +346,7 @@ final class RetentionCasesBrokerTest {
             cut.awaitFailedCycles();
             cut.limitToSegmentsFrom(4);
             turnOffAndOn(turnedOff);
+            turnOffAndOn(shrunk);
             for (int restarts = 0; restarts <= RESTARTS; restarts++) {
                 if (restarts > 0) {
                     cluster.restart(broker);
@@ -190,10 +355,15 @@ final class RetentionCasesBrokerTest {
                 limited.assertStartsAt(4);
                 cut.assertStartsAt(8);
             }
+            shrunk.limitToSegmentsFrom(4);
+            shrunk.topic.await(0, "shortened", now -> now.start() > 0);
+            shrunk.awaitFailedCycles();
+            shrunk.assertStartsAt(4);
 
             broker.storage().release(StoragePoint.BEFORE_DELETE);
             limited.awaitNoRowsBefore(4);
             cut.awaitNoRowsBefore(8);
+            shrunk.awaitNoRowsBefore(4);
             if (!kafka.version().startsWith("3.9")) {
                 eventually(
                         "the old objects to go",
@@ -210,7 +380,7 @@ final class RetentionCasesBrokerTest {
             eventually(
                     "the deletion to fail",
                     () -> assertThat(broker.logLines("Error while stopping the partition"))
-                            .isNotEmpty());
+                            .anyMatch(line -> line.contains(log.topic.name())));
             log.topic.configure("remote.storage.enable", "true");
             eventually(
                     "the new uploads",
@@ -287,23 +457,23 @@ final class RetentionCasesBrokerTest {
         /** Before 4.4, the restarted leader has never learned the highest tiered offset. */
         void copyingIsDisabled(Log log) {
             log.assertStartsAt(0);
-            if (!kafka.version().startsWith("4.4")) {
+            if (kafka.isBefore("4.4")) {
                 eventually(
-                        "check to report the wait",
-                        () -> assertThat(check()).contains("SAFEGUARD_OFF", "uncopied-0", "remote.log.copy.disable"));
-                log.topic.configure("remote.log.copy.disable", "false");
-                eventually("the report to end", () -> assertThat(check()).doesNotContain("remote.log.copy.disable"));
-                log.topic.configure("remote.log.copy.disable", "true");
+                        "the warning",
+                        () -> assertThat(broker.logLines("copy task has not run"))
+                                .isNotEmpty());
             }
+            check("--topic", "uncopied").exits(0);
             log.limitToSegmentsFrom(2);
             log.awaitNoRowsBefore(2);
         }
 
-        private String check() {
+        private ShelfmarkCommand.Result check(String... options) {
             ShelfmarkCommand.in(directory, catalogue.ownerSettings(), cluster.bootstrapServers());
-            String line = "check --topic uncopied --output json --config " + directory.resolve(ShelfmarkCommand.CONFIG);
-            return ShelfmarkCommand.inProcess(Clock.systemUTC(), line.split(" ", -1))
-                    .output();
+            Stream<String> command = Stream.of("check", "--config=" + directory.resolve(ShelfmarkCommand.CONFIG));
+            return ShelfmarkCommand.inProcess(
+                    Clock.systemUTC(),
+                    Stream.concat(command, Stream.of(options)).toArray(String[]::new));
         }
 
         @Override
@@ -317,14 +487,17 @@ final class RetentionCasesBrokerTest {
     private static final class Log {
         private final JdbcCatalogue catalogue;
         private final TieredTopic topic;
-        private final Broker broker;
         private final List<SegmentRecord> segments;
 
         Log(JdbcCatalogue catalogue, TieredTopic topic) {
+            this(catalogue, topic, Set.of());
+        }
+
+        Log(JdbcCatalogue catalogue, TieredTopic topic, Set<SegmentRecord> abandoned) {
             this.catalogue = catalogue;
             this.topic = topic;
-            this.broker = topic.leader(0);
-            this.segments = liveRows();
+            this.segments =
+                    liveRows().stream().filter(row -> !abandoned.contains(row)).toList();
         }
 
         List<SegmentRecord> liveRows() {
@@ -344,6 +517,7 @@ final class RetentionCasesBrokerTest {
         }
 
         long bytesFrom(int segment) {
+            Broker broker = topic.leader(0);
             long active = Collections.max(broker.baseOffsets(topic.partition(0)));
             Path file = broker.data().resolve(String.format(Locale.ROOT, "%s/%020d.log", topic.partition(0), active));
             return file.toFile().length()
@@ -355,6 +529,13 @@ final class RetentionCasesBrokerTest {
 
         void limitToSegmentsFrom(int segment) {
             topic.configure("retention.bytes", Long.toString(bytesFrom(segment)));
+        }
+
+        void expireTheOldRecords() {
+            topic.configure("retention.ms", Long.toString(RETENTION.toMillis()));
+            awaitNoRowsBefore((int) segments.stream()
+                    .filter(row -> row.endOffset() < RECORDS / 2)
+                    .count());
         }
 
         void deleteRecordsBefore(int segment) {
@@ -370,7 +551,9 @@ final class RetentionCasesBrokerTest {
         }
 
         private int failedCycles() {
-            return broker.logLines(":" + topic.partition(0) + " received error").size();
+            return topic.leader(0)
+                    .logLines(":" + topic.partition(0) + " received error")
+                    .size();
         }
 
         void assertStartsAt(int segment) {

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.errors.RetriableException;
@@ -98,16 +99,16 @@ public abstract class DegradedStoreContract extends PluginContract {
         assertThat(leader.highestOffsetForEpoch(orders, 0)).contains(SEGMENTS - 1L);
         RetentionTask retention = new RetentionTask(leader);
 
-        // A leader's first pass expires nothing by size.
+        // This loads the partition, and leaves Kafka's files on disk.
         onThread(RETENTION_THREAD, () -> retention.run(SEGMENTS));
 
         WriteFault.Injection injection = degradable.faults().apply(fault);
         try (injection) {
-            for (int pass = 0; pass < 2; pass++) {
-                assertThatThrownBy(() -> onThread(RETENTION_THREAD, () -> retention.run(RETAINED_SEGMENTS)))
-                        .isInstanceOf(ExecutionException.class);
-                assertThat(retention.logStart).isEqualTo(SEGMENTS - RETAINED_SEGMENTS);
-            }
+            Callable<Long> cycle = () -> onThread(RETENTION_THREAD, () -> retention.run(RETAINED_SEGMENTS));
+            assertThatThrownBy(cycle::call).isInstanceOf(ExecutionException.class);
+            assertThat(cycle.call()).as("the next ordinary cycle").isEqualTo(SEGMENTS - RETAINED_SEGMENTS);
+            assertThatThrownBy(cycle::call).as("the clean-up").isInstanceOf(ExecutionException.class);
+            assertThat(retention.logStart).isEqualTo(SEGMENTS - RETAINED_SEGMENTS);
             assertThat(toList(leader.listRemoteLogSegments(orders, 0)))
                     .as("what other callers see")
                     .hasSize(SEGMENTS);
@@ -151,9 +152,6 @@ public abstract class DegradedStoreContract extends PluginContract {
         try (warnings) {
             copy(leader, started(orders, 0, 9));
             RemoteLogSegmentMetadata kept = copy(leader, started(orders, 10, 19));
-            assertThat(onThread(RETENTION_THREAD, () -> retention.run(1)))
-                    .as("a leader's first pass")
-                    .isZero();
             assertThat(onThread(RETENTION_THREAD, () -> retention.run(1))).isEqualTo(10);
             assertThat(toList(broker(2).listRemoteLogSegments(orders))).containsExactly(kept);
         }
@@ -175,8 +173,6 @@ public abstract class DegradedStoreContract extends PluginContract {
                     .filter(segment -> segment.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED)
                     .count();
             long excess = finished - retainedSegments;
-            // Kafka walks the epochs once to add up sizes, and then again to select.
-            toList(manager.listRemoteLogSegments(orders, 0));
             List<RemoteLogSegmentMetadata> selected = new ArrayList<>();
             Iterator<RemoteLogSegmentMetadata> segments = manager.listRemoteLogSegments(orders, 0);
             while (segments.hasNext()) {

@@ -98,7 +98,7 @@ public abstract class DeletionContract extends PluginContract {
         assertListsHoldOnly(rows, uploader, thread);
     }
 
-    /** Lists as three cycles of retention do. The partition's list must be complete, and an epoch's list may be shorter. */
+    /** Lists as three cycles of retention do. The partition's list is complete, except that retention may miss the segments in deletion. */
     private void assertListsHoldOnly(
             List<RemoteLogSegmentMetadata> rows, CatalogueRemoteLogMetadataManager broker, String thread)
             throws Exception {
@@ -108,7 +108,10 @@ public abstract class DeletionContract extends PluginContract {
                     toList(broker.listRemoteLogSegments(orders, 0)),
                     toList(broker.listRemoteLogSegments(orders, 0)));
             List<List<RemoteLogSegmentMetadata>> lists = onThread(thread, () -> eventually(listing));
-            assertThat(statesAndSizes(lists.get(0))).containsExactlyInAnyOrderElementsOf(statesAndSizes(rows));
+            List<RemoteLogSegmentMetadata> required = rows.stream()
+                    .filter(row -> !thread.contains("expiration") || row.state() != DELETE_SEGMENT_STARTED)
+                    .toList();
+            assertThat(statesAndSizes(lists.get(0))).containsAll(statesAndSizes(required));
             assertThat(lists)
                     .allSatisfy(list -> assertThat(statesAndSizes(list)).isSubsetOf(statesAndSizes(rows)));
         }

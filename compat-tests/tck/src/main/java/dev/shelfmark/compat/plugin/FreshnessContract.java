@@ -9,6 +9,8 @@ import dev.shelfmark.compat.store.CountingListener;
 import dev.shelfmark.compat.store.Segments;
 import dev.shelfmark.compat.store.TestPartition;
 import dev.shelfmark.kafka.KafkaMapping;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -24,6 +26,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The cost of reads, counted in store requests and rows. */
 @DisplayName("Freshness: the plugin reads from the store only what may have changed")
@@ -169,9 +172,11 @@ public abstract class FreshnessContract extends PluginContract {
 
     @Test
     @DisplayName("Idle followers poll at a fraction of the cost, and a new leader uses no stale answer")
-    void idleFollower() throws Exception {
+    void idleFollower(@TempDir Path logs) throws Exception {
+        // Retention waits only for segments that are still on disk.
+        Files.createFile(Files.createDirectory(logs.resolve("orders-0")).resolve("leader-epoch-checkpoint"));
         CatalogueRemoteLogMetadataManager leader = broker(2);
-        CatalogueRemoteLogMetadataManager follower = counted(counted, Map.of());
+        CatalogueRemoteLogMetadataManager follower = counted(counted, Map.of("log.dir", logs.toString()));
         copy(leader, started(orders, 0, 9));
         List<TopicIdPartition> followed = new ArrayList<>(List.of(orders));
         Stream.generate(PluginContract::anotherPartition).limit(9).forEach(followed::add);
@@ -189,12 +194,11 @@ public abstract class FreshnessContract extends PluginContract {
         follower.onPartitionLeadershipChanges(Set.of(orders), Set.of());
         Callable<List<RemoteLogSegmentMetadata>> cycle = () -> onThread("kafka-rlm-expiration-thread-pool-0", () -> {
             toList(follower.listRemoteLogSegments(orders));
-            toList(follower.listRemoteLogSegments(orders, 0));
             return toList(follower.listRemoteLogSegments(orders, 0));
         });
-        // The broker still goes by its last poll, so retention must not expire the segments by size yet.
+        // The broker still goes by its last poll, so retention must not count the newer segment yet.
         cycle.call();
-        assertThat(cycle.call()).isEmpty();
+        assertThat(cycle.call()).hasSize(1);
         assertThat(follower.highestOffsetForEpoch(orders, 0)).contains(19L);
         cycle.call();
         assertThat(cycle.call()).hasSize(2);
