@@ -6,6 +6,7 @@ import dev.shelfmark.soak.differential.Settings.Limits;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Compares what the two clusters have left of one topic. Shelfmark must serve every protected record that Kafka's default
@@ -53,7 +54,7 @@ final class Comparison {
                 if (incarnation == last) {
                     compareLog(model.incarnations().get(last), partition);
                 }
-                if (incarnation < last || !model.settings().tiered()) {
+                if ((incarnation < last || !model.settings().tiered()) && !model.mayHaveLockedObjects()) {
                     compareFullDeletion(incarnation, partition);
                 }
             }
@@ -97,16 +98,7 @@ final class Comparison {
         if (stalls(model.settings(), log.records(), our, their)) {
             differences.add(log.id() + " STALLS: its uploads end before record " + our.firstWaiting() + outcomes);
         }
-        List<StoredSegment> overdue = overdue(model.settings(), log.records(), our, their);
-        if (overdue.size() > topic.fullDeletions) {
-            differences.add(log.id() + " KEEPS " + describe(overdue, "expired") + outcomes);
-        }
-        // Kafka 3.9 never finishes an interrupted deletion before the objects expire, and timing decides who is
-        // interrupted.
-        boolean mayStay = topic.interrupted && ours.kafka().isBefore("4.0");
-        if (!mayStay && keepsReplaced(model.settings(), our, their)) {
-            differences.add(log.id() + " KEEPS " + describe(our.replaced(), "replaced") + outcomes);
-        }
+        compareExpiry(topic, log, our, their, outcomes);
         // A known difference: if turning tiering off and on has left a gap, consumers do not get past it by themselves.
         if (topic.fullDeletions == 0 || !our.hasGap()) {
             written.brokers().stream()
@@ -114,6 +106,30 @@ final class Comparison {
                             && theirs.partition(partition).reachesEnd(broker))
                     .forEach(broker -> differences.add(
                             log.id() + " has a consumer STUCK in the rack of broker " + broker + outcomes));
+        }
+    }
+
+    private void compareExpiry(
+            TopicModel.Incarnation topic, LivePartition log, Outcome our, Outcome their, String outcomes) {
+        Settings settings = model.settings();
+        // While copying is disabled, a segment that is partly on disk may wait for its local copy.
+        int allowed = topic.fullDeletions + (settings.copyDisabled() ? 1 : 0);
+        List<StoredSegment> readable = stillReadable(settings, log.records(), our, their);
+        if (readable.size() > allowed) {
+            differences.add(log.id() + " still SERVES " + describe(readable, "expired") + outcomes);
+        }
+        if (model.mayHaveLockedObjects()) {
+            return;
+        }
+        List<StoredSegment> overdue = overdue(settings, log.records(), our, their);
+        if (overdue.size() > allowed) {
+            differences.add(log.id() + " KEEPS " + describe(overdue, "expired") + outcomes);
+        }
+        // Kafka 3.9 never finishes an interrupted deletion before the objects expire, and timing decides who is
+        // interrupted.
+        boolean mayStay = topic.interrupted && ours.kafka().isBefore("4.0");
+        if (!mayStay && keepsReplaced(settings, our, their)) {
+            differences.add(log.id() + " KEEPS " + describe(our.replaced(), "replaced") + outcomes);
         }
     }
 
@@ -131,33 +147,43 @@ final class Comparison {
 
     /** Returns whether old objects stay beside their new copies, although they do not with Kafka's manager. */
     static boolean keepsReplaced(Settings settings, Outcome our, Outcome their) {
-        return expires(settings)
+        return settings.tiered()
                 && our.replaced().size() > REPEATED_BY_A_NEW_LEADER
                 && their.replaced().size() <= REPEATED_BY_A_NEW_LEADER;
     }
 
-    /** A known difference: without a copy task, a leader may not know which segments it would count twice, and then waits. */
-    private static boolean expires(Settings settings) {
-        boolean mayWait = settings.copyDisabled() && settings.retention().bytes() != Limits.UNLIMITED;
-        return settings.tiered() && !mayWait;
+    /** Returns our expired objects whose records are gone from the default's log and storage. */
+    static List<StoredSegment> overdue(Settings settings, int records, Outcome our, Outcome their) {
+        return expired(settings, records, our)
+                .filter(object -> our.recordsThrough(object) <= their.firstKept())
+                .toList();
+    }
+
+    /**
+     * Returns our expired objects that are still part of the log, although the default's log starts after them. A log with
+     * a gap is smaller than its offsets suggest, so we cannot tell what has expired there.
+     */
+    static List<StoredSegment> stillReadable(Settings settings, int records, Outcome our, Outcome their) {
+        return expired(settings, records, our)
+                .filter(object -> !our.hasGap() && object.endOffset() >= our.logStartOffset())
+                .filter(object -> our.recordsThrough(object) <= their.firstInLog())
+                .toList();
     }
 
     /**
      * Returns our objects that should be gone. Like Kafka's retention, the search ends at the first object that has not expired,
      * for example because a transaction's marker in it has a recent timestamp.
      */
-    static List<StoredSegment> overdue(Settings settings, int records, Outcome our, Outcome their) {
-        if (!expires(settings)) {
-            return List.of();
+    private static Stream<StoredSegment> expired(Settings settings, int records, Outcome our) {
+        if (!settings.tiered()) {
+            return Stream.empty();
         }
         Limits limits = settings.retention();
         long now = System.currentTimeMillis();
         return our.objects().stream()
                 .takeWhile(object -> object.endOffset() < our.logStartOffset()
                         || now - object.maxTimestampMs() > limits.millis()
-                        || (records - our.recordsThrough(object)) * TopicOperations.RECORD_BYTES >= limits.bytes())
-                .filter(object -> our.recordsThrough(object) <= their.firstKept())
-                .toList();
+                        || (records - our.recordsThrough(object)) * TopicOperations.RECORD_BYTES >= limits.bytes());
     }
 
     /** Each deletion of all objects may miss the one upload that was under way. */

@@ -27,6 +27,7 @@ final class HistoryGenerator {
     private final SplittableRandom random;
     private final List<Supplier<List<Step>>> operations = new ArrayList<>();
     private final boolean transactional;
+    private final Obstacle obstacle;
 
     /** The number of records in each partition. */
     private final List<Integer> records = new ArrayList<>();
@@ -39,7 +40,16 @@ final class HistoryGenerator {
     /** The latest limit by time, which tightens in small steps so that something is left to protect. */
     private int retentionDays = OLDEST_DAYS;
 
-    HistoryGenerator(SplittableRandom random) {
+    /** What may keep a topic from expiring. A history with an obstacle ends with limits that a part of its log exceeds. */
+    enum Obstacle {
+        NONE,
+        LOCKED_OBJECT,
+        STRAY_LOG,
+        DISABLED_COPYING
+    }
+
+    HistoryGenerator(SplittableRandom random, Obstacle obstacle) {
+        this.obstacle = obstacle;
         this.random = random;
         transactional = random.nextInt(3) == 0;
         settings = Settings.keepingLocally(localLimits());
@@ -75,7 +85,24 @@ final class HistoryGenerator {
             steps.add(produce(0, segments * RECORDS_PER_SEGMENT / FIRST_PARTS + 1));
         }
         steps.add(settle(Duration.ofMinutes(5)));
+        steps.addAll(raiseObstacle());
         return steps;
+    }
+
+    private List<Step> raiseObstacle() {
+        return switch (obstacle) {
+            case NONE -> List.of();
+            case LOCKED_OBJECT ->
+                List.of(
+                        new Step("lock the next upload", TopicOperations::lockNextUpload),
+                        produce(0, 2 * RECORDS_PER_SEGMENT, Delivery.PLAIN));
+            case STRAY_LOG -> {
+                long start = size() / FIRST_PARTS % 2 == 0 ? 0 : size() / 2;
+                yield List.of(new Step("leave a stray log from " + start, topic -> topic.leaveStrayLog(start)));
+            }
+            case DISABLED_COPYING ->
+                configure(settings.withCopyDisabled(true).withRetention(new Limits(Limits.UNLIMITED, 1 << 30)));
+        };
     }
 
     /** Returns the operations of another round. */
@@ -117,6 +144,10 @@ final class HistoryGenerator {
         List<Step> steps = new ArrayList<>(settings.copyDelayed() ? switchDelay() : List.of());
         for (int partition = 0; partition < records.size(); partition++) {
             steps.add(produce(partition, 3 * RECORDS_PER_SEGMENT, transactional ? Delivery.COMMITTED : Delivery.PLAIN));
+        }
+        if (obstacle != Obstacle.NONE) {
+            int days = Math.min(retentionDays, OLDEST_DAYS - FIRST_PARTS / 2);
+            steps.addAll(retain(new Limits(days, size() * TopicOperations.RECORD_BYTES * 3 / 4)));
         }
         return steps;
     }

@@ -249,6 +249,16 @@ final class LiveTopic implements TopicOperations {
     }
 
     @Override
+    public void lockNextUpload() {
+        side.cluster().brokers().forEach(broker -> broker.storage().of(name).lockNextUpload());
+    }
+
+    @Override
+    public void leaveStrayLog(long logStartOffset) {
+        side.cluster().brokers().forEach(broker -> broker.leaveStrayLog(new TopicPartition(name, 0), logStartOffset));
+    }
+
+    @Override
     public void pause(Duration length) {
         Patience.sleep(length);
     }

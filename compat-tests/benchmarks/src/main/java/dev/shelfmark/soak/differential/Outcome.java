@@ -39,6 +39,11 @@ record Outcome(
         return recordsBelow.applyAsInt(object.endOffset() + 1);
     }
 
+    /** Returns the number of the first record at or after the log start offset. */
+    int firstInLog() {
+        return recordsBelow.applyAsInt(logStartOffset);
+    }
+
     /** Returns the number of the first record that is still in the log or in any object. */
     int firstKept() {
         long firstStored = objects.isEmpty() ? Long.MAX_VALUE : objects.get(0).startOffset();

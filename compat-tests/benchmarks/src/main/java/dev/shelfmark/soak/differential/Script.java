@@ -1,6 +1,7 @@
 package dev.shelfmark.soak.differential;
 
 import dev.shelfmark.soak.differential.Fault.Kind;
+import dev.shelfmark.soak.differential.HistoryGenerator.Obstacle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -8,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Everything that one seed does to a cluster: the independent histories of several topics, and the faults that hit them all.
@@ -46,8 +46,8 @@ record Script(List<Round> rounds) {
     /** Draws a script in which the first topics have more segments than fit into one commit of the store. */
     static Script generate(long seed, int topics, int segmentsPerCommit) {
         SplittableRandom random = new SplittableRandom(seed);
-        List<HistoryGenerator> histories = Stream.generate(() -> new HistoryGenerator(random.split()))
-                .limit(topics)
+        List<HistoryGenerator> histories = IntStream.range(0, topics)
+                .mapToObj(topic -> new HistoryGenerator(random.split(), obstacleOf(topic)))
                 .toList();
         int large = Math.max(1, Math.min(topics / 4, LARGE_SEGMENTS / segmentsPerCommit));
         List<List<Step>> first = new ArrayList<>();
@@ -76,6 +76,16 @@ record Script(List<Round> rounds) {
         }
         rounds.add(new Round(histories.stream().map(HistoryGenerator::end).toList(), List.of()));
         return new Script(rounds);
+    }
+
+    /** Every second topic has an obstacle to its expiry, and each kind of obstacle is equally common. */
+    private static Obstacle obstacleOf(int topic) {
+        return switch (topic % 6) {
+            case 1 -> Obstacle.LOCKED_OBJECT;
+            case 3 -> Obstacle.STRAY_LOG;
+            case 5 -> Obstacle.DISABLED_COPYING;
+            default -> Obstacle.NONE;
+        };
     }
 
     /** Like a history with its operations, a script repeats a few kinds of faults and leaves out the others. */

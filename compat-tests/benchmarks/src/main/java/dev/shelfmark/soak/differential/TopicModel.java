@@ -37,6 +37,7 @@ final class TopicModel implements TopicOperations {
     private int lastDisturbedRound = -1;
     private boolean turnedOffInThisRound;
     private boolean brokersStopInThisRound;
+    private boolean mayHaveLockedObjects;
 
     /** The topic from one creation to its deletion. */
     static final class Incarnation {
@@ -158,6 +159,11 @@ final class TopicModel implements TopicOperations {
         return incarnations;
     }
 
+    /** Whether an object may be undeletable. Kafka stops at it, so timing decides which other objects stay too. */
+    boolean mayHaveLockedObjects() {
+        return mayHaveLockedObjects;
+    }
+
     /** The latest settings. */
     Settings settings() {
         return inForce.get(inForce.size() - 1);
@@ -252,6 +258,14 @@ final class TopicModel implements TopicOperations {
         log.repeatedUploads++;
         log.changedDirectory = true;
     }
+
+    @Override
+    public void lockNextUpload() {
+        mayHaveLockedObjects = true;
+    }
+
+    @Override
+    public void leaveStrayLog(long logStartOffset) {}
 
     @Override
     public void pause(Duration length) {}

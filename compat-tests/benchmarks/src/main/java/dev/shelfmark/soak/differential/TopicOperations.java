@@ -54,6 +54,12 @@ interface TopicOperations {
     /** Begins to move the leader's replica to its broker's other log directory. */
     void moveToOtherDirectory(int partition);
 
+    /** Makes the next upload of each broker fail, and leave an object that can never be deleted. */
+    void lockNextUpload();
+
+    /** Leaves a stray log of partition 0 on each broker, whose metrics that broker may show after its next start. */
+    void leaveStrayLog(long logStartOffset);
+
     void pause(Duration length);
 
     /** Waits, at most for this long, until the brokers have stopped uploading and deleting the topic's objects. */

@@ -147,6 +147,12 @@ final class FixedSeedsTest {
         public void moveToOtherDirectory(int partition) {}
 
         @Override
+        public void lockNextUpload() {}
+
+        @Override
+        public void leaveStrayLog(long logStartOffset) {}
+
+        @Override
         public void pause(Duration length) {}
 
         @Override

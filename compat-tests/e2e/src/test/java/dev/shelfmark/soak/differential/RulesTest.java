@@ -66,9 +66,20 @@ final class RulesTest {
     }
 
     @Test
-    void retentionByTimeMustContinueWhileCopyingIsDisabled() {
-        Settings readOnly = PLAIN.withCopyDisabled(true).withRetention(new Limits(1, UNLIMITED));
+    void retentionMustContinueWhileCopyingIsDisabled() {
+        Settings readOnly = PLAIN.withCopyDisabled(true).withRetention(new Limits(1, 1 << 30));
         assertThat(Comparison.overdue(readOnly, 30, keeping(0), keeping(30))).hasSize(3);
+    }
+
+    @Test
+    void expiredRecordsMustLeaveTheLogEvenIfNeitherManagerCanDeleteTheirObjects() {
+        Settings limited = PLAIN.withRetention(TEN_RECORDS);
+        Outcome cutOff = new Outcome(new BitSet(), 30, 30, objects("new", 0, 30), Set.of(), Math::toIntExact);
+        assertThat(Comparison.stillReadable(limited, 30, keeping(0), cutOff)).hasSize(2);
+        assertThat(Comparison.stillReadable(limited, 30, cutOff, cutOff)).isEmpty();
+        assertThat(Comparison.stillReadable(limited, 30, keeping(0), keeping(0)))
+                .isEmpty();
+        assertThat(Comparison.stillReadable(PLAIN, 30, keeping(0), cutOff)).isEmpty();
     }
 
     @Test
