@@ -3,6 +3,7 @@ package dev.shelfmark.compat;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.shelfmark.catalogue.CatalogueListener;
 import dev.shelfmark.catalogue.CatalogueSettings;
@@ -29,6 +30,7 @@ import dev.shelfmark.tool.Shelfmark;
 import dev.shelfmark.tool.check.FindingType;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cluster.Actor;
+import dev.shelfmark.tool.support.cluster.StaleOffsets;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -38,10 +40,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -306,6 +310,36 @@ abstract class RepairContract extends StoreContract {
 
         assertThat(repair(1)).contains("repaired 1; 1 had changed");
         assertThat(listed()).containsExactly(0L, 200L, 300L);
+    }
+
+    /** On DynamoDB, these offsets are in more items than one transaction can change. */
+    @Test
+    void staleOffsetsOfThousandsOfEpochsAreWithdrawnEvenIfTheRunIsKilled() {
+        for (int first = 0; first < 12_800; first += 3_200) {
+            TreeMap<Integer, Long> epochs = new TreeMap<>();
+            for (int epoch = first; epoch < first + 3_200; epoch += 64) {
+                epochs.put(epoch, (long) epoch);
+            }
+            SegmentRecord segment =
+                    row(SegmentRecord.builder(UUID.randomUUID(), first, first + 3_199, LeaderEpochs.of(epochs))
+                            .build());
+            report(update(segment, DELETE_SEGMENT_STARTED), update(segment, SegmentState.DELETE_SEGMENT_FINISHED));
+        }
+        assertThat(store().listing().summary(key).highestOffsets()).hasSize(200);
+
+        AtomicInteger commits = new AtomicInteger();
+        Runnable killAtTheFourthCommit = () -> {
+            if (commits.incrementAndGet() == 4) {
+                throw new IllegalStateException("killed");
+            }
+        };
+        Throwable unused =
+                catchThrowable(() -> StaleOffsets.withdraw(store(), key, Instant.now(), killAtTheFourthCommit));
+        StaleOffsets.withdraw(store(), key, Instant.now(), () -> {});
+
+        assertThat(store().listing().summary(key).highestOffsets()).isEmpty();
+        row(segment(0));
+        assertThat(store().listing().summary(key).highestOffsets()).isEqualTo(Map.of(2, 99L));
     }
 
     /** Gives the command the harness's database, and runs the test's steps around each commit. */

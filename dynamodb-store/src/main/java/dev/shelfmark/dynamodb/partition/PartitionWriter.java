@@ -101,6 +101,7 @@ public final class PartitionWriter {
             }
             // Even a single segment leaves too little room, which happens only with thousands of epochs. We let the old
             // offsets stay, because rejecting the commit would block the topic's deletion for good.
+            // 'shelfmark check' finds them, and 'shelfmark repair' withdraws them in several commits.
         }
         return HighestItem.group(changed, commit.summary().version(), room);
     }

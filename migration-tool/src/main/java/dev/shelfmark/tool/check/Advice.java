@@ -78,6 +78,9 @@ public enum Advice {
                 "You pay for the objects until you delete them with your storage's own tools."
                         + " First make sure that no copy of this cluster uses them." + LIST
                         + " The finding ends when a check with --bucket sees that they are gone.";
+            case STALE_OFFSETS ->
+                "Leave tiering off until retention has deleted these records, or until you have migrated to Shelfmark,"
+                        + " which withdraws the offsets.";
             case INCOMPLETE_ROW ->
                 "Usually nothing needs to be done, because Kafka removes unfinished segments when"
                         + " retention reaches their offsets. Until then you pay for their objects.";

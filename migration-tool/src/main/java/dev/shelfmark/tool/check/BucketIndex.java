@@ -25,8 +25,10 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A listing of a bucket, grouped by partition. It is kept in a temporary file, and only one partition is in memory at a
@@ -61,6 +63,11 @@ public final class BucketIndex implements AutoCloseable {
      */
     private volatile boolean sawCompressedSegment;
 
+    private ToLongFunction<PartitionKey> versionsBeforeListing = key -> 0;
+
+    /** The key of an object that the listing should have had, but lacks; null if we know of none. */
+    private @Nullable String unlistedKey;
+
     public BucketIndex(Bucket bucket, String clusterId, Workers requests, Depth depth, Path workDirectory) {
         this.bucket = bucket;
         this.clusterId = clusterId;
@@ -78,9 +85,16 @@ public final class BucketIndex implements AutoCloseable {
      *
      * @param names the names of the selected topics by id, as far as they are known
      * @param filter if it names topics, only those are listed
+     * @param versions the version that each partition had before this call, or 0
      * @param readNow selects the topics whose descriptions are read right away, in parallel with the listing
      */
-    void list(Map<UUID, String> names, PartitionFilter filter, Predicate<UUID> readNow, Runnable step) {
+    void list(
+            Map<UUID, String> names,
+            PartitionFilter filter,
+            ToLongFunction<PartitionKey> versions,
+            Predicate<UUID> readNow,
+            Runnable step) {
+        versionsBeforeListing = versions;
         Consumer<StoredSegment> add = stored -> {
             step.run();
             String topic = names.get(stored.name().topicId());
@@ -193,30 +207,35 @@ public final class BucketIndex implements AutoCloseable {
     /** Reads the descriptions that the rules need, and adds them to the snapshot. */
     void readDescriptions(PartitionSnapshot snapshot) {
         Map<UUID, SegmentObjects> segments = Objects.requireNonNull(snapshot.objects());
-        Predicate<SegmentObjects> isRestorable =
-                segment -> MissingRowRules.isRestorable(snapshot.rows().byId().get(segment.id()));
-        readEach(segments.values().stream().filter(isRestorable), segments);
+        Predicate<SegmentObjects> isInQuestion = segment -> {
+            SegmentRecord row = snapshot.rows().find(segment.id());
+            // A row that says that its segment was deleted may be wrong about the offsets too.
+            return row == null
+                    || MissingRowRules.isRestorable(row)
+                    || (!row.state().live() && !snapshot.isInFlight(row));
+        };
+        readEach(segments.values().stream().filter(isInQuestion), segments);
         List<SegmentRecord> finished = snapshot.rows().in(COPY_SEGMENT_FINISHED);
         if (finished.isEmpty()) {
             return;
         }
-        // A restorable segment is a duplicate only if intact segments already hold its records, so we also have to read
+        // Such a segment is a duplicate only if intact segments already hold its records, so we also have to read
         // the segments that overlap it.
-        RecordSet restorableRecords = new RecordSet();
+        RecordSet recordsInQuestion = new RecordSet();
         segments.values().stream()
-                .filter(isRestorable)
+                .filter(isInQuestion)
                 .flatMap(segment ->
                         segment
                                 .row(snapshot.now())
                                 .or(() -> Optional.ofNullable(snapshot.rows().find(segment.id())))
                                 .stream())
-                .forEach(restorableRecords::add);
+                .forEach(recordsInQuestion::add);
         boolean fill = lacksCustomMetadata(snapshot);
         Stream<SegmentRecord> compared = finished.stream()
                 .filter(row -> !snapshot.isBelowLogStart(row))
                 .filter(row -> depth == Depth.EVERY_SEGMENT
                         || (fill && row.customMetadata() == null)
-                        || restorableRecords.intersects(row));
+                        || recordsInQuestion.intersects(row));
         readEach(compared.flatMap(row -> Stream.ofNullable(snapshot.objectsOf(row))), segments);
         readSuspectSizes(snapshot, segments);
     }
@@ -293,11 +312,30 @@ public final class BucketIndex implements AutoCloseable {
         for (SegmentRecord row : snapshot.lostRows()) {
             requests.start(() -> find(snapshot.key(), snapshot.topic().name(), row), found -> {
                 if (!found.stored().files().isEmpty()) {
+                    if (found.complete() && shouldHaveBeenListed(snapshot, row, found)) {
+                        unlistedKey = found.firstKey();
+                    }
                     segments.put(row.segmentId(), found);
                 }
             });
         }
         requests.finish();
+    }
+
+    private boolean shouldHaveBeenListed(PartitionSnapshot snapshot, SegmentRecord row, SegmentObjects found) {
+        return !bucket.hasInventory()
+                && row.finishedVersion() <= versionsBeforeListing.applyAsLong(snapshot.key())
+                && bucket.inFolderOf(snapshot.topic().name(), found.stored());
+    }
+
+    /**
+     * Returns the proof that the listing is incomplete, as far as the partitions so far show. Some storages end a listing
+     * early, and still call it complete.
+     */
+    Optional<String> whyListingIsIncomplete() {
+        return Optional.ofNullable(unlistedKey)
+                .map(key -> "the listing of " + bucket + " is incomplete, because it lacks objects that exist, such as "
+                        + key + ". Orphans and segments without a row may be missing from it too");
     }
 
     /** Marks the segments that the storage plugin cannot read because its prefix has changed since their upload. */

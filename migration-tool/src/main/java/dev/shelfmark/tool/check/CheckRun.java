@@ -115,6 +115,7 @@ public final class CheckRun {
         }
         checkEpochs(found);
         recordHiddenTopics();
+        reader.whyListingIsIncomplete().ifPresent(reason -> omit(Unexamined.OBJECTS, reason));
         reader.whySizesWereNotCompared().ifPresent(reason -> omit(Unexamined.SIZES, reason));
         return new CheckSummary(partitions, segments, omissions);
     }
@@ -242,8 +243,8 @@ public final class CheckRun {
             return evaluate(snapshot.withRows(reader.readRows(snapshot.key())));
         }
         List<Finding> findings = new ArrayList<>(ofSegments);
-        if (reader.listsAnInventory()) {
-            // A bucket inventory lacks the newest objects, so it cannot prove that records are lost.
+        if (reader.mayMissObjects()) {
+            // Such a listing cannot prove that records are lost.
             findings.replaceAll(
                     finding -> finding.action() instanceof Finding.MoveConsumers ? finding.withAction(null) : finding);
         }
@@ -269,13 +270,13 @@ public final class CheckRun {
 
     /**
      * Whether to fetch the log's offsets again before reporting a finding. A serious finding may be a false alarm if
-     * the log's start or end has moved since the run began.
+     * the log's start or end has moved since the run began, and the log's size may show that objects have expired.
      */
     private static boolean needsCurrentLog(Finding finding, PartitionSnapshot snapshot) {
         return switch (finding.cause().severity()) {
             case LOSS -> true;
             case ERROR -> !snapshot.isPaused();
-            case WARNING -> false;
+            case WARNING -> finding.cause() == FindingCause.POSSIBLE_LAST_COPY;
         };
     }
 
@@ -326,7 +327,9 @@ public final class CheckRun {
             return Set.of(new CheckSummary.Omission(
                     Unexamined.PARTITIONS, "the partition's leader is changing; run this again"));
         }
-        return Set.of();
+        return reader.whyListingIsIncomplete()
+                .map(why -> Set.of(new CheckSummary.Omission(Unexamined.OBJECTS, why)))
+                .orElse(Set.of());
     }
 
     private static String noLeader(String topic) {

@@ -20,7 +20,7 @@ public record CheckSummary(long partitions, long segments, Set<Omission> omissio
          * alone.
          */
         PARTITIONS,
-        /** The whole bucket, because its keys do not match the configured layout. */
+        /** The bucket, because its keys do not match the configured layout, or because its listing is incomplete. */
         OBJECTS,
         /** Checks that need a size: either of a compressed object, or of a local log that is waiting to be uploaded. */
         SIZES,

@@ -86,7 +86,7 @@ public final class ConsistencyChecker {
         topics.selected().forEach(key -> names.put(key.topicId(), topics.name(key)));
         // If the catalogue is empty, we will need every segment's description, so we start reading during the listing.
         Predicate<UUID> readNow = topicId -> topics.listed().isEmpty() && topics.isOurs(topicId);
-        bucket.list(names, sources.filter(), readNow, progressCounter("segments listed"));
+        bucket.list(names, sources.filter(), topics::version, readNow, progressCounter("segments listed"));
         if (bucket.partitions().isEmpty() && !bucket.bucket().hasInventory()) {
             bucket.bucket().keyOfAnotherLayout(names).ifPresent(key -> {
                 index = null;

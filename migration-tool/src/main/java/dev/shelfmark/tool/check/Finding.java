@@ -90,6 +90,13 @@ public record Finding(
     /** Raises the highest offset that the summary keeps for a leader epoch. */
     public record RaiseHighestOffset(int epoch, long offset) implements Action {}
 
+    /**
+     * Withdraws all highest offsets of a partition that has no live segments.
+     *
+     * @param offAt a time at which the topic's tiering was off
+     */
+    public record WithdrawOffsets(Instant offAt) implements Action {}
+
     /** Deletes a segment's objects. Only {@code clean} does so. */
     public record DeleteObjects(StoredSegment objects) implements Action {}
 

@@ -105,6 +105,8 @@ public enum FindingCause {
     DELETED_TOPIC(FindingType.LEFTOVER_SEGMENT, Severity.WARNING, Remedy.RETIRE),
     /** The topic's tiering was turned off. */
     TIERING_OFF(FindingType.LEFTOVER_SEGMENT, Severity.WARNING, Remedy.RETIRE),
+    /** The topic's tiering is off, but the partition summary still has the highest offsets of records on disk. */
+    STALE_OFFSETS(FindingType.STALE_OFFSETS, Severity.WARNING, Remedy.REPAIR),
     /** An upload began longer ago than {@code --age}, and never finished. */
     DANGLING_COPY(FindingType.INCOMPLETE_ROW, Severity.WARNING, Remedy.REPAIR),
     /**
@@ -113,6 +115,7 @@ public enum FindingCause {
      */
     DANGLING_DELETE(FindingType.INCOMPLETE_ROW, Severity.WARNING, Remedy.REPAIR),
     ORPHAN(FindingType.ORPHAN, Severity.WARNING, Remedy.CLEAN),
+    POSSIBLE_LAST_COPY(FindingType.POSSIBLE_LAST_COPY, Severity.WARNING, Remedy.CLEAN_IF_NAMED),
     UNDELETED_SEGMENT(FindingType.UNDELETED_SEGMENT, Severity.WARNING, Remedy.CLEAN_IF_NAMED),
     OBJECT_OF_UNKNOWN_TOPIC(FindingType.OBJECT_OF_UNKNOWN_TOPIC, Severity.WARNING, Remedy.CLEAN_IF_NAMED),
     PURGE_BACKLOG(FindingType.PURGE_BACKLOG, Severity.WARNING, Remedy.BY_HAND),

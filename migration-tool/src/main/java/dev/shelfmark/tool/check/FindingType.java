@@ -98,6 +98,10 @@ public enum FindingType {
             "A segment was left behind when its topic was deleted or its tiering was turned off."
                     + " Kafka will not try to delete it again.",
             "Retire the rows, and then run 'shelfmark clean' to delete the objects."),
+    STALE_OFFSETS(
+            "A topic's tiering is off and its segments are gone, but their offsets still count as tiered. If tiering is"
+                    + " turned on again, the leader skips the records on its disk, and local retention deletes them.",
+            "Run a repair before you turn tiering on."),
     INCOMPLETE_ROW(
             "An upload or deletion was never finished, or a segment's metadata lacks a value that can"
                     + " be recomputed.",
@@ -106,6 +110,11 @@ public enum FindingType {
     ORPHAN(
             "Some objects do not belong to any live segment, so Kafka will never read or delete them.",
             "Delete the objects to stop paying for them."),
+    POSSIBLE_LAST_COPY(
+            "Some objects have no live row, but they hold records that no other segment has, and that retention would have"
+                    + " kept. For example, Kafka's manager may have forgotten their segments.",
+            "Keep the objects, and follow docs/guides/repair.md#read-objects-that-have-no-row to get the records back."
+                    + " Cleaning destroys the records for good, so do that only if nobody needs them."),
     UNDELETED_SEGMENT(
             "A broker deleted a segment, but all of its objects exist again. Someone may have"
                     + " undeleted them in order to restore the records.",

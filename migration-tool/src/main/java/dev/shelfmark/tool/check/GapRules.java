@@ -150,9 +150,12 @@ final class GapRules {
     private static boolean mayHoldRecordsOf(Finding gap, SegmentObjects objects, PartitionSnapshot snapshot) {
         SegmentRecord segment =
                 objects.row(snapshot.now()).orElse(snapshot.rows().find(objects.id()));
-        return segment == null
-                || (segment.startOffset() <= Objects.requireNonNull(gap.endOffset())
-                        && Objects.requireNonNull(gap.startOffset()) <= segment.endOffset());
+        return segment == null || overlaps(gap, segment);
+    }
+
+    static boolean overlaps(Finding gap, SegmentRecord segment) {
+        return segment.startOffset() <= Objects.requireNonNull(gap.endOffset())
+                && Objects.requireNonNull(gap.startOffset()) <= segment.endOffset();
     }
 
     private static Finding finding(

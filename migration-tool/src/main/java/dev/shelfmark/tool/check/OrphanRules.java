@@ -1,19 +1,26 @@
 package dev.shelfmark.tool.check;
 
+import com.google.common.base.Suppliers;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.support.cluster.Actor;
+import dev.shelfmark.tool.support.cluster.Expiry;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
+import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which objects may be deleted. The later steps of {@code clean} can spare objects, but never add any.
  *
- * <p>Objects count as an {@link FindingCause#ORPHAN} only if we can prove that nothing will read them again. Objects
+ * <p>Objects count as an {@link FindingCause#ORPHAN} only if we have evidence that their records are not wanted. Neither
+ * the log start offset nor a single row is enough, because Kafka moves that offset past segments that its manager has
+ * forgotten, and a row may be wrong. Objects
  * that may be the last copy of their records get a different cause, and are deleted only if the operator explicitly
  * asks for that kind of finding.
  */
@@ -23,6 +30,10 @@ public final class OrphanRules {
     private final SegmentCoverage coverage;
     private final RecordSet intactRecords;
     private final List<Finding> gaps;
+
+    // These two go through all rows, and most partitions never need them.
+    private final Supplier<Boolean> isFull = Suppliers.memoize(this::isFull);
+    private final Supplier<Long> afterRecordedDeletions = Suppliers.memoize(this::afterRecordedDeletions);
 
     private OrphanRules(PartitionSnapshot snapshot, SegmentCoverage coverage, List<Finding> gaps) {
         this.snapshot = snapshot;
@@ -108,28 +119,99 @@ public final class OrphanRules {
     private Optional<Finding> classifyInExistingTopic(SegmentObjects objects, @Nullable SegmentRecord row) {
         Optional<SegmentRecord> described = objects.row(snapshot.now());
         Optional<SegmentRecord> segment = described.or(() -> withKnownOffsets(row));
-        Optional<String> outsideLog = described.flatMap(snapshot::whyOutsideLog);
-        long logStart = snapshot.log().start();
+        boolean isDeleted = !MissingRowRules.isRestorable(row);
 
-        if (!MissingRowRules.isRestorable(row)) {
-            return orphan(objects, "a broker has reported the segment as deleted");
-        }
-        if (segment.isPresent() && snapshot.isBelowLogStart(segment.get())) {
-            return orphan(objects, "the segment ends before the log start offset " + logStart);
-        }
+        Optional<String> outsideLog = described.flatMap(snapshot::whyOutsideLog);
         if (outsideLog.isPresent()) {
             return possibleLastCopy(FindingCause.OUTSIDE_LOG, objects, outsideLog.get());
         }
-        if (segment.isPresent() && intactRecords.covers(segment.get(), logStart)) {
-            return orphan(objects, "other segments contain all of its records");
+        Optional<String> unwanted = segment.flatMap(known -> whyUnwanted(known, isDeleted));
+        if (unwanted.isPresent()) {
+            return orphan(objects, unwanted.get());
         }
-        if (!objects.complete() && !wasEverFinished(row) && isLogProvedComplete()) {
+        boolean isFailedUpload = !objects.complete() && !wasEverFinished(row);
+        if (isFailedUpload
+                && (isLogProvedComplete()
+                        || segment.filter(snapshot::isBelowLogStart).isPresent())) {
             return orphan(objects, "an upload or deletion did not finish; " + objects.problem());
         }
-        if (described.isEmpty()) {
-            return classifyUnreadable(objects);
+        if (segment.isEmpty() || (described.isEmpty() && !isDeleted)) {
+            return classifyUnreadable(objects, isDeleted);
         }
-        return Optional.empty();
+        if (!isDeleted && snapshot.log().start() < 0) {
+            // Without the log start offset, we cannot tell an expired segment from one that has lost its row.
+            return Optional.empty();
+        }
+        return lastCopyOf(segment.get(), objects);
+    }
+
+    /** Returns the evidence that none of a segment's records depends on its objects; empty if there is none. */
+    private Optional<String> whyUnwanted(SegmentRecord segment, boolean isDeleted) {
+        long firstWanted = firstWantedOffset(segment);
+        if (segment.endOffset() < firstWanted) {
+            return Optional.of("the segment has expired, and ends before the log start offset "
+                    + snapshot.log().start());
+        }
+        if (intactRecords.covers(segment, firstWanted)) {
+            return Optional.of("other segments contain all of its records");
+        }
+        return isDeleted && !mayFillAGap(segment)
+                ? Optional.of("a broker has reported the segment as deleted")
+                : Optional.empty();
+    }
+
+    /**
+     * Returns the offset below which a segment's records are known to have expired. That is the log start offset if
+     * retention would delete the segment. Otherwise, only the offsets up to a recorded deletion count.
+     */
+    private long firstWantedOffset(SegmentRecord segment) {
+        TopicInfo topic = snapshot.topic().info();
+        boolean hasExpired = topic != null && (Expiry.isOld(segment, topic, snapshot.now()) || isFull.get());
+        return hasExpired ? snapshot.log().start() : Math.min(snapshot.log().start(), afterRecordedDeletions.get());
+    }
+
+    private boolean isFull() {
+        TopicInfo topic = Objects.requireNonNull(snapshot.topic().info());
+        return new Expiry(topic, snapshot.log(), snapshot.onDisk(), snapshot.now())
+                .isFull(snapshot.rows().all(), coverage.segments());
+    }
+
+    /**
+     * Returns the offset after the last segment that a broker has deleted from the start of the log. Kafka deletes a log
+     * from its beginning, so all earlier records were meant to go too. The deletion of a failed upload says nothing about
+     * its records, because they are uploaded again.
+     */
+    private long afterRecordedDeletions() {
+        return snapshot.rows().all().stream()
+                .filter(row -> row.state().inDeletion() && row.brokerId() != Actor.REPAIR && wasEverFinished(row))
+                .filter(snapshot::isBelowLogStart)
+                .mapToLong(row -> row.endOffset() + 1)
+                .max()
+                .orElse(0);
+    }
+
+    /**
+     * Whether a segment that is no duplicate may have records that the remote storage should hold. Records after the last
+     * tiered offset are still on the leader's disk, and will be uploaded.
+     */
+    private boolean mayFillAGap(SegmentRecord segment) {
+        if (snapshot.log().start() < 0) {
+            return gaps.stream().anyMatch(gap -> GapRules.overlaps(gap, segment));
+        }
+        TieredOffsets tiered = snapshot.tiered();
+        long firstUntiered = Math.max(snapshot.log().start(), snapshot.rows().highestOffset() + 1);
+        return TieredOffsets.UNKNOWN.equals(tiered)
+                || segment.startOffset() < Math.max(firstUntiered, tiered == null ? 0 : tiered.end());
+    }
+
+    private Optional<Finding> lastCopyOf(SegmentRecord segment, SegmentObjects objects) {
+        String why = segment.startOffset() < snapshot.log().start()
+                ? "the segment begins before the log start offset "
+                        + snapshot.log().start()
+                        + ", but retention would have kept its records, and nobody has recorded their deletion"
+                : "the segment's row says that it was deleted, but no other segment has all of its records";
+        return possibleLastCopy(FindingCause.POSSIBLE_LAST_COPY, objects, why)
+                .map(finding -> finding.withOffsets(segment.startOffset(), segment.endOffset(), null));
     }
 
     /**
@@ -137,8 +219,10 @@ public final class OrphanRules {
      * A recovery without brokers has only the objects to go by: if all of them exist, the upload was completed and its
      * records are now lost, whereas an incomplete set may just be left over from an interrupted upload.
      */
-    private Optional<Finding> classifyUnreadable(SegmentObjects objects) {
-        if (objects.complete() && snapshot.isPaused() && snapshot.topic().existence() == TopicExistence.ASSUMED) {
+    private Optional<Finding> classifyUnreadable(SegmentObjects objects, boolean isDeleted) {
+        boolean isRecoveryWithoutBrokers =
+                snapshot.isPaused() && snapshot.topic().existence() == TopicExistence.ASSUMED;
+        if (isRecoveryWithoutBrokers && objects.complete() && !isDeleted) {
             return Optional.of(finding(FindingCause.UNRECOVERED_SEGMENT, objects, objects.problem()));
         }
         return possibleLastCopy(FindingCause.UNREADABLE_SEGMENT, objects, objects.problem());

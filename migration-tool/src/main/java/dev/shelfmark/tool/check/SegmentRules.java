@@ -1,11 +1,15 @@
 package dev.shelfmark.tool.check;
 
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.tool.support.cluster.StaleOffsets;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Runs the rules that compare one partition's rows with its objects and with the brokers' log. These rules, and
@@ -76,7 +80,25 @@ final class SegmentRules {
                         detail + "; the segment is more recent than --age, so it cannot be retired yet"));
             }
         }
+        staleOffsets(snapshot).ifPresent(findings::add);
         findings.addAll(OrphanRules.evaluate(snapshot, SegmentCoverage.EMPTY, List.of()));
         return findings;
+    }
+
+    /** Offsets below the log start offset do no harm. They remain if retention has deleted all segments. */
+    private static Optional<Finding> staleOffsets(PartitionSnapshot snapshot) {
+        PartitionSummary summary = snapshot.rows().summary();
+        if (!StaleOffsets.existIn(summary) || !snapshot.rows().live().isEmpty()) {
+            return Optional.empty();
+        }
+        long first = Math.max(0, snapshot.log().start());
+        long last = Collections.max(summary.highestOffsets().values());
+        if (last < first) {
+            return Optional.empty();
+        }
+        String detail = "the topic's tiering is off, but offsets " + first + " to " + last + " still count as tiered";
+        return Optional.of(Finding.of(FindingCause.STALE_OFFSETS, snapshot.place(), detail)
+                .withOffsets(first, last, null)
+                .withAction(new Finding.WithdrawOffsets(snapshot.now())));
     }
 }

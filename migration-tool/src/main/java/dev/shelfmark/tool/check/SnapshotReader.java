@@ -205,8 +205,14 @@ final class SnapshotReader {
         return index == null ? Optional.empty() : index.whySizesWereNotCompared();
     }
 
-    boolean listsAnInventory() {
-        return index != null && index.bucket().hasInventory();
+    Optional<String> whyListingIsIncomplete() {
+        return index == null ? Optional.empty() : index.whyListingIsIncomplete();
+    }
+
+    /** Whether the bucket may have objects that its listing lacks. An inventory always lacks the newest ones. */
+    boolean mayMissObjects() {
+        return index != null
+                && (index.bucket().hasInventory() || whyListingIsIncomplete().isPresent());
     }
 
     /** Asks the leader again where the log begins and ends, and for its size if retention depends on that. */

@@ -4,6 +4,7 @@ import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.check.BucketComparison;
 import dev.shelfmark.tool.support.cluster.CutoverMarker;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.MetadataRecord;
@@ -12,7 +13,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The work of a migration: imports the metadata topic into the catalogue, compares the two, and writes the cutover
@@ -27,6 +30,7 @@ final class Cutover implements Switchover.Work {
     private final Migration run;
     private final SkippedEvents skipped;
     private final Set<String> garbage;
+    private final Supplier<@Nullable BucketComparison> bucket;
     private final HiddenTopics hidden;
     private final EventDecoder decoder;
     private Duration verifying = Duration.ZERO;
@@ -38,9 +42,11 @@ final class Cutover implements Switchover.Work {
      * Prepares a cutover without changing anything.
      *
      * @param garbage the unreadable records to skip, each as "partition:offset"
+     * @param bucket opens the bucket in which to look for missing records, or returns null if none is configured
      */
-    Cutover(Migration run, SkippedEvents skipped, Set<String> garbage) {
+    Cutover(Migration run, SkippedEvents skipped, Set<String> garbage, Supplier<@Nullable BucketComparison> bucket) {
         this.run = run;
+        this.bucket = bucket;
         this.skipped = skipped;
         this.garbage = garbage;
         this.hidden = new HiddenTopics(run);
@@ -52,7 +58,7 @@ final class Cutover implements Switchover.Work {
             return garbage.contains(unreadable.partition() + ":" + unreadable.offset());
         }
         if (run.state.record().state() != ClusterState.DRAINING_TO_READY) {
-            throw CommandException.refused(run.topic.outdated().text());
+            throw CommandException.refused(run.topic.outdated(run.recovery()).text());
         }
         isMarked = true;
         return true;
@@ -70,7 +76,6 @@ final class Cutover implements Switchover.Work {
             verify(loader, imported);
         }
         hidden.find().ifPresent(warning -> run.progress.warning(warning.text()));
-        MissingOffsets.requireNone(run, this::catchUp);
         catchUp();
     }
 
@@ -90,7 +95,7 @@ final class Cutover implements Switchover.Work {
     @Override
     public void finish() {
         if (resumed) {
-            MissingOffsets.requireNone(run, this::catchUp);
+            requireNoMissingOffsets();
         }
         try (BulkLoader loader = run.state.claim()) {
             MetadataTopic imported = catchUp(loader);
@@ -128,6 +133,7 @@ final class Cutover implements Switchover.Work {
         try (BulkLoader loader = run.state.claim()) {
             imported = catchUp(loader);
         }
+        UntieredTopics.withdrawOffsets(run);
         requireDurable(imported);
     }
 
@@ -152,8 +158,23 @@ final class Cutover implements Switchover.Work {
         return !isMarked && !(resumed && run.topic.countMarkers() > 0);
     }
 
+    /** Also looks for missing offsets again, because somebody may have turned a topic's tiering off and on meanwhile. */
     @Override
     public void catchUp() {
+        requireNoMissingOffsets();
+        importNewRecords();
+    }
+
+    private void requireNoMissingOffsets() {
+        MissingOffsets.beforeMigration(run, this::importNewRecords, bucket).ifPresent(missing -> {
+            if (missing.blocks()) {
+                throw CommandException.refused(missing.text());
+            }
+            run.progress.warning(missing.text());
+        });
+    }
+
+    private void importNewRecords() {
         try (BulkLoader loader = run.state.claim()) {
             catchUp(loader);
         }
@@ -190,18 +211,20 @@ final class Cutover implements Switchover.Work {
             if (!checkpoint.sourceId().equals(topic.id().toString())) {
                 throw CommandException.refused("the topic " + MetadataTopic.NAME
                         + " has been deleted and created again since an earlier import, which read the topic id "
-                        + checkpoint.sourceId() + ". To recover, " + Migration.RECOVERY);
+                        + checkpoint.sourceId() + ". To recover, " + run.recovery());
             }
             if (checkpoint.nextOffset() > ends.getOrDefault(partition, 0L)) {
                 throw CommandException.refused("partition " + partition + " of " + MetadataTopic.NAME
                         + " ends at offset "
                         + ends.get(partition) + ", but an earlier import read up to " + checkpoint.nextOffset()
-                        + ". To recover, " + Migration.RECOVERY);
+                        + ". To recover, " + run.recovery());
             }
         });
         if (checkpoints.isEmpty() && topic.removed() > 0) {
             run.progress.warning("the first " + topic.removed()
-                    + " records of the topic were deleted. The command can only detect missing segments in"
+                    + " records of the topic were deleted, so Kafka may have forgotten some segments and moved the log start"
+                    + " offset past them. After the migration, 'shelfmark check' with the bucket reports their objects as"
+                    + " POSSIBLE_LAST_COPY. This command finds only the missing segments above the log start offset, in"
                     + " topics that this login may describe");
         }
     }

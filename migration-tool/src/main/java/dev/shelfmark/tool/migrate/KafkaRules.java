@@ -74,7 +74,7 @@ final class KafkaRules {
                     Kind.NO_METADATA_TOPIC,
                     problem + ", so it does not tier with Kafka's own manager",
                     "If the cluster has never used tiered storage, register it with 'shelfmark init'. If the"
-                            + " topic was deleted, " + Migration.RECOVERY));
+                            + " topic was deleted, follow " + Migration.RECOVERY_GUIDE));
         }
         if (options.createTopic != null) {
             return Optional.empty();
@@ -144,7 +144,7 @@ final class KafkaRules {
         List<String> leaderless = partitions(topic, partition -> partition.leader() == null);
         if (!leaderless.isEmpty()) {
             String otherwise = goal == Goal.IMPORT || goal == Goal.CUTOVER
-                    ? Migration.RECOVERY
+                    ? "follow " + Migration.RECOVERY_GUIDE
                     : "replace the topic (docs/guides/migration.md#replace-the-topic)";
             return List.of(Obstacle.error(
                     Kind.TOPIC_WITHOUT_LEADER,

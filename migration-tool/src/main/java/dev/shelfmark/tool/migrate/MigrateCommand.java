@@ -4,6 +4,7 @@ import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.check.BucketComparison;
 import dev.shelfmark.tool.migrate.setup.BrokerInstructions;
 import dev.shelfmark.tool.migrate.setup.RoleOptions;
 import dev.shelfmark.tool.support.cli.ResultFile;
@@ -20,7 +21,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /**
  * {@code shelfmark migrate}: moves a cluster from Kafka's metadata topic to the catalogue, or continues a migration
@@ -41,6 +44,9 @@ import picocli.CommandLine.Option;
         },
         footer = {"", "Example:", "  shelfmark migrate --config owner.properties --bootstrap-server broker:9092"})
 public final class MigrateCommand extends ToolCommand {
+    @Spec
+    private CommandSpec command = CommandSpec.create();
+
     @Mixin
     private final MigrationOptions options = new MigrationOptions();
 
@@ -101,7 +107,7 @@ public final class MigrateCommand extends ToolCommand {
             if (run.state.record().state() == ClusterState.IMPORTING) {
                 requireUsable(run, brokerFiles);
             }
-            migrate(run, new Cutover(run, skipped, garbage));
+            migrate(run, new Cutover(run, skipped, garbage, () -> BucketComparison.ofFile(command, context())));
         }
     }
 

@@ -6,6 +6,7 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.migrate.setup.KafkaResource;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
@@ -25,9 +26,8 @@ import org.apache.kafka.common.errors.RetriableException;
  * store and the options.
  */
 final class Migration {
-    /** The advice for any situation in which metadata is missing, but the objects still exist. */
-    static final String RECOVERY = "run 'shelfmark repair --bucket' to restore every segment whose objects still exist"
-            + " (docs/guides/migration.md#metadata-is-missing)";
+    /** Where the guide explains how to build the catalogue from the bucket instead of the metadata topic. */
+    static final String RECOVERY_GUIDE = "docs/guides/migration.md#metadata-is-missing";
 
     /** The pause between two polls. */
     static final Duration POLL = Duration.ofMillis(200);
@@ -92,6 +92,22 @@ final class Migration {
         return state.record().registeredAsNew()
                 && !store.listing().partitions(clusterId).iterator().hasNext()
                 && CutoverMarker.topicMayBeInUse(kafka);
+    }
+
+    /**
+     * Returns the steps that build the catalogue from the bucket, beginning with the first one that the store's present
+     * state needs.
+     */
+    String recovery() {
+        String first = "";
+        if (administration.schema().current() == 0) {
+            first = "run 'shelfmark upgrade-schema', ";
+        } else if (state.stored().filter(now -> now != ClusterState.RESTORING).isPresent()) {
+            first = "pause tiered storage with 'shelfmark state set " + clusterId
+                    + " restoring --yes --note recovery', ";
+        }
+        return first + "restart any broker that lacks the plugin with the plugin, and then run 'shelfmark repair --yes'"
+                + " with the bucket (" + RECOVERY_GUIDE + ")";
     }
 
     /** Reads Strimzi's resource as it is now; empty without {@code --strimzi}. */

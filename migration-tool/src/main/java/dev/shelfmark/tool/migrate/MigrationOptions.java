@@ -66,8 +66,8 @@ final class MigrationOptions {
     @Option(
             names = "--accept-missing-offsets",
             paramLabel = "N",
-            description = "Continue even if up to N tiered offsets are not in any known segment. Without this"
-                    + " option, the command stops and lists the missing offsets.")
+            description = "Accept the loss of up to N tiered offsets that are not in any known segment. Without this"
+                    + " option, the command stops, and says where their records still are.")
     long acceptedMissing;
 
     @Option(

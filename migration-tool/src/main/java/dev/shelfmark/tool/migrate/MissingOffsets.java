@@ -1,60 +1,197 @@
 package dev.shelfmark.tool.migrate;
 
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
+import dev.shelfmark.tool.check.BucketComparison;
+import dev.shelfmark.tool.migrate.MissingRecords.Part;
+import dev.shelfmark.tool.migrate.MissingRecords.Place;
 import dev.shelfmark.tool.support.cluster.Coverage;
-import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.LogRange;
+import dev.shelfmark.tool.support.kafka.PartitionLog;
+import dev.shelfmark.tool.support.kafka.TieredOffsets;
+import dev.shelfmark.tool.support.kafka.TopicInfo;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
-/** Finds offsets that brokers count as tiered, but for which the catalogue has no segment. */
+/** Finds offsets that brokers count as tiered, but for which the catalogue has no segment, and says what to do. */
 final class MissingOffsets {
+    private static final String RUN_AGAIN = "and then run this command again";
 
     private MissingOffsets() {}
 
     /**
-     * Fails if more offsets are missing than the operator has accepted.
+     * Returns the missing offsets.
      *
      * @param catchUp imports what brokers have tiered in the meantime. Offsets count as missing only if they are
      *     missing both before and after it runs
      */
-    static void requireNone(Migration run, Runnable catchUp) {
-        Optional<Obstacle> missing = find(run, catchUp);
-        if (missing.filter(Obstacle::blocks).isPresent()) {
-            throw CommandException.refused(missing.orElseThrow().text());
+    static List<Coverage.Gap> find(Migration run, Runnable catchUp) {
+        Map<TopicIdPartition, Long> lastMissing = new HashMap<>();
+        gaps(run).forEach(gap -> lastMissing.merge(gap.partition(), gap.end(), Math::max));
+        if (lastMissing.isEmpty()) {
+            return List.of();
         }
-        missing.ifPresent(accepted -> run.progress.warning(accepted.text()));
+        catchUp.run();
+        return gaps(run).stream()
+                .filter(gap -> gap.start() <= lastMissing.getOrDefault(gap.partition(), -1L))
+                .toList();
     }
 
     /**
-     * Returns an error if too many offsets are missing, a warning if the operator has accepted them, or empty if none
-     * are missing.
+     * A leader that does not copy knows no tiered offset. When it begins to copy, it takes the partition's highest
+     * offset for tiered, so that offset counts too.
      */
-    static Optional<Obstacle> find(Migration run, Runnable catchUp) {
-        Map<TopicIdPartition, Long> lastMissing = new HashMap<>();
-        Coverage.gaps(run.kafka, run.store).forEach(gap -> lastMissing.merge(gap.partition(), gap.end(), Math::max));
-        if (lastMissing.isEmpty()) {
-            return Optional.empty();
-        }
-        catchUp.run();
-        List<Coverage.Gap> gaps = Coverage.gaps(run.kafka, run.store).stream()
-                .filter(gap -> gap.start() <= lastMissing.getOrDefault(gap.partition(), -1L))
-                .toList();
+    private static List<Coverage.Gap> gaps(Migration run) {
+        Map<TopicIdPartition, TieredOffsets> tiered = new HashMap<>(run.kafka.tieredOffsets(all -> true));
+        Map<PartitionKey, TopicIdPartition> unknown = new HashMap<>();
+        tiered.forEach((partition, offsets) -> {
+            if (offsets.latestTiered() < 0) {
+                unknown.put(run.key(partition), partition);
+            }
+        });
+        Map<PartitionKey, PartitionSummary> summaries =
+                new PartitionSets(run.store, run.cancellation::check).summaries(List.copyOf(unknown.keySet()));
+        summaries.values().removeIf(summary -> summary.highestOffsets().isEmpty());
+        unknown.keySet().retainAll(summaries.keySet());
+        Set<TopicPartition> names =
+                unknown.values().stream().map(TopicIdPartition::topicPartition).collect(Collectors.toSet());
+        Map<TopicPartition, LogRange> logs = names.isEmpty() ? Map.of() : run.kafka.logRanges(names);
+        unknown.forEach((key, partition) -> tiered.computeIfPresent(
+                partition,
+                (same, offsets) -> Coverage.expectedBy(
+                        offsets,
+                        Objects.requireNonNull(summaries.get(key)),
+                        logs.getOrDefault(partition.topicPartition(), LogRange.UNKNOWN))));
+        return Coverage.gaps(run.kafka, run.store, tiered);
+    }
+
+    /** Describes missing offsets in a few words. */
+    static String describe(List<Coverage.Gap> gaps) {
+        return "no segment is known for " + count(gaps) + " tiered offsets: " + Coverage.describe(gaps);
+    }
+
+    private static long count(List<Coverage.Gap> gaps) {
+        return gaps.stream().mapToLong(gap -> gap.end() - gap.start() + 1).sum();
+    }
+
+    /** Returns the obstacle that missing offsets are to a migration; see {@link #obstacle}. */
+    static Optional<Obstacle> beforeMigration(
+            Migration run, Runnable catchUp, Supplier<@Nullable BucketComparison> bucket) {
+        return obstacle(
+                run, find(run, catchUp), bucket, missing -> "Do not restart any broker yet. " + advise(run, missing));
+    }
+
+    /** Returns the obstacle that missing offsets are to a rollback; see {@link #obstacle}. */
+    static Optional<Obstacle> beforeRollback(Migration run) {
+        return obstacle(
+                run,
+                find(run, () -> {}),
+                () -> null,
+                missing -> "Run 'shelfmark check' with the bucket to see how to save the records");
+    }
+
+    /**
+     * Prints where each of the missing records is, so that the operator knows what accepting the loss would mean.
+     * Returns an error if too many offsets are missing, a warning if the operator has accepted them, or empty if none are
+     * missing.
+     */
+    private static Optional<Obstacle> obstacle(
+            Migration run,
+            List<Coverage.Gap> gaps,
+            Supplier<@Nullable BucketComparison> bucket,
+            Function<MissingRecords, String> advice) {
         if (gaps.isEmpty()) {
             return Optional.empty();
         }
-        long offsets =
-                gaps.stream().mapToLong(gap -> gap.end() - gap.start() + 1).sum();
-        String missing = "no segment is known for " + offsets + " tiered offsets: " + Coverage.describe(gaps);
-        if (offsets <= run.options.acceptedMissing) {
+        boolean isAccepted = count(gaps) <= run.options.acceptedMissing;
+        // Listing a bucket takes long, and a cutover that continues must end before its deadline.
+        MissingRecords missing = new MissingRecords(run, gaps, isAccepted ? () -> null : bucket);
+        missing.parts().forEach(part -> run.progress.warning(part.toString()));
+        if (isAccepted) {
             return Optional.of(Obstacle.warning(
-                    Obstacle.Kind.MISSING_OFFSETS, missing, "You have accepted this with --accept-missing-offsets"));
+                    Obstacle.Kind.MISSING_OFFSETS,
+                    describe(gaps),
+                    "You have accepted their loss with --accept-missing-offsets"));
         }
         return Optional.of(Obstacle.error(
                 Obstacle.Kind.MISSING_OFFSETS,
-                missing,
-                "Do not restart any broker yet. First " + Migration.RECOVERY
-                        + ". To continue without these offsets, add --accept-missing-offsets " + offsets));
+                describe(gaps),
+                advice.apply(missing) + ". To accept the loss of all records that are listed above, add"
+                        + " --accept-missing-offsets " + count(gaps)));
+    }
+
+    /** Chooses the next step. Records on disk come first, because local retention does not wait. */
+    private static String advise(Migration run, MissingRecords missing) {
+        List<Part> parts = missing.parts();
+        List<String> onDisk = parts.stream()
+                .filter(part -> part.place() == Place.DISK)
+                .map(part -> part.partition().topic())
+                .distinct()
+                .toList();
+        List<String> expiring = onDisk.stream()
+                .filter(topic -> missing.logsOf(topic).stream().anyMatch(log -> expiresLocally(log.topic())))
+                .toList();
+        if (!expiring.isEmpty()) {
+            printCommands(run, expiring, "local.retention.ms=-2,local.retention.bytes=-2");
+            return "First keep the records on disk with the kafka-configs.sh command above, " + RUN_AGAIN;
+        }
+        // Only now is it safe to rely on the disks, because local retention no longer deletes anything.
+        List<String> whollyOnDisk = onDisk.stream()
+                .filter(topic -> isWhollyOnDisk(missing.logsOf(topic)))
+                .toList();
+        if (!whollyOnDisk.isEmpty()) {
+            printCommands(run, whollyOnDisk, "remote.storage.enable=false,remote.log.delete.on.disable=true");
+            return "The leaders have all records of " + Obstacles.some(whollyOnDisk) + " on disk, so turn tiering off"
+                    + " with the kafka-configs.sh command above, " + RUN_AGAIN + ". When you turn tiering on after the"
+                    + " cutover, the records are uploaded (docs/guides/migration.md#records-are-missing)";
+        }
+        return String.join(". ", otherSteps(run, missing, onDisk));
+    }
+
+    private static List<String> otherSteps(Migration run, MissingRecords missing, List<String> onDisk) {
+        List<String> steps = new ArrayList<>();
+        if (!onDisk.isEmpty()) {
+            steps.add("Save the records on the disks by copying them from " + Obstacles.some(onDisk)
+                    + " to another topic with a consumer");
+        }
+        if (missing.whyBucketIsUnknown() != null) {
+            steps.add("It is unknown what the bucket holds: " + missing.whyBucketIsUnknown() + ". Correct that, "
+                    + RUN_AGAIN);
+        } else if (missing.parts().stream().map(Part::place).anyMatch(MissingOffsets::mayBeInBucket)) {
+            steps.add("To recover the records in the bucket, " + run.recovery());
+        }
+        return steps.isEmpty() ? List.of("Restore the objects from a backup if you can, " + RUN_AGAIN) : steps;
+    }
+
+    private static boolean mayBeInBucket(Place place) {
+        return place == Place.BUCKET || place == Place.PERHAPS_BUCKET;
+    }
+
+    private static boolean expiresLocally(TopicInfo topic) {
+        return topic.localRetentionMs() != topic.retentionMs() || topic.localRetentionBytes() != topic.retentionBytes();
+    }
+
+    /** Turning tiering off deletes the tiered segments of all of a topic's partitions, so each of them counts. */
+    private static boolean isWhollyOnDisk(List<PartitionLog> logs) {
+        return !logs.isEmpty()
+                && logs.stream().allMatch(log -> log.localStart() >= 0 && log.localStart() <= log.start());
+    }
+
+    private static void printCommands(Migration run, List<String> topics, String settings) {
+        for (String topic : topics) {
+            run.progress.next("kafka-configs.sh --bootstrap-server " + run.options.brokers.required() + " --alter"
+                    + " --topic " + topic + " --add-config " + settings);
+        }
     }
 }

@@ -42,7 +42,7 @@ final class MistakenInit {
         if (!run.registeredByMistake()) {
             throw CommandException.refused(
                     "a broker has written to the catalogue in the meantime, so an import is no longer"
-                            + " possible and tiered storage remains paused; " + Migration.RECOVERY);
+                            + " possible and tiered storage remains paused. To recover, " + run.recovery());
         }
         run.state.move(ClusterState.IMPORTING, "shelfmark migrate");
     }

@@ -78,7 +78,8 @@ final class Preflight {
                 .or(() -> status.state() == ClusterState.READY
                         ? status.quarantines().problem(run.store.listing())
                         : Optional.empty())
-                .map(problem -> Obstacle.error(Obstacle.Kind.CATALOGUE_REFUSED, problem.text(), Migration.RECOVERY));
+                .map(problem ->
+                        Obstacle.error(Obstacle.Kind.CATALOGUE_REFUSED, problem.text(), "Next, " + problem.next()));
     }
 
     /**
@@ -198,9 +199,9 @@ final class Preflight {
         if (wrongState.isPresent()) {
             found.add(wrongState.get());
         } else if (goal == Goal.ROLLBACK) {
-            MissingOffsets.find(run, () -> {}).ifPresent(found::add);
+            MissingOffsets.beforeRollback(run).ifPresent(found::add);
         } else if (goal != Goal.MARKER && !isCuttingOver(record) && run.topic.countMarkers() > 0) {
-            found.add(run.topic.outdated());
+            found.add(run.topic.outdated(run.recovery()));
         }
     }
 
@@ -218,7 +219,7 @@ final class Preflight {
                     "cluster " + run.clusterId
                             + " was registered as new and already uses the catalogue, so its metadata topic"
                             + " cannot be imported",
-                    "If the cluster had tiered data before that, " + Migration.RECOVERY));
+                    "If the cluster had tiered data before that, " + run.recovery()));
         }
         boolean fits = switch (record.state()) {
             case IMPORTING, BRIDGED -> true;

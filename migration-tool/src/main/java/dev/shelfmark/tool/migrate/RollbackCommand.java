@@ -152,7 +152,7 @@ public final class RollbackCommand extends ToolCommand {
         if (run.topic.countMarkers() > 0) {
             throw CommandException.refused(
                     state + ", but its topic is marked as out of date, which means that this database is an older"
-                            + " copy. To recover, " + Migration.RECOVERY);
+                            + " copy. To recover, " + run.recovery());
         }
         if (run.state.record().state() == ClusterState.IMPORTING) {
             // The new revision ends any migration that is still waiting to cut over.

@@ -66,13 +66,13 @@ final class TopicAccess {
         return describe().ends();
     }
 
-    /** Returns the obstacle for an import that finds a cutover marker. */
-    Obstacle outdated() {
+    /** Returns the obstacle for an import that finds a cutover marker, with the steps of a recovery. */
+    Obstacle outdated(String recovery) {
         return Obstacle.error(
                 Obstacle.Kind.TOPIC_FENCED,
                 "cluster " + kafka.clusterId() + " was migrated before, so " + MetadataTopic.NAME
                         + " is marked as out of date and lacks the segments that were tiered since then",
                 "Check whether --config points to the wrong database or to an older copy. If the"
-                        + " catalogue is gone, " + Migration.RECOVERY);
+                        + " catalogue is gone, " + recovery);
     }
 }

@@ -6,6 +6,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.cluster.CutoverMarker;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
@@ -271,12 +272,19 @@ public final class TrialImport implements AutoCloseable {
      * that runs Kafka 3.9 or newer.
      */
     public Optional<Obstacle> missingOffsets() {
-        return MissingOffsets.find(run, this::catchUp)
-                .map(found -> Obstacle.error(
-                        found.kind(),
-                        found.problem(),
-                        "Do not delete the objects of these offsets, because a migration can recover the segments from the bucket"
-                                + " (docs/guides/migration.md#metadata-is-missing)"));
+        List<Coverage.Gap> gaps = MissingOffsets.find(run, this::catchUp);
+        if (gaps.isEmpty()) {
+            return Optional.empty();
+        }
+        String ifOnDisk = gaps.stream().anyMatch(gap -> gap.position() == Coverage.Position.LOCAL)
+                ? "Some of these records are still on the brokers' disks, until local retention or a restart deletes them. "
+                : "";
+        return Optional.of(Obstacle.error(
+                Obstacle.Kind.MISSING_OFFSETS,
+                MissingOffsets.describe(gaps),
+                ifOnDisk + "Keep any objects of these offsets, and do not restart brokers. The import that begins a"
+                        + " migration says where the records are, and how to save them"
+                        + " (docs/guides/migration.md#records-are-missing)"));
     }
 
     @Override

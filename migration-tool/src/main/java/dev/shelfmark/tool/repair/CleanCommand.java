@@ -60,7 +60,8 @@ public final class CleanCommand extends ToolCommand {
             paramLabel = "KIND",
             split = ",",
             description = "Also include objects of these kinds, which may be the last copy of their records:"
-                    + " DAMAGED_SEGMENT, OUTSIDE_LOG, UNDELETED_SEGMENT, OBJECT_OF_UNKNOWN_TOPIC. Objects that"
+                    + " POSSIBLE_LAST_COPY, DAMAGED_SEGMENT, OUTSIDE_LOG, UNDELETED_SEGMENT,"
+                    + " OBJECT_OF_UNKNOWN_TOPIC. Objects that"
                     + " have a live row are never included.")
     private Set<FindingType> include = EnumSet.noneOf(FindingType.class);
 

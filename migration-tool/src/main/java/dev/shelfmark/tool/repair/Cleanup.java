@@ -177,6 +177,9 @@ final class Cleanup {
                     + ". Some objects may be the last copy of records that the brokers are missing, so nothing"
                     + " is deleted. Run this again when every partition has a leader");
         }
+        if (summary.omitted(Unexamined.OBJECTS)) {
+            throw CommandException.refused(String.join("; ", summary.warnings()) + ", so nothing is deleted");
+        }
         if (summary.omitted(Unexamined.SIZES)) {
             throw CommandException.refused(String.join("; ", summary.warnings())
                     + ". An apparent duplicate may be the only complete copy of a segment, so nothing is deleted");

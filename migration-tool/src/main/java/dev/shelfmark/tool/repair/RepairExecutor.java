@@ -13,7 +13,6 @@ import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
-import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
@@ -26,6 +25,7 @@ import dev.shelfmark.tool.check.Finding;
 import dev.shelfmark.tool.check.FindingCause;
 import dev.shelfmark.tool.support.cluster.Actor;
 import dev.shelfmark.tool.support.cluster.DeletionMarks;
+import dev.shelfmark.tool.support.cluster.StaleOffsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -85,6 +85,8 @@ final class RepairExecutor {
                 }
             } else if (finding.action() instanceof Finding.RaiseHighestOffset raise) {
                 retry(() -> raiseHighestOffset(key, raise));
+            } else if (finding.action() instanceof Finding.WithdrawOffsets withdraw) {
+                withdrawOffsets(key, withdraw.offAt());
             } else if (finding.action() instanceof Finding.DiscardUnreadable) {
                 retry(() -> store.administration().discardUnreadable(key));
             } else {
@@ -94,7 +96,18 @@ final class RepairExecutor {
             changes.incrementAndGet();
         }
         Lists.partition(rows, store.maxSegmentsPerCommit()).forEach(batch -> putRows(batch, failed));
+        // Kafka has given up this deletion, so we end it as the broker would have.
+        rows.stream()
+                .filter(finding -> finding.cause() == FindingCause.TIERING_OFF)
+                .findFirst()
+                .ifPresent(retired -> withdrawOffsets(
+                        retired.place().key(),
+                        Instant.ofEpochMilli(put(retired).after().eventTimestampMs())));
         return failed;
+    }
+
+    private void withdrawOffsets(PartitionKey key, Instant offAt) {
+        retry(() -> StaleOffsets.withdraw(store, key, offAt, beforeCommit));
     }
 
     /**
@@ -206,22 +219,8 @@ final class RepairExecutor {
                 failed.add(finding);
             }
         }
-        withdrawOffsetsIfTieringEnded(update, batch.get(0));
-        update.commit().ifPresent(commit -> commit(place.key(), replacingRetiredRows(rows.keySet(), commit)));
-    }
 
-    /**
-     * Ends a deletion as the broker would have, in the commit that retires the last row. Otherwise, a leader would take the
-     * deleted offsets for tiered when tiering is turned on again, and never upload the records that it still has on disk.
-     */
-    private static void withdrawOffsetsIfTieringEnded(PartitionUpdate update, Finding finding) {
-        PartitionSummary summary = update.summary();
-        if (finding.cause() == FindingCause.TIERING_OFF
-                && summary.liveSegments() == 0
-                && !summary.highestOffsets().isEmpty()) {
-            Instant checkedAt = Instant.ofEpochMilli(put(finding).after().eventTimestampMs());
-            update.withdrawOffsets(Generations.begin(summary.version(), checkedAt));
-        }
+        update.commit().ifPresent(commit -> commit(place.key(), replacingRetiredRows(rows.keySet(), commit)));
     }
 
     private static Finding.PutRow put(Finding finding) {

@@ -37,6 +37,7 @@ record RepairPlan(
         return notApplied == 0
                 && reasonToRecover == null
                 && summary.coversAllOffsets()
+                && !summary.omitted(Unexamined.OBJECTS)
                 && topicsToRetire.isEmpty()
                 && (losses.isEmpty() || policy.permits(Permission.LOSE_HISTORY));
     }
@@ -58,7 +59,8 @@ record RepairPlan(
         }
         String howToAccept =
                 ". To accept the permanent loss of the missing records, add --yes-lose-history-of " + clusterId;
-        if (summary.omitted(Unexamined.COVERAGE)) {
+        // An incomplete listing matters only if records are missing, because their objects may exist all the same.
+        if (summary.omitted(Unexamined.COVERAGE) || (summary.omitted(Unexamined.OBJECTS) && !losses.isEmpty())) {
             return Optional.of(omissions + howToAccept);
         }
         if (!losses.isEmpty()) {

@@ -83,6 +83,7 @@ final class CheckWithoutStoreTest extends TieredCluster {
 
     @Test
     void stalledUploadsAndLeakedObjectsBecomeMetrics() throws IOException {
+        shell.topic(orders.key().topicId(), TOPIC, Duration.ofDays(90).toMillis());
         upload(segment(0, 99));
         tier(100);
         shell.logStart(TOPIC, 7, 100, 2);
@@ -224,8 +225,9 @@ final class CheckWithoutStoreTest extends TieredCluster {
         Result assessment = shell.run("assess --output json" + BROKERS).exits(1);
         assertThat(assessment.out()).contains(lost);
         assertThat(assessment.values("cure"))
-                .containsExactly(
-                        "Do not delete the objects of these offsets, because a migration can recover the segments from the bucket (docs/guides/migration.md#metadata-is-missing)");
+                .singleElement()
+                .asString()
+                .contains("Keep any objects", "#records-are-missing");
 
         // As after a rollback, the deleted records describe nothing that is still needed.
         shell.logStart(TOPIC, 7, 100, 2);

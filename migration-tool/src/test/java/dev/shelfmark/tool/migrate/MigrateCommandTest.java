@@ -152,7 +152,7 @@ class MigrateCommandTest extends MigratingCluster {
         String record =
                 "1:" + (shell.brokers.upTo(Long.MAX_VALUE).partitions().get(1).end() - 1);
 
-        assertThat(migrate("--skip-record", record).exits(1).err()).contains("older copy", "shelfmark repair --bucket");
+        assertThat(migrate("--skip-record", record).exits(1).err()).contains("older copy", "shelfmark repair --yes");
         assertThat(rollback().exits(1).err()).contains("older copy");
         assertThat(now().revision()).isEqualTo(1);
     }

@@ -74,7 +74,7 @@ final class MigrateFailoverTest extends MigratingCluster {
         atChange(DRAINING_TO_READY, 1, () -> shell.provider.database.setBack(importing));
         migrate().exits(1);
 
-        assertThat(migrate().exits(1).err()).contains("older copy", "shelfmark repair --bucket");
+        assertThat(migrate().exits(1).err()).contains("older copy", "shelfmark repair --yes");
         assertThat(now()).isEqualTo(importing);
     }
 

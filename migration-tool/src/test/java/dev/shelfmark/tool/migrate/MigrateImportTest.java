@@ -77,10 +77,10 @@ class MigrateImportTest extends MigratingCluster {
 
         assertThat(migrate().exits(1).err())
                 .contains(
-                        "the first 5 records of the topic were deleted.",
+                        "the first 5 records of the topic were deleted",
                         "error: no segment is known for 104 tiered offsets: orders-0 (offsets 0 to 103). Do not restart",
-                        "shelfmark repair --bucket")
-                .endsWith("To continue without these offsets, add --accept-missing-offsets 104\n");
+                        "names no bucket")
+                .endsWith("add --accept-missing-offsets 104\n");
         migrate("--accept-missing-offsets", "103").exits(1);
         assertUntouched();
         assertThat(migrate("--accept-missing-offsets", "104").exits(0).err()).contains("104 tiered offsets");
@@ -149,7 +149,7 @@ class MigrateImportTest extends MigratingCluster {
     void twoHistoriesAreNotMixed() {
         shell.registered();
         tier();
-        assertThat(migrate().exits(1).err()).contains("registered as new", "shelfmark repair --bucket");
+        assertThat(migrate().exits(1).err()).contains("registered as new", "shelfmark repair --yes");
 
         move(ClusterState.IMPORTING);
         assertThat(migrate().exits(1).err()).contains("did not come from an import");

@@ -282,7 +282,7 @@ class RollbackCommandTest extends MigratingCluster {
     void catalogueWithAGapDoesNotReplaceTheTopic() {
         shell.localStart(UUID.randomUUID(), "orders", 0, 208);
 
-        assertThat(rollback().exits(1).err()).contains("208 tiered offsets", "shelfmark repair --bucket");
+        assertThat(rollback().exits(1).err()).contains("208 tiered offsets", "shelfmark check");
         assertThat(now().revision()).isEqualTo(4);
     }
 
@@ -414,9 +414,8 @@ class RollbackCommandTest extends MigratingCluster {
                         "the database has gone back to an earlier state"));
         shell.store().putBrokerRecord(Shell.CLUSTER, new BrokerRecord(3, 0, notice));
 
-        assertThat(rollback().exits(1).err())
-                .contains("has gone back to an earlier state", "shelfmark repair --bucket");
-        assertThat(migrate().exits(1).err()).contains("has gone back to an earlier state", "shelfmark repair --bucket");
+        assertThat(rollback().exits(1).err()).contains("has gone back to an earlier state", "restore.md");
+        assertThat(migrate().exits(1).err()).contains("has gone back to an earlier state", "restore.md");
         assertThat(now().revision()).isEqualTo(4);
     }
 }

@@ -2,6 +2,7 @@ package dev.shelfmark.tool.repair;
 
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.kafka.KafkaMapping;
@@ -18,13 +19,17 @@ import dev.shelfmark.tool.check.TieredCluster;
 import dev.shelfmark.tool.support.cluster.Actor;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
+import dev.shelfmark.tool.support.kafka.PartitionLog;
+import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +45,7 @@ final class CleanCommandTest extends TieredCluster {
     CleanCommandTest(@TempDir Path directory) throws IOException {
         super(directory);
         shell.registered();
+        shell.topic(orders.key().topicId(), TOPIC, Duration.ofDays(90).toMillis());
         shell.logStart(TOPIC, 7, 100, 2);
         live = whole(segment(100, 199));
         whole(segment(200, 299));
@@ -446,5 +452,136 @@ final class CleanCommandTest extends TieredCluster {
                 .endsWith(
                         "so no object may be deleted. Make sure that the brokers use this catalogue, and run 'shelfmark check' to see the next step\n");
         assertThat(exists(orphan)).isFalse();
+    }
+
+    private TopicInfo retain(String setting) {
+        TopicInfo topic = MemoryBrokers.tiered(TOPIC, setting);
+        shell.brokers.topics.put(KafkaMapping.uuid(orders.key().topicId()), topic);
+        return topic;
+    }
+
+    /** Kafka's manager has forgotten the segment, and a new leader has moved the log start offset past it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"retention.ms=-1", "retention.ms=315360000000", "retention.bytes=1000000"})
+    void objectsThatRetentionWouldHaveKeptAreDeletedOnlyIfNamed(String setting) {
+        retain(setting);
+        localStart(300);
+        SegmentRecord failedUpload = upload(segment(0, 99), "log");
+        row(at(Shell.NOW.minus(Duration.ofDays(1)), in(DELETE_SEGMENT_FINISHED, failedUpload)));
+
+        assertThat(causes()).containsExactly("ORPHAN", "POSSIBLE_LAST_COPY");
+        planAndApply("");
+        assertThat(List.of(orphan, failedUpload)).filteredOn(this::exists).containsExactly(orphan);
+
+        planAndApply(" --include POSSIBLE_LAST_COPY");
+        assertThat(exists(orphan)).isFalse();
+    }
+
+    @Test
+    void aRecordedDeletionShowsThatEarlierRecordsAreNotWantedEither() {
+        retain("retention.ms=-1");
+        shell.logStart(TOPIC, 7, 200, 2);
+        SegmentRecord later = upload(segment(150, 199));
+        row(in(DELETE_SEGMENT_FINISHED, live));
+        row(in(DELETE_SEGMENT_FINISHED, segment(100, 149)).toBuilder()
+                .finishedVersion(1)
+                .build());
+
+        planAndApply("");
+
+        assertThat(List.of(orphan, later)).filteredOn(this::exists).containsExactly(later);
+    }
+
+    @Test
+    void objectsBeforeALogThatHasReachedItsSizeAreOrphans() {
+        TopicInfo topic = retain("retention.bytes=10000");
+        TopicIdPartition id =
+                new TopicIdPartition(KafkaMapping.uuid(orders.key().topicId()), 7, TOPIC);
+        shell.brokers.logs.put(id, new PartitionLog(id.topicPartition(), topic, 1, 100, 300, 310, 310, 1000, -1));
+
+        planAndApply("");
+
+        assertThat(exists(orphan)).isFalse();
+    }
+
+    @Test
+    void aDuplicateStaysIfOnlyItHasWantedRecordsBeforeTheLogStart() {
+        retain("retention.ms=-1");
+        SegmentRecord straddling = upload(segment(50, 149));
+
+        planAndApply("");
+
+        assertThat(exists(straddling)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {100, 300, 500})
+    void objectsThatWouldFillAGapStayWhateverTheirRowSays(int start) {
+        for (int next = 300; next < 600; next += 100) {
+            whole(segment(next, next + 99));
+        }
+        localStart(600);
+        SegmentRecord edited = rows().stream()
+                .filter(row -> row.startOffset() == start)
+                .findFirst()
+                .orElseThrow();
+        row(SegmentRecord.builder(edited.segmentId(), 0, 99, edited.leaderEpochs())
+                .state(DELETE_SEGMENT_FINISHED)
+                .sizeInBytes(1)
+                .eventTimestampMs(edited.eventTimestampMs())
+                .build());
+
+        assertThat(causes()).contains("POSSIBLE_LAST_COPY");
+        planAndApply("");
+
+        assertThat(List.of(orphan, edited)).filteredOn(this::exists).containsExactly(edited);
+    }
+
+    @Test
+    void aDeletionThatARepairHasEndedKeepsObjectsThatWouldFillAGap() {
+        SegmentRecord edited = whole(segment(300, 399));
+        whole(segment(400, 499));
+        row(in(DELETE_SEGMENT_STARTED, edited).toBuilder().finishedVersion(1).build());
+        repair(" --yes").exits(1);
+        assertThat(state(edited)).isEqualTo(DELETE_SEGMENT_FINISHED);
+        shell.now = Shell.NOW.plus(Duration.ofDays(1));
+
+        planAndApply("");
+
+        assertThat(exists(edited)).isTrue();
+    }
+
+    /** The objects appear only after the listing, as if the storage had ended the listing early. */
+    @Test
+    void aListingThatLacksLiveObjectsProvesNothing() {
+        SegmentRecord unlisted = whole(segment(300, 399));
+        whole(segment(400, 499));
+        clean("").exits(0);
+        shell.brokers.onLogRanges = () -> upload(unlisted);
+
+        hide(unlisted);
+        assertThat(causes()).containsExactly("ORPHAN", "NOT_EXAMINED");
+        hide(unlisted);
+        assertThat(clean(" --yes").exits(1).err()).contains("is incomplete", "nothing is deleted");
+        hide(unlisted);
+        repair(" --yes").exits(1);
+
+        assertThat(exists(orphan)).isTrue();
+    }
+
+    @Test
+    void anUploadDuringTheListingIsNoSignOfAnIncompleteListing() {
+        shell.brokers.onLogRanges = () -> {
+            shell.brokers.onLogRanges = () -> {};
+            whole(segment(300, 399));
+        };
+
+        assertThat(causes()).containsExactly("ORPHAN");
+    }
+
+    private void hide(SegmentRecord segment) {
+        for (String file : List.of("log", "indexes", "rsm-manifest")) {
+            assertThat(object(orders, segment, file).toFile().delete()).isTrue();
+        }
     }
 }

@@ -390,6 +390,7 @@ final class RecoveryTest extends TieredCluster {
 
     @Test
     void expiredSegmentsGetNoRowAndAnEpochMayBeginInsideASegment() {
+        shell.topic(orders.key().topicId(), TOPIC, Duration.ofDays(90).toMillis());
         upload(segment(0, 99));
         SegmentRecord across = upload(SegmentRecord.builder(UUID.randomUUID(), 100, 199, LeaderEpochs.of(2, 150))
                 .build());

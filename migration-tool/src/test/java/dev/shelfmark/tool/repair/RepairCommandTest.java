@@ -109,9 +109,9 @@ final class RepairCommandTest extends TieredCluster {
 
     @Test
     void objectsThatCameAfterTheListingKeepTheirRow() {
-        SegmentRecord late = row(segment(100, 199));
+        SegmentRecord late = row(in(COPY_SEGMENT_STARTED, segment(100, 199)));
         whole(segment(200, 299));
-        shell.brokers.onRegistered = () -> upload(late);
+        afterTheListing(() -> whole(in(COPY_SEGMENT_FINISHED, late)));
 
         repair(" --yes --retire orders").exits(0);
 
@@ -385,8 +385,8 @@ final class RepairCommandTest extends TieredCluster {
 
     @Test
     void anUploadAfterTheListingDoesNotMakeTheBucketAnOldCopy() {
-        SegmentRecord late = row(at(Shell.NOW, segment(100, 199)));
-        shell.brokers.onRegistered = () -> upload(late);
+        SegmentRecord late = at(Shell.NOW, segment(100, 199));
+        afterTheListing(() -> whole(late));
 
         assertThat(repair(" --yes").exits(0).err()).isEqualTo("repaired 0\n");
     }
@@ -459,5 +459,34 @@ final class RepairCommandTest extends TieredCluster {
                         .exits(1)
                         .err())
                 .contains("may still be running");
+    }
+
+    @Test
+    void staleOffsetsAreFoundAndWithdrawnWhileTieringIsOff() {
+        SegmentRecord only = rows().get(0);
+        row(at(Shell.NOW, in(DELETE_SEGMENT_FINISHED, only)));
+
+        shell.brokers.topics.replaceAll((id, was) -> MemoryBrokers.tiered(TOPIC, "remote.storage.enable=false"));
+
+        shell.logStart(TOPIC, 7, 100, 2);
+        shell.runConfigured("check" + BROKERS).exits(0);
+
+        shell.logStart(TOPIC, 7, 99, 2);
+        Shell.Result found =
+                shell.runConfigured("check --output json" + BROKERS).exits(1);
+        assertThat(found.values("kind")).containsExactly("STALE_OFFSETS");
+        shell.runConfigured("check --quick" + BROKERS).exits(1);
+
+        String advised = found.values("command").get(0).replace("shelfmark ", "");
+        withoutPausing(() -> shell.runConfigured(advised + " --yes" + BROKERS)).exits(0);
+        assertThat(orders.summary().highestOffsets()).isEmpty();
+        shell.runConfigured("check" + BROKERS).exits(0);
+    }
+
+    private void afterTheListing(Runnable action) {
+        shell.brokers.onLogRanges = () -> {
+            shell.brokers.onLogRanges = () -> {};
+            action.run();
+        };
     }
 }

@@ -2,7 +2,6 @@ package dev.shelfmark.compat.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.shelfmark.tool.check.Sources;
 import dev.shelfmark.audit.Filter;
 import dev.shelfmark.audit.Topic;
 import dev.shelfmark.audit.internal.ListingCatalogue;
@@ -22,6 +21,7 @@ import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.tool.check.CheckOptions;
 import dev.shelfmark.tool.check.CheckSummary;
 import dev.shelfmark.tool.check.ConsistencyChecker;
+import dev.shelfmark.tool.check.Sources;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.console.Formats;
@@ -235,8 +235,7 @@ final class AuditAtScaleTest {
         CheckOptions options = new CheckOptions();
         options.listSelectedTopicsOnly();
         return requestsOf(of, store -> {
-            Sources sources =
-                    new Sources("c", filter, store.listing(), store.administration(), null);
+            Sources sources = new Sources("c", filter, store.listing(), store.administration(), null);
             assertThat(new ConsistencyChecker(sources, options, context(), noProgress())
                             .check(findings -> assertThat(findings).isEmpty()))
                     .isEqualTo(new CheckSummary(partitions, partitions, Set.of()));

@@ -61,9 +61,14 @@ public final class Coverage {
 
     /** Finds what the catalogue lacks of the wanted partitions, each of which must have a leader. */
     public static List<Gap> gaps(Brokers brokers, CatalogueStore store, Predicate<TopicIdPartition> wanted) {
+        return gaps(brokers, store, brokers.tieredOffsets(wanted));
+    }
+
+    /** Finds what the catalogue lacks of the offsets that the leaders have just reported. */
+    public static List<Gap> gaps(Brokers brokers, CatalogueStore store, Map<TopicIdPartition, TieredOffsets> tiered) {
         SegmentCatalogue catalogue =
                 new SegmentCatalogue(store, CatalogueSettings.defaults(), CatalogueListener.NONE, unused -> {});
-        Map<TopicIdPartition, TieredOffsets> tiered = brokers.tieredOffsets(wanted);
+
         String clusterId = brokers.clusterId();
         // The catalogue loads a leader's partitions in sets. Each partition is needed only once, so it is released
         // after its listing to make room for the next sets.

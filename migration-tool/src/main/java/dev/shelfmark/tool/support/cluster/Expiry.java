@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * after a kill a log may start at offsets that retention has deleted, until its leader has asked the catalogue.
  *
  * <p>Offsets before the first readable segment are expired if a broker has deleted them by retention, or if the topic's
- * retention would delete them now. This verdict only withdraws findings: nothing is changed or deleted because of it.
+ * retention would delete them now. That verdict only withdraws findings. Objects are deleted only once the log start offset
+ * has passed them too.
  *
  * @param log as the leader reports it
  * @param onDisk the leader's local log; null if it is not known, and retention by size then explains nothing
@@ -94,6 +95,16 @@ public record Expiry(
                 .toList();
     }
 
+    /** Whether the log reaches {@code retention.bytes}, so that retention would delete everything before its start. */
+    public boolean isFull(Collection<SegmentRecord> rows, Collection<SegmentRecord> readable) {
+        return isFullWith(inLineage(readable, epochStarts(rows, readable)));
+    }
+
+    /** Whether a segment is older than {@code retention.ms}. */
+    public static boolean isOld(SegmentRecord segment, TopicInfo topic, Instant now) {
+        return topic.retentionMs() >= 0 && segment.maxTimestampMs() < now.toEpochMilli() - topic.retentionMs();
+    }
+
     /** Whether these segments and the local log reach {@code retention.bytes}. Kafka then deletes all before them. */
     private boolean isFullWith(List<SegmentRecord> readable) {
         if (topic.retentionBytes() < 0 || onDisk == null || onDisk.bytes() < 0) {
@@ -142,8 +153,7 @@ public record Expiry(
     private long afterOldSegments(long from, List<SegmentRecord> uploaded) {
         long next = from;
         for (SegmentRecord row : uploaded) {
-            boolean isOld = topic.retentionMs() >= 0 && row.maxTimestampMs() < now.toEpochMilli() - topic.retentionMs();
-            if (isOld && row.startOffset() <= next) {
+            if (isOld(row, topic, now) && row.startOffset() <= next) {
                 next = Math.max(next, row.endOffset() + 1);
             }
         }

@@ -1,0 +1,279 @@
+package dev.shelfmark.tool.migrate;
+
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.BridgedBrokers;
+import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.Shell.Result;
+import dev.shelfmark.tool.check.TieredCluster;
+import dev.shelfmark.tool.support.kafka.MemoryBrokers;
+import dev.shelfmark.tool.support.kafka.PartitionLog;
+import dev.shelfmark.tool.support.kafka.TopicInfo;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.TopicIdPartition;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A migration of a history in which Kafka's own manager has already done some damage. */
+@Execution(ExecutionMode.CONCURRENT)
+@Timeout(180)
+final class UntidyHistoryTest extends TieredCluster {
+    private static final Pattern ADVISED = Pattern.compile("'shelfmark ([^']+)'");
+    private static final String OFF = "remote.storage.enable=false";
+
+    private final TopicIdPartition partition =
+            new TopicIdPartition(KafkaMapping.uuid(orders.key().topicId()), 7, TOPIC);
+
+    @AutoClose
+    private final BridgedBrokers brokers = new BridgedBrokers(shell.provider.database, 1);
+
+    UntidyHistoryTest(@TempDir Path directory) throws IOException {
+        super(directory);
+        brokers.time = Shell.NOW;
+        shell.configure("kafka.bootstrap.servers=broker:9092");
+    }
+
+    private Result migrate(String more) {
+        return shell.runConfigured("migrate --skipped-events " + directory.resolve("skipped") + more);
+    }
+
+    private SegmentRecord tier(long start, long end) {
+        SegmentRecord segment = segment(start, end);
+        shell.brokers.report(partition, segment, COPY_SEGMENT_STARTED, COPY_SEGMENT_FINISHED);
+        return segment;
+    }
+
+    private void delete(SegmentRecord segment) {
+        shell.brokers.report(partition, segment, DELETE_SEGMENT_STARTED, DELETE_SEGMENT_FINISHED);
+    }
+
+    private TopicInfo configure(String... settings) {
+        TopicInfo topic = MemoryBrokers.tiered(TOPIC, settings);
+        shell.brokers.topics.put(partition.topicId(), topic);
+        return topic;
+    }
+
+    /** Lets the leader of a partition of the topic report a log from offset 0, of which some part is on disk. */
+    private void leaderHas(int number, long localStart, long latestTiered, TopicInfo topic) {
+        TopicIdPartition id = new TopicIdPartition(partition.topicId(), number, TOPIC);
+        shell.brokers.localStarts.put(id, localStart);
+        shell.brokers.latestTiered.put(id.topicPartition(), latestTiered);
+        shell.brokers.logs.put(id, new PartitionLog(id.topicPartition(), topic, 1, 0, localStart, 900, 900, -1, -1));
+    }
+
+    private void nameTheBucket() throws IOException {
+        shell.configure("bucket=" + bucket, "bucket.prefix=prod");
+    }
+
+    /** Returns the commands that a line of a result advises, without the program's name. */
+    private static List<String> advice(Result result, String inLine) {
+        return result.err()
+                .lines()
+                .filter(line -> line.contains(inLine))
+                .flatMap(line -> ADVISED.matcher(line).results())
+                .map(match -> match.group(1))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void offsetsAreWithdrawnByTheCutoverIfTieringIsOff(boolean goesOffAfterTheImport) {
+        SegmentRecord segment = tier(0, 99);
+        if (goesOffAfterTheImport) {
+            migrate(" --import-only").exits(0);
+        }
+        delete(segment);
+        configure(OFF);
+
+        migrate(" --prepare-only").exits(0);
+        assertThat(orders.summary().highestOffsets()).containsEntry(2, 99L);
+
+        migrate(" --yes").exits(0);
+        assertThat(orders.summary().highestOffsets()).isEmpty();
+
+        shell.runConfigured("rollback --yes").exits(0);
+        migrate(" --yes").exits(0);
+        assertThat(orders.summary().highestOffsets()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"remote.log.copy.disable=true", "retention.ms=1"})
+    void offsetsStayIfRetentionHasEmptiedATieredTopic(String setting) {
+        delete(tier(0, 99));
+        configure(setting);
+
+        migrate(" --yes").exits(0);
+
+        assertThat(orders.summary().highestOffsets()).containsEntry(2, 99L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aKilledCutoverWithdrawsTheOffsetsWhenItContinues(boolean afterTheWithdrawal) {
+        delete(tier(0, 99));
+        configure(OFF);
+        Runnable kill = () -> {
+            if (state() == ClusterState.DRAINING_TO_READY
+                    && orders.summary().highestOffsets().isEmpty() == afterTheWithdrawal) {
+                throw new MigratingCluster.Killed();
+            }
+        };
+        shell.brokers.onChange = kill;
+        shell.provider.afterRecord = afterTheWithdrawal ? kill : () -> {};
+        assertThatThrownBy(() -> migrate(" --yes")).isInstanceOf(MigratingCluster.Killed.class);
+        shell.brokers.onChange = () -> {};
+        shell.provider.afterRecord = () -> {};
+
+        assertThat(migrate(" --yes").exits(0).err()).contains("continuing that cutover", "verified");
+
+        assertThat(orders.summary().highestOffsets()).isEmpty();
+    }
+
+    @Test
+    void segmentsThatKafkaFailedToDeleteAreRetiredByTheAdvisedCommand() {
+        shell.brokers.report(partition, tier(0, 99), DELETE_SEGMENT_STARTED);
+        configure(OFF);
+
+        Result migrated = migrate(" --yes").exits(0);
+        assertThat(orders.summary().highestOffsets()).containsEntry(2, 99L);
+
+        shell.runConfigured(advice(migrated, "LEFTOVER_SEGMENT").get(0)).exits(0);
+        assertThat(orders.summary().highestOffsets()).isEmpty();
+    }
+
+    @Test
+    void recordsThatOnlyTheDisksHaveAreKeptThereBeforeTieringIsTurnedOff() {
+        delete(tier(0, 99));
+        SegmentRecord later = tier(100, 199);
+        leaderHas(7, 0, 199, configure("local.retention.ms=86400000"));
+
+        Result first = migrate(" --import-only").exits(1);
+        assertThat(first.warnings())
+                .containsExactly("warning: offsets 0 to 99 of orders-7 are on the brokers' disks; a restart or a leader"
+                        + " change gives them up for good");
+        assertThat(first.nextSteps()).singleElement().asString().endsWith("local.retention.bytes=-2");
+
+        leaderHas(7, 0, 199, configure());
+        assertThat(migrate(" --import-only").exits(1).nextSteps())
+                .singleElement()
+                .asString()
+                .contains(OFF);
+
+        delete(later);
+        configure(OFF);
+        shell.brokers.localStarts.clear();
+        migrate(" --yes").exits(0);
+        assertThat(orders.summary().highestOffsets()).isEmpty();
+    }
+
+    @Test
+    void tieringIsNotTurnedOffIfAnotherPartitionHasRecordsOnlyInTheBucket() {
+        delete(tier(0, 99));
+        leaderHas(7, 0, 99, configure());
+        TopicIdPartition other = new TopicIdPartition(partition.topicId(), 8, TOPIC);
+        shell.brokers.report(other, segment(0, 99), COPY_SEGMENT_STARTED, COPY_SEGMENT_FINISHED);
+        leaderHas(8, 100, 99, configure());
+
+        Result refused = migrate(" --import-only").exits(1);
+
+        assertThat(refused.nextSteps()).isEmpty();
+        assertThat(refused.err()).contains("copying them from orders");
+        assertThat(migrate(" --import-only --accept-missing-offsets 100")
+                        .exits(0)
+                        .warnings())
+                .anyMatch(line -> line.contains("on the brokers' disks; a restart"));
+    }
+
+    @Test
+    void eachMissingRangeIsFoundWhereItIs() throws IOException {
+        upload(segment(0, 99));
+        upload(tier(200, 299));
+        upload(tier(400, 499));
+        leaderHas(7, 350, 499, configure());
+        nameTheBucket();
+
+        assertThat(migrate(" --import-only").exits(1).warnings())
+                .map(line -> line.replaceAll("warning: offsets | of orders-7 are", ""))
+                .containsExactly(
+                        "0 to 99 in the bucket; a restart or a leader change gives them up for good",
+                        "100 to 199 neither on the brokers' disks nor in the bucket",
+                        "300 to 349 neither on the brokers' disks nor in the bucket",
+                        "350 to 399 on the brokers' disks; they will not be uploaded, so local retention deletes them"
+                                + " for good");
+    }
+
+    @Test
+    void aWrongBucketDoesNotProveThatRecordsAreNowhere() throws IOException {
+        tier(100, 199);
+        leaderHas(7, 200, 199, configure());
+        shell.configure("bucket=" + bucket);
+
+        assertThat(migrate(" --import-only").exits(1).warnings())
+                .singleElement()
+                .asString()
+                .contains("perhaps in the bucket");
+    }
+
+    @Test
+    void theAdvisedCommandsRecoverSegmentsThatTheTopicHasForgotten() throws IOException {
+        SegmentRecord forgotten = upload(segment(0, 99));
+        upload(tier(100, 199));
+        leaderHas(7, 200, 199, configure());
+        assertThat(migrate(" --import-only").exits(1).err()).contains("names no bucket");
+        nameTheBucket();
+
+        List<String> commands = advice(migrate(" --import-only").exits(1), "error:");
+
+        assertThat(commands).hasSize(2);
+        commands.forEach(command -> shell.runConfigured(command).exits(0));
+        assertThat(state()).isEqualTo(ClusterState.READY);
+        assertThat(state(forgotten)).isEqualTo(COPY_SEGMENT_FINISHED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theAdvisedCommandsRecoverAMigratedClusterWhoseDatabaseIsEmpty(boolean hasSchema) throws IOException {
+        SegmentRecord segment = upload(tier(0, 99));
+        shell.brokers.write(1, "Shelfmark fence: ".getBytes(StandardCharsets.US_ASCII));
+        leaderHas(7, 100, 99, configure());
+        nameTheBucket();
+        if (!hasSchema) {
+            shell.provider.schemaVersion = 0;
+        }
+
+        List<String> commands = advice(migrate(" --yes").exits(1), "error:");
+
+        assertThat(commands).hasSize(hasSchema ? 1 : 2);
+        commands.forEach(command -> shell.runConfigured(command).exits(0));
+        assertThat(state(segment)).isEqualTo(COPY_SEGMENT_FINISHED);
+    }
+
+    @Test
+    void staleOffsetsOfATieredTopicAreNamedAlthoughItsLeaderDoesNotCopy() {
+        delete(tier(0, 99));
+        leaderHas(7, 0, -1, configure("remote.log.copy.disable=true"));
+
+        assertThat(migrate(" --import-only").exits(1).warnings())
+                .singleElement()
+                .asString()
+                .contains("offsets 0 to 99 of orders-7 are on the brokers' disks");
+    }
+}
