@@ -116,6 +116,7 @@
     <jose4j.version>0.9.6</jose4j.version>
     <msal4j.version>1.23.1</msal4j.version>
     <picocli.version>4.7.7</picocli.version>
+    <prometheus.version>1.4.3</prometheus.version>
     <snakeyaml.version>2.5</snakeyaml.version>
 
     <!-- In tests -->
@@ -318,6 +319,23 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-exporter-httpserver</artifactId>
+        <version>${prometheus.version}</version>
+        <exclusions>
+          <!-- The protobuf format, which gauges do not need. -->
+          <exclusion>
+            <groupId>io.prometheus</groupId>
+            <artifactId>prometheus-metrics-exposition-formats</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-model</artifactId>
+        <version>${prometheus.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.commons</groupId>

@@ -28,6 +28,7 @@ final class HelpLayout {
               assess          Show what is wrong, and whether migrating would help.
               explain         Show why a topic is not tiered, and what retention deletes.
               check           Find problems and suggest fixes.
+              monitor         Keep checking, and serve the results to Prometheus.
             Set up:
               init            Prepare the store and register a new cluster.
               upgrade-schema  Upgrade the database schema to this release.

@@ -17,6 +17,7 @@ import dev.shelfmark.tool.migrate.assess.MetadataTopicCopy;
 import dev.shelfmark.tool.migrate.setup.InitCommand;
 import dev.shelfmark.tool.migrate.setup.StateCommand;
 import dev.shelfmark.tool.migrate.setup.UpgradeSchemaCommand;
+import dev.shelfmark.tool.monitor.MonitorCommand;
 import dev.shelfmark.tool.repair.CleanCommand;
 import dev.shelfmark.tool.repair.RepairCommand;
 import dev.shelfmark.tool.restore.BackupCommand;
@@ -105,6 +106,7 @@ public final class Shelfmark implements Callable<Integer>, ToolContext.Root, Top
             HistoryCommand.class,
             DumpCommand.class,
             CheckCommand.class,
+            MonitorCommand.class,
             CleanCommand.class,
             ReportCommand.class,
             RepairCommand.class,

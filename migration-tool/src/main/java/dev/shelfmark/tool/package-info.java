@@ -7,6 +7,7 @@
  *   restore   backup, restore cluster and restore topic
  *   repair    repair changes rows, clean deletes objects
  *   audit     explain, topics, segments, history, dump and report; changes nothing
+ *   monitor   runs the checks for as long as it lives, and serves their metrics; changes nothing
  *   check     the checker, its rules and its findings; changes nothing
  *   storage   the bucket and its layouts; tiered records, read through the storage plugin
  *   support   options, the cluster's record, Kafka's clients, the console, failures

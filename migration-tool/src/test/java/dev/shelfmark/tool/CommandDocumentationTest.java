@@ -100,11 +100,11 @@ class CommandDocumentationTest {
     @Test
     void theHelpShowsEveryOptionOnce() {
         commands()
-                .forEach((name, command) -> assertThat(
-                                Pattern.compile("(?m)^(?!.*\\\\$) {2}(?:-\\w, | {4})(--[\\w-]+)(?:[=\\[]| +[A-Z]|$)")
-                                        .matcher(command.getUsageMessage(Ansi.OFF))
-                                        .results()
-                                        .map(line -> line.group(1)))
+                .forEach((name, command) -> assertThat(Pattern.compile(
+                                        "(?m)^(?!.*\\\\$) {2}(?:-\\w, | {4})(--[\\w-]+)(?:[=\\[]| +[A-Z]|$)")
+                                .matcher(command.getUsageMessage(Ansi.OFF).replace("--[no-]", "--"))
+                                .results()
+                                .map(line -> line.group(1)))
                         .as(name)
                         .containsExactlyInAnyOrderElementsOf(
                                 optionNames(command).toList()));

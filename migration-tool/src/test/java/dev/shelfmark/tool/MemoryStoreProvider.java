@@ -24,6 +24,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -88,6 +90,9 @@ public final class MemoryStoreProvider implements StoreProvider {
 
     /** How many pages a listing gives before the database fails. */
     volatile int pages = Integer.MAX_VALUE;
+
+    /** The names of the methods that commands have called on listings. */
+    public final List<String> listingCalls = Collections.synchronizedList(new ArrayList<>());
 
     private final String password;
 
@@ -171,6 +176,7 @@ public final class MemoryStoreProvider implements StoreProvider {
                 CatalogueListing.class.getClassLoader(),
                 new Class<?>[] {CatalogueListing.class},
                 (proxy, method, arguments) -> {
+                    listingCalls.add(method.getName());
                     if (method.getReturnType() == CatalogueListing.Page.class && left.decrementAndGet() < 0) {
                         throw new StoreException.Unavailable("the database went away", null);
                     }

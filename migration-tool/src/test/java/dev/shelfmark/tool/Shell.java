@@ -233,18 +233,7 @@ public final class Shell {
         StringWriter err = new StringWriter();
         latestErr = err;
         StringBuilder terminal = new StringBuilder();
-        ToolContext context = new ToolContext(
-                providers,
-                connection -> {
-                    connections.add(connection);
-                    return brokers;
-                },
-                ((InstantSource) () -> now).withZone(ZoneOffset.UTC),
-                environment,
-                "ada",
-                onTerminal,
-                () -> stopped,
-                Optional.ofNullable(typed).map(keys -> new Keyboard(new StringReader(keys))));
+        ToolContext context = context();
         // As in the command itself, results are buffered and messages are not.
         PrintWriter results = new PrintWriter(new BufferedWriter(new Tee(out, terminal)));
         AtomicInteger outer = MemoryStoreProvider.POOLS.get();
@@ -259,6 +248,32 @@ public final class Shell {
         // Tests run commands in the middle of others.
         MemoryStoreProvider.POOLS.set(outer);
         return new Result(exit, out.toString(), err.toString(), terminal.toString());
+    }
+
+    private ToolContext context() {
+        return new ToolContext(
+                providers,
+                connection -> {
+                    connections.add(connection);
+                    return brokers;
+                },
+                ((InstantSource) () -> now).withZone(ZoneOffset.UTC),
+                environment,
+                "ada",
+                onTerminal,
+                () -> stopped,
+                Optional.ofNullable(typed).map(keys -> new Keyboard(new StringReader(keys))));
+    }
+
+    /** Returns a command with its options set, for a test that runs it step by step. Its messages go to {@link #latestErr}. */
+    public <T> T parse(String line, Class<T> type, boolean configured) {
+        latestErr = new StringWriter();
+        PrintWriter messages = new PrintWriter(latestErr);
+        return type.cast(Shelfmark.commandLine(context(), messages, messages)
+                .parseArgs((line + (configured ? " --config " + config : "")).split(" "))
+                .subcommand()
+                .commandSpec()
+                .userObject());
     }
 
     /** Also adds everything that is written to a text. */

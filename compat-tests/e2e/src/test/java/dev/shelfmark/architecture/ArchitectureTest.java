@@ -333,7 +333,7 @@ final class ArchitectureTest {
     /** The list is that of the tool's package-info, from the bottom. */
     @Test
     void theToolsPackagesUseOnlyThoseBelowThem() {
-        requireLayers("support", "storage", "check", "audit", "repair", "restore", "migrate");
+        requireLayers("support", "storage", "check", "monitor", "audit", "repair", "restore", "migrate");
     }
 
     @Test
@@ -356,7 +356,10 @@ final class ArchitectureTest {
                 .contains("RepairExecutor.apply", "Cleanup.delete", "ClusterRecords.move");
         assertThat(writers)
                 .filteredOn(method -> resideInAnyPackage(
-                                "dev.shelfmark.tool.check..", "dev.shelfmark.tool.audit..", AUDIT_MODULE)
+                                "dev.shelfmark.tool.check..",
+                                "dev.shelfmark.tool.monitor..",
+                                "dev.shelfmark.tool.audit..",
+                                AUDIT_MODULE)
                         .test(method.getOwner()))
                 .isEmpty();
     }

@@ -7,6 +7,7 @@ import dev.shelfmark.tool.audit.TopicExplanation.Preview;
 import dev.shelfmark.tool.check.BucketComparison;
 import dev.shelfmark.tool.check.CheckOptions;
 import dev.shelfmark.tool.check.ConsistencyChecker;
+import dev.shelfmark.tool.check.ProbeOption;
 import dev.shelfmark.tool.check.Sources;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
@@ -97,6 +98,9 @@ public final class ExplainCommand extends ToolCommand {
     private Duration stalledAfter = UploadProgress.DEFAULT_STALLED_AFTER;
 
     @Mixin
+    private final ProbeOption probe = new ProbeOption();
+
+    @Mixin
     private final BrokerOptions brokerOptions = new BrokerOptions();
 
     @Mixin
@@ -162,7 +166,7 @@ public final class ExplainCommand extends ToolCommand {
     }
 
     private ConsistencyChecker newChecker(TopicLookup lookup, TopicLookup.Topic found) {
-        CheckOptions options = CheckOptions.stalledAfter(stalledAfter);
+        CheckOptions options = CheckOptions.stalledAfter(stalledAfter).probing(probe);
         options.expect(target().retention());
         options.listSelectedTopicsOnly();
         PartitionFilter filter = new PartitionFilter(

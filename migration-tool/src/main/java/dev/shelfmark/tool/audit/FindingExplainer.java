@@ -66,6 +66,8 @@ record FindingExplainer(Advice advice) {
             case ONLY_LOCAL -> Situation.ONLY_LOCAL;
             case GAP -> Situation.NOT_COVERED;
             case STALLED_DELETION -> Situation.DELETION_UNFINISHED;
+            // A single run finds overdue retention only behind such a timestamp.
+            case OVERDUE_RETENTION -> Situation.REMOTE_FUTURE_TIMESTAMP;
             case LEFTOVER_SEGMENT -> Situation.LEFT_BEHIND;
             default -> Situation.FINDING;
         };

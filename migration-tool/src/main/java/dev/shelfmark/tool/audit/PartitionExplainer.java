@@ -27,7 +27,7 @@ record PartitionExplainer(PartitionFacts partition, Instant now, Duration stalle
         if (partition.damaged() || (log != null && !log.topic().uploadsEnabled())) {
             return Optional.empty();
         }
-        Optional<Stall> stall = partition.uploads().stall(now, stalledAfter, brokers);
+        Optional<Stall> stall = partition.uploads().stall(now, stalledAfter);
         if (stall.isPresent()) {
             return stall.map(this::stalled);
         }
@@ -43,13 +43,11 @@ record PartitionExplainer(PartitionFacts partition, Instant now, Duration stalle
     }
 
     private PartitionNote stalled(Stall stall) {
-        Optional<Instant> since = Optional.ofNullable(stall.since());
-        String text =
-                "STALLED" + since.map(time -> " since " + Formats.time(time)).orElse("") + ": " + stall.detail() + ".";
+        String text = "STALLED since " + Formats.time(stall.since()) + ": " + stall.detail() + ".";
         return new PartitionNote(
                 partition.number(),
                 Situation.STALLED,
-                since.orElse(Instant.EPOCH).toEpochMilli(),
+                stall.since().toEpochMilli(),
                 text,
                 stall.advice(),
                 stall.cause() + " " + stall.broker());

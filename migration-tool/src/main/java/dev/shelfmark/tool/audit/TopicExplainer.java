@@ -14,7 +14,6 @@ import dev.shelfmark.tool.support.kafka.PartitionLog;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,7 +51,6 @@ record TopicExplainer(
         List<PartitionNote> notes = new ArrayList<>();
         List<RetentionCycle> cycles = new ArrayList<>();
         List<Finding> later = new ArrayList<>();
-        Set<Integer> neverUploaded = new HashSet<>();
         Map<TopicPartition, Map<Integer, Long>> replicaSizes =
                 brokers == null ? Map.of() : brokers.replicaSizes(topic.name());
         Set<PartitionKey> stoppedLeaders = topic.keys().stream()
@@ -70,12 +68,9 @@ record TopicExplainer(
                     notes.addAll(explainPartition(partition));
                     notes.addAll(explainDisks(partition, replicaSizes));
                     cycles.add(RetentionCycle.of(partition, overrides, now));
-                    if (rows.summary().version() == 0) {
-                        neverUploaded.add(key.partition());
-                    }
                 },
                 later::addAll);
-        notes.replaceAll(note -> neverUploaded.contains(note.partition()) ? asQueuedUnlessFound(note, later) : note);
+        notes.removeIf(note -> isRepeatedBy(note, later));
         notes.addAll(explainer.notes(worthStating(later)));
         List<Statement> statements = new ArrayList<>(explainTopic(sizes));
         statements.addAll(explainer.ofTopic(later));
@@ -91,21 +86,12 @@ record TopicExplainer(
                 .withOmissions(omissions);
     }
 
-    /** Only the check of all partitions can tell a first upload that has stalled from one that waits for its turn. */
-    private static PartitionNote asQueuedUnlessFound(PartitionNote note, List<Finding> findings) {
-        boolean isStalled = findings.stream()
-                .anyMatch(finding -> finding.kind() == FindingType.STALLED_UPLOAD
-                        && finding.place().key().partition() == note.partition());
-        if (note.situation() != Situation.STALLED || isStalled) {
-            return note;
-        }
-        return new PartitionNote(
-                note.partition(),
-                Situation.BACKLOG,
-                0,
-                "its first upload is waiting while the leader uploads the backlog of other partitions.",
-                "",
-                "queued");
+    /** Whether a note names a cause that a finding names too, together with its outcome. */
+    private static boolean isRepeatedBy(PartitionNote note, List<Finding> findings) {
+        return note.situation() == Situation.REMOTE_FUTURE_TIMESTAMP
+                && findings.stream()
+                        .anyMatch(finding -> finding.kind() == FindingType.OVERDUE_RETENTION
+                                && finding.place().key().partition() == note.partition());
     }
 
     private List<Finding> worthStating(List<Finding> findings) {

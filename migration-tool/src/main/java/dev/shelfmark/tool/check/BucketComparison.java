@@ -43,16 +43,16 @@ public final class BucketComparison implements AutoCloseable {
     /**
      * Lists the bucket, so that all later runs of the checker compare the catalogue with it. Call it once.
      *
-     * @throws CommandException if the bucket seems to be the wrong one. This test is skipped if the checker selects
-     *     topics, because a topic that has lost its newest objects would look the same
+     * <p>The runs leave the bucket out if it seems to be the wrong one. This test is skipped if the checker selects
+     * topics, because a topic that has lost its newest objects would look the same.
      */
     public void listFor(ConsistencyChecker checker) {
         BucketIndex listed = new BucketIndex(
                 bucket, checker.sources().clusterId(), requests, BucketIndex.Depth.AS_NEEDED, workDirectory);
         index = listed;
         checker.listBucket(listed);
-        if (checker.bucketIndex() != null && checker.sources().filter().topic() == null) {
-            new WrongBucketCheck(checker, listed, CatalogueMode.IN_USE).require("");
+        if (checker.sources().filter().topic() == null) {
+            checker.distrustBucket(CatalogueMode.IN_USE);
         }
     }
 

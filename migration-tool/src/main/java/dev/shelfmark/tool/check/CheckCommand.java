@@ -55,6 +55,9 @@ public final class CheckCommand extends ToolCommand {
     private final SessionOptions options = new SessionOptions();
 
     @Mixin
+    private final ProbeOption probe = new ProbeOption();
+
+    @Mixin
     private final ReadDataOptions readData = new ReadDataOptions();
 
     @Mixin
@@ -84,7 +87,7 @@ public final class CheckCommand extends ToolCommand {
     @Override
     protected void run() {
         options.validate();
-        options.thresholds.listSelectedTopicsOnly();
+        options.thresholds.probing(probe).listSelectedTopicsOnly();
         if (quick) {
             limitToQuickCheck();
         }
@@ -99,7 +102,7 @@ public final class CheckCommand extends ToolCommand {
             FindingsTable table = session.newTable();
             try (table) {
                 for (ConsistencyChecker checker : checkers) {
-                    summaries.add(check(session, checker, data, findings -> show(findings, table, metrics)));
+                    summaries.add(check(checker, data, findings -> show(findings, table, metrics)));
                 }
                 table.complete(summaries);
             }
@@ -119,13 +122,13 @@ public final class CheckCommand extends ToolCommand {
                     + " --compare, --read-data or --verify-keys");
         }
         options.thresholds.quick = true;
+        probe.offByDefault();
     }
 
-    private static CheckSummary check(
-            CheckSession session, ConsistencyChecker checker, @Nullable DataCheck data, Consumer<List<Finding>> found) {
+    private CheckSummary check(ConsistencyChecker checker, @Nullable DataCheck data, Consumer<List<Finding>> found) {
         boolean rowsAreCurrent = !checker.isCopyOfMetadataTopic();
-        if (rowsAreCurrent) {
-            session.requireRightBucket(checker, modeOf(checker.topics().status().state()));
+        if (rowsAreCurrent && !options.trustBucket) {
+            checker.distrustBucket(modeOf(checker.topics().status().state()));
         }
         CheckSummary summary = checker.check(found);
         if (rowsAreCurrent && data != null) {

@@ -37,6 +37,9 @@ public final class CheckOptions {
      */
     boolean quick;
 
+    /** Whether leaders are asked to read a tiered record. */
+    ProbeOption probe = ProbeOption.off();
+
     /** Whether to list only the partitions of the selected topics, rather than the whole catalogue. */
     boolean selectedTopicsOnly;
 
@@ -57,6 +60,25 @@ public final class CheckOptions {
      */
     public void listSelectedTopicsOnly() {
         selectedTopicsOnly = true;
+    }
+
+    /** Lets the operator's option decide whether to probe. Without this call, no probe is sent. */
+    public CheckOptions probing(ProbeOption option) {
+        probe = option;
+        return this;
+    }
+
+    /** Returns options with the same thresholds, for a check of the selected topics that sends no probes. */
+    public CheckOptions copy(boolean isQuick) {
+        CheckOptions copy = stalledAfter(stalledAfter);
+        copy.age = age;
+        copy.quick = isQuick;
+        copy.listSelectedTopicsOnly();
+        return copy;
+    }
+
+    public Duration stalledAfter() {
+        return stalledAfter;
     }
 
     /** Returns the default options, with {@code --stalled-after} set to the given limit. */

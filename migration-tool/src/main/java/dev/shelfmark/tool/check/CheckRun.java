@@ -64,7 +64,11 @@ public final class CheckRun {
     private final Topics topics;
     private final CheckScope scope;
     private final SnapshotReader reader;
-    private final @Nullable StallCheck stalls;
+    private final @Nullable OutcomeCheck outcomes;
+
+    /** Further requests to these leaders would time out, and fail for all other partitions too. */
+    private final Map<TopicIdPartition, Integer> unanswered;
+
     private final @Nullable AbandonedEpochCheck epochs;
 
     private final Set<CheckSummary.Omission> omissions = new HashSet<>();
@@ -75,24 +79,21 @@ public final class CheckRun {
     private long segments;
 
     /**
-     * @param stalls null to look for neither stalls nor abandoned epochs, for example because a repair cannot fix them
+     * @param outcomes null to look at neither outcomes nor abandoned epochs, for example because a repair cannot fix them
      */
-    CheckRun(ConsistencyChecker checker, CheckScope scope, @Nullable StallCheck stalls) {
+    CheckRun(ConsistencyChecker checker, CheckScope scope, @Nullable OutcomeCheck outcomes) {
         this.sources = checker.sources();
         this.topics = checker.topics();
         this.scope = scope;
         checker.whyBucketIsUnlisted()
                 .ifPresent(why -> omit(Unexamined.OBJECTS, "did not look for missing or orphaned objects: " + why));
-        this.reader = stalls == null
-                ? new SnapshotReader(checker, scope)
-                : new SnapshotReader(
-                        checker,
-                        scope,
-                        key -> stalls.localStart(checker.topics().partition(key)));
-        this.stalls = stalls;
+        this.reader = new SnapshotReader(checker, scope, outcomes, checker.options().quick);
+        this.outcomes = outcomes;
+        this.unanswered = outcomes == null ? Map.of() : outcomes.unanswered();
         Brokers brokers = sources.brokers();
-        this.epochs =
-                stalls == null || brokers == null || checker.options().quick ? null : new AbandonedEpochCheck(brokers);
+        this.epochs = outcomes == null || brokers == null || checker.options().quick
+                ? null
+                : new AbandonedEpochCheck(brokers);
     }
 
     /** Checks each partition, and passes its findings to the consumer, ordered by cause. */
@@ -109,9 +110,9 @@ public final class CheckRun {
     CheckSummary run(BiConsumer<CheckedPartition, PartitionRows> checked, Consumer<List<Finding>> found) {
         forEachPartition(checked);
         unreadableSummaries(reportedAsDamaged).forEach(summary -> found.accept(List.of(summary)));
-        if (stalls != null) {
-            stalls.neverStarted(false).forEach(stall -> found.accept(List.of(stall)));
-            stalls.whyNotExamined().ifPresent(reason -> omit(Unexamined.SIZES, reason));
+        if (outcomes != null) {
+            outcomes.finish().forEach(finding -> found.accept(List.of(finding)));
+            outcomes.whyNotExamined().ifPresent(reason -> omit(Unexamined.SIZES, reason));
         }
         checkEpochs(found);
         recordHiddenTopics();
@@ -147,11 +148,12 @@ public final class CheckRun {
         }
         try {
             // One partition without a leader would make the whole request time out and fail.
-            Set<TopicIdPartition> leaderless = brokers.leaderlessTieredPartitions();
+            Set<TopicIdPartition> leaderless = new HashSet<>(brokers.leaderlessTieredPartitions());
+            leaderless.addAll(unanswered.keySet());
             for (TopicIdPartition id : leaderless) {
                 if (isExamined(id)) {
                     offsets.put(keyOf(id), TieredOffsets.UNKNOWN);
-                    omit(Unexamined.COVERAGE, noLeader(id.topic()));
+                    omit(Unexamined.COVERAGE, noLeader(id));
                 }
             }
             brokers.tieredOffsets(id -> isExamined(id) && !leaderless.contains(id))
@@ -186,8 +188,8 @@ public final class CheckRun {
         if (!snapshot.rows().unreadable().isEmpty() || findings.stream().anyMatch(Finding::needsRecovery)) {
             reportedAsDamaged.add(snapshot.key());
         }
-        if (stalls != null) {
-            findings = EndedTopics.confirm(snapshot, stalls.withStalls(snapshot, findings), sources.brokers());
+        if (outcomes != null) {
+            findings = EndedTopics.confirm(snapshot, outcomes.add(snapshot, findings), sources.brokers());
         }
         if (epochs != null) {
             epochs.add(snapshot);
@@ -317,7 +319,7 @@ public final class CheckRun {
             return Set.of(new CheckSummary.Omission(Unexamined.PARTITIONS, hidden(topic)));
         }
         if (snapshot.isLeaderless() && !topics.wasDeletedSince(snapshot.key().topicId())) {
-            omit(Unexamined.PARTITIONS, noLeader(topic));
+            omit(Unexamined.PARTITIONS, noLeader(snapshot.partition()));
             return Set.of(new CheckSummary.Omission(Unexamined.PARTITIONS, NO_LEADER));
         }
         if (whyOffsetsAreUnknown != null) {
@@ -332,8 +334,11 @@ public final class CheckRun {
                 .orElse(Set.of());
     }
 
-    private static String noLeader(String topic) {
-        return "a partition of " + topic + " has no leader";
+    private String noLeader(TopicIdPartition partition) {
+        Integer silent = unanswered.get(partition);
+        return silent == null
+                ? "a partition of " + partition.topic() + " has no leader"
+                : "broker " + silent + " does not answer, so the partitions that it leads were left out";
     }
 
     private static String hidden(String topics) {

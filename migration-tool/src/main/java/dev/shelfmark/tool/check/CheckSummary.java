@@ -50,7 +50,7 @@ public record CheckSummary(long partitions, long segments, Set<Omission> omissio
     }
 
     /** Returns a finding for each omission that makes the run incomplete. */
-    List<Finding> omissionsAsFindings(String clusterId) {
+    public List<Finding> omissionsAsFindings(String clusterId) {
         return omissions.stream()
                 .filter(omission -> omission.what() != Unexamined.WORK_IN_PROGRESS)
                 .map(Omission::reason)

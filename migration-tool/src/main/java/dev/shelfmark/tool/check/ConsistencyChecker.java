@@ -6,6 +6,7 @@ import dev.shelfmark.audit.status.Refusals;
 import dev.shelfmark.audit.status.StateMeaning;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.check.outcome.Observations;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cli.TopicCopy;
 import dev.shelfmark.tool.support.cluster.MarkerStatus;
@@ -42,6 +43,7 @@ public final class ConsistencyChecker {
     private Topics topics;
     private @Nullable BucketIndex index;
     private @Nullable String whyBucketIsUnlisted;
+    private List<Finding> ofBucket = List.of();
 
     /** Creates a checker, which immediately reads the cluster's topics from the catalogue and the brokers. */
     public ConsistencyChecker(Sources sources, CheckOptions options, ToolContext context, ProgressDisplay progress) {
@@ -95,6 +97,23 @@ public final class ConsistencyChecker {
             });
         }
         reloadTopics();
+    }
+
+    /**
+     * For a command that only reads: makes sure that a wrong bucket is not reported as a loss of every segment. If the
+     * bucket may be the wrong one, later runs leave it out and say so, but still report everything else.
+     */
+    void distrustBucket(CatalogueMode mode) {
+        if (index == null) {
+            return;
+        }
+        WrongBucketCheck.Verdict verdict = new WrongBucketCheck(this, index, mode).judgeByBroker();
+        ofBucket = verdict.findings();
+        if (verdict.doubt() != null) {
+            index = null;
+            whyBucketIsUnlisted =
+                    verdict.doubt() + ". If this is the right bucket, run 'shelfmark check --trust-bucket'";
+        }
     }
 
     /** Returns why the bucket passed to {@link #listBucket} is left out of all runs; empty if it is compared. */
@@ -196,8 +215,8 @@ public final class ConsistencyChecker {
                 .orElseGet(() -> ClusterRules.evaluate(sources, status, topics, notes::add));
     }
 
-    /** What {@link #clusterFindings} noticed besides its findings, such as an untested Kafka version. */
-    Set<String> notes() {
+    /** What a check noticed besides its findings, such as an untested Kafka version. */
+    public Set<String> notes() {
         return notes;
     }
 
@@ -207,6 +226,11 @@ public final class ConsistencyChecker {
      * @throws CommandException if the brokers or the bucket cannot be read, or the command is stopped
      */
     public CheckSummary check(Consumer<List<Finding>> reported) {
+        return check(Observations.ofSingleRun(), reported);
+    }
+
+    /** Like {@link #check(Consumer)}, but also judges by what earlier checks have seen, and adds what this one sees. */
+    public CheckSummary check(Observations observations, Consumer<List<Finding>> reported) {
         Consumer<List<Finding>> found = reporting(reported);
         List<Finding> ofCluster = clusterFindings(topics.status());
         if (isCopyOfMetadataTopic()) {
@@ -221,6 +245,7 @@ public final class ConsistencyChecker {
             return new CheckSummary(0, 0, Set.of(new CheckSummary.Omission(CheckSummary.Unexamined.COVERAGE, reason)));
         }
         found.accept(ofCluster);
+        found.accept(ofBucket);
         if (ofCluster.stream().anyMatch(Finding::needsRecovery)) {
             return checkPartitions(CheckScope.all(CatalogueMode.PAUSED), found);
         }
@@ -228,16 +253,16 @@ public final class ConsistencyChecker {
             // Brokers that do not use the catalogue upload nothing, and do not answer timestamp lookups.
             return checkPartitions(found);
         }
-        StallCheck stalls = StallCheck.of(sources, topics, context.clock());
-        return run(new CheckRun(this, CheckScope.all(CatalogueMode.IN_USE), stalls), found);
+        OutcomeCheck outcomes = new OutcomeCheck(this, observations, notes::add);
+        return run(new CheckRun(this, CheckScope.all(CatalogueMode.IN_USE), outcomes), found);
     }
 
-    /** Checks all selected partitions of a catalogue that is in use, without looking for stalls or abandoned epochs. */
+    /** Checks all selected partitions of a catalogue that is in use, without looking at outcomes or for abandoned epochs. */
     public CheckSummary checkPartitions(Consumer<List<Finding>> found) {
         return checkPartitions(CheckScope.all(CatalogueMode.IN_USE), found);
     }
 
-    /** Checks the partitions in a scope, without looking for stalls or abandoned epochs. */
+    /** Checks the partitions in a scope, without looking at outcomes or for abandoned epochs. */
     public CheckSummary checkPartitions(CheckScope scope, Consumer<List<Finding>> found) {
         return run(new CheckRun(this, scope, null), found);
     }
@@ -263,8 +288,8 @@ public final class ConsistencyChecker {
             BiConsumer<CheckedPartition, PartitionRows> each,
             Consumer<List<Finding>> later) {
         later.accept(ClusterRules.ofTopicSettings(sources, topics));
-        StallCheck stalls = StallCheck.of(sources, topics, context.clock()).except(stoppedLeaders);
-        CheckSummary summary = new CheckRun(this, new CheckScope(CatalogueMode.IN_USE, keys::contains, keys), stalls)
+        OutcomeCheck outcomes = new OutcomeCheck(this, Observations.ofSingleRun(), notes::add).except(stoppedLeaders);
+        CheckSummary summary = new CheckRun(this, new CheckScope(CatalogueMode.IN_USE, keys::contains, keys), outcomes)
                 .run(
                         (partition, rows) ->
                                 each.accept(partition.withFindings(reportable(partition.findings())), rows),
@@ -298,10 +323,14 @@ public final class ConsistencyChecker {
      * bucket shows that their objects are gone. A quick check does not list the bucket, so it always ignores them.
      */
     private boolean isWorthReporting(Finding finding) {
-        if (finding.kind() != FindingType.LEFTOVER_SEGMENT
-                || TopicCopy.of(sources.listing()).isEmpty()) {
+        if (TopicCopy.of(sources.listing()).isEmpty()) {
             return true;
         }
-        return index == null ? !options.quick : finding.deletableBytes() > 0;
+        return switch (finding.kind()) {
+            case LEFTOVER_SEGMENT -> index == null ? !options.quick : finding.deletableBytes() > 0;
+            // Nobody purges a copy, however long a monitor keeps it.
+            case PURGE_BACKLOG -> false;
+            default -> true;
+        };
     }
 }

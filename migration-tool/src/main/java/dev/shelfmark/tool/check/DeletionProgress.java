@@ -89,6 +89,15 @@ record DeletionProgress(
                 .min(Comparator.comparing(Stall::since));
     }
 
+    /** Whether Kafka's own manager has had to repeat a deletion that is still unfinished, however recently. */
+    boolean isFailingOnKafkasManager() {
+        return listing instanceof TopicCopy copy
+                && rows.stream()
+                        .filter(row -> row.state() == DELETE_SEGMENT_STARTED)
+                        .anyMatch(row -> copy.firstDeletionAttemptsMs().getOrDefault(row.segmentId(), Long.MAX_VALUE)
+                                < row.eventTimestampMs());
+    }
+
     /**
      * Whether the leader is still stuck in an old attempt. If it is not, the attempt was abandoned and blocks nothing.
      */

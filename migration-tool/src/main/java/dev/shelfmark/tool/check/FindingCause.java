@@ -98,8 +98,14 @@ public enum FindingCause {
     CONTRADICTION(FindingType.DAMAGED_ROW, Severity.ERROR, Remedy.REWRITE),
     /** The row's leader epochs lie outside its offsets, or are out of order. Some lookups fail. */
     EPOCHS_OUTSIDE_SEGMENT(FindingType.DAMAGED_ROW, Severity.ERROR, Remedy.REWRITE),
+    UNREADABLE_TOPIC(FindingType.UNREADABLE_TOPIC, Severity.LOSS, Remedy.BY_HAND),
+    EXPIRED_TOO_EARLY(FindingType.EXPIRED_TOO_EARLY, Severity.LOSS, Remedy.BY_HAND),
+    READ_TIMEOUT(FindingType.READ_TIMEOUT, Severity.ERROR, Remedy.BY_HAND),
+    UPLOADS_NOT_IN_BUCKET(FindingType.UPLOADS_NOT_IN_BUCKET, Severity.ERROR, Remedy.BY_HAND),
     STALLED_UPLOAD(FindingType.STALLED_UPLOAD, Severity.ERROR, Remedy.BY_HAND),
     STALLED_DELETION(FindingType.STALLED_DELETION, Severity.ERROR, Remedy.BY_HAND),
+    UPLOADS_BEHIND(FindingType.UPLOADS_BEHIND, Severity.WARNING, Remedy.BY_HAND),
+    OVERDUE_RETENTION(FindingType.OVERDUE_RETENTION, Severity.WARNING, Remedy.BY_HAND),
     EMPTY_CLEANUP_POLICY(FindingType.EMPTY_CLEANUP_POLICY, Severity.ERROR, Remedy.BY_HAND),
     /** The segment's topic was deleted. */
     DELETED_TOPIC(FindingType.LEFTOVER_SEGMENT, Severity.WARNING, Remedy.RETIRE),

@@ -81,6 +81,28 @@ public enum FindingType {
             "Run 'shelfmark check' with --bucket to look for the objects. If they exist, follow"
                     + " docs/guides/restore.md. If they are gone, the command shows how to move"
                     + " consumers past the gap."),
+    UNREADABLE_TOPIC(
+            "A leader fails to read a topic's oldest tiered record, so consumers that reach the tiered records get"
+                    + " stuck.",
+            "Search the leader's log for 'reading the remote log offset' (on Kafka 3.9, for 'responding to offset"
+                    + " request') to see the storage's error. Common causes are a missing permission to read"
+                    + " objects, a changed prefix or encryption key, and objects that were archived or deleted."),
+    EXPIRED_TOO_EARLY(
+            "Kafka has moved the log start offset past records that retention.bytes should keep, because its own"
+                    + " manager counts segments that it has failed to delete. Every cycle gives up more records.",
+            "Set retention.bytes=-1 on the topic now, and only then make deletions work again, because they remove"
+                    + " the last copy of those records. See"
+                    + " docs/design/kafka-retention-bug.md."),
+    READ_TIMEOUT(
+            "A leader did not read a tiered record in time, so its consumers are probably waiting too. To spare"
+                    + " the broker's threads, 'shelfmark monitor' does not probe that broker again for an hour.",
+            "Check whether the broker can reach the bucket, and whether its remote readers are overloaded"
+                    + " (RemoteLogReaderTaskQueueSize). Configure a timeout for the storage plugin's requests."),
+    UPLOADS_NOT_IN_BUCKET(
+            "The newest segments that a broker has uploaded are not in the bucket. Other brokers cannot read or"
+                    + " delete segments that were uploaded to another place.",
+            "Compare the bucket and the prefix in that broker's settings with this command's. If the broker's are"
+                    + " wrong, correct them and copy its objects to the right place."),
     STALLED_UPLOAD(
             "A partition's uploads are hanging, failing or not starting, so the brokers'" + " disks will fill up.",
             "Run 'shelfmark explain' on the topic for details."),
@@ -89,6 +111,15 @@ public enum FindingType {
                     + " Kafka's own manager, retention.bytes then also deletes records that are within the limit.",
             "Search the leader's log for 'RLMExpirationTask' to see the storage's error, and check that the"
                     + " brokers may delete objects. Kafka tries again by itself. If the deletion hangs, restart the"
+                    + " broker or move the leader."),
+    UPLOADS_BEHIND(
+            "A closed segment has been waiting for its upload for too long, although the leader is uploading."
+                    + " The brokers' disks fill up for as long as uploads are slower than producers.",
+            "If you have just turned tiering on for a large topic, wait for the leader to catch up. Otherwise raise"
+                    + " remote.log.manager.copy.max.bytes.per.second or remote.log.manager.copier.thread.pool.size."),
+    OVERDUE_RETENTION(
+            "The bucket still has segments that the topic's retention should have deleted.",
+            "Search the leader's log for 'RLMExpirationTask'. If it shows nothing about the partition, restart the"
                     + " broker or move the leader."),
     EMPTY_CLEANUP_POLICY(
             "A tiered topic has an empty cleanup.policy, which should mean unlimited retention."

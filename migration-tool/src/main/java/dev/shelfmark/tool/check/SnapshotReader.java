@@ -7,11 +7,13 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.Excerpt;
 import dev.shelfmark.store.admin.PartitionScan;
+import dev.shelfmark.tool.check.outcome.KnownExcerpts;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -23,7 +25,6 @@ import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
@@ -43,20 +44,23 @@ final class SnapshotReader {
     private final @Nullable BucketIndex index;
     private final CheckScope scope;
     private final Runnable pageCounter;
-    private final ToLongFunction<PartitionKey> earlierLocalStarts;
+    private final @Nullable OutcomeCheck outcomes;
+    private final KnownExcerpts known;
+    private final boolean endsOnly;
     private final Map<String, Map<TopicIdPartition, PartitionLog>> localLogs = new HashMap<>();
 
-    SnapshotReader(ConsistencyChecker checker, CheckScope scope) {
-        this(checker, scope, key -> -1);
-    }
-
     /**
-     * Creates a reader for a run that has already asked the leaders about their logs.
+     * Creates a reader.
      *
-     * @param earlierLocalStarts the first offset on each leader's disk at that time, or -1
+     * @param outcomes null unless the run has already asked the leaders about their logs
+     * @param endsOnly whether an excerpt of each partition is enough
      */
-    SnapshotReader(ConsistencyChecker checker, CheckScope scope, ToLongFunction<PartitionKey> earlierLocalStarts) {
-        this.earlierLocalStarts = earlierLocalStarts;
+    SnapshotReader(ConsistencyChecker checker, CheckScope scope, @Nullable OutcomeCheck outcomes, boolean endsOnly) {
+        this.outcomes = outcomes;
+        this.known = outcomes == null
+                ? new KnownExcerpts(0)
+                : outcomes.observations().excerpts();
+        this.endsOnly = endsOnly;
         this.checker = checker;
         this.topics = checker.topics();
         this.index = checker.bucketIndex();
@@ -77,12 +81,16 @@ final class SnapshotReader {
         }
         keys.removeIf(scope.partitions().negate().or(topics::isDeletedCompletely));
         keys.addAll(scope.required());
-        Map<PartitionKey, LogRange> logs = topics.logs(keys);
+        Set<TopicIdPartition> unanswered =
+                outcomes == null ? Set.of() : outcomes.unanswered().keySet();
+        Map<PartitionKey, LogRange> logs = topics.logs(keys.stream()
+                .filter(key -> !unanswered.contains(topics.partition(key)))
+                .toList());
         BiConsumer<PartitionKey, PartitionRows> withRows = (key, rows) ->
                 action.accept(snapshot(key, rows, logs.getOrDefault(key, LogRange.UNKNOWN), tiered.apply(key)));
         List<PartitionKey> unread = keys.stream().sorted(ORDER).toList();
-        if (checker.options().quick) {
-            unread = readExcerpts(unread, key -> excerptRequest(key, logs.get(key), tiered.apply(key)), withRows);
+        if (endsOnly) {
+            unread = readExcerpts(unread, logs, tiered, withRows);
         }
         new PartitionScan(checker.sources().listing(), checker::requireRunning)
                 .readAll(unread, partition -> withRows.accept(partition.key(), readRows(partition)));
@@ -104,19 +112,32 @@ final class SnapshotReader {
      */
     private List<PartitionKey> readExcerpts(
             List<PartitionKey> keys,
-            Function<PartitionKey, Excerpt.Request> ends,
+            Map<PartitionKey, LogRange> logs,
+            Function<PartitionKey, @Nullable TieredOffsets> tiered,
             BiConsumer<PartitionKey, PartitionRows> action) {
         Set<PartitionKey> unread = new LinkedHashSet<>(keys);
-        List<Excerpt.Request> requests =
-                keys.stream().filter(this::isExcerptEnough).map(ends).toList();
+        List<Excerpt.Request> requests = new ArrayList<>();
+        for (PartitionKey key : keys.stream().filter(this::isExcerptEnough).toList()) {
+            TieredOffsets offsets = tiered.apply(key);
+            Excerpt.Request request = excerptRequest(key, logs.get(key), offsets);
+            known.find(request, topics.version(key), offsets == null ? -1 : offsets.latestTiered(), checker.now())
+                    .ifPresentOrElse(
+                            unchanged -> {
+                                unread.remove(key);
+                                action.accept(key, PartitionRows.of(unchanged));
+                            },
+                            () -> requests.add(request));
+        }
         int next = 0;
         while (next < requests.size()) {
             pageCounter.run();
             List<Excerpt.Request> page =
                     requests.subList(next, Math.min(requests.size(), next + CatalogueListing.MAX_PAGE));
             for (Optional<Excerpt> excerpt : checker.sources().listing().excerpts(page)) {
-                PartitionKey key = requests.get(next++).key();
+                Excerpt.Request request = requests.get(next++);
+                PartitionKey key = request.key();
                 if (excerpt.isPresent()) {
+                    known.put(request, excerpt.get(), checker.now());
                     unread.remove(key);
                     action.accept(key, PartitionRows.of(excerpt.get()));
                 }
@@ -141,8 +162,10 @@ final class SnapshotReader {
      * leader's disk. Without the latter, records that are already tiered would seem to be waiting for their upload.
      */
     private Excerpt.Request excerptRequest(PartitionKey key, @Nullable LogRange log, @Nullable TieredOffsets tiered) {
-        long localStart = LongStream.of(earlierLocalStarts.applyAsLong(key), tiered == null ? -1 : tiered.localStart())
-                .filter(known -> known >= 0)
+        PartitionLog earlier = outcomes == null ? null : outcomes.log(topics.partition(key));
+        long localStart = LongStream.of(
+                        earlier == null ? -1 : earlier.localStart(), tiered == null ? -1 : tiered.localStart())
+                .filter(offset -> offset >= 0)
                 .min()
                 .orElse(Long.MAX_VALUE);
         return new Excerpt.Request(key, log == null ? -1 : log.start(), localStart);

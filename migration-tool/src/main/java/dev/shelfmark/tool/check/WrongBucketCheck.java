@@ -9,10 +9,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Detects when the operator has probably named the wrong bucket, before the objects that it lacks are reported as
@@ -20,6 +24,31 @@ import java.util.Optional;
  * looks different, because a lifecycle rule or a manual deletion leaves the later uploads in place.
  */
 final class WrongBucketCheck {
+
+    /**
+     * What a command that only reads should make of the bucket.
+     *
+     * @param findings one for each broker whose newest uploads are missing
+     * @param doubt why the bucket should not be compared; null if it should
+     */
+    record Verdict(List<Finding> findings, @Nullable String doubt) {}
+
+    /**
+     * When the finished segments were uploaded, in milliseconds since 1970.
+     *
+     * @param presentMsByBroker each broker's newest upload that is in the bucket
+     * @param lostMs each broker's uploads that are not
+     */
+    private record Uploads(
+            LongSummaryStatistics presentMs,
+            Map<Integer, Long> presentMsByBroker,
+            Map<Integer, List<Long>> lostMs,
+            List<SegmentObjects> newestWithoutRow) {
+
+        long newestPresentMs(int broker) {
+            return presentMsByBroker.getOrDefault(broker, -1L);
+        }
+    }
 
     private final ConsistencyChecker checker;
     private final Topics topics;
@@ -41,24 +70,68 @@ final class WrongBucketCheck {
     void require(String wayOut) {
         Optional<String> why = evaluate();
         if (why.isPresent()) {
-            throw CommandException.refused(bucket.bucket() + " " + why.get()
-                    + ", so it may be the wrong bucket, the wrong prefix or an old copy. A sample shows that "
-                    + bucket.bucket().hint() + wayOut);
+            throw CommandException.refused(doubt(why.get()) + wayOut);
         }
+    }
+
+    private String doubt(String why) {
+        return bucket.bucket() + " " + why
+                + ", so it may be the wrong bucket, the wrong prefix or an old copy. A sample" + " shows that "
+                + bucket.bucket().hint();
     }
 
     /**
      * Returns why the bucket appears to be the wrong one, as a phrase to follow its name, or empty if it looks right.
      */
     Optional<String> evaluate() {
-        if (bucket.partitions().stream().anyMatch(key -> topics.isOurs(key.topicId()))) {
-            return whyOldCopy();
+        return hasOurSegments() ? whyOldCopy(readUploads(false)) : whyEmpty();
+    }
+
+    /**
+     * Tells a wrong bucket from a single broker that uploads elsewhere. The bucket is current if another broker has
+     * filled it since, and lacks nothing new. Only the newest uploads matter, so we read only the partitions' ends.
+     */
+    Verdict judgeByBroker() {
+        if (!hasOurSegments()) {
+            return new Verdict(List.of(), whyEmpty().map(this::doubt).orElse(null));
         }
-        if (mayBeUnused()) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                "does not contain any segments of cluster " + checker.sources().clusterId());
+        Uploads uploads = readUploads(true);
+        Map<Integer, Long> missingSinceMs = new TreeMap<>();
+        // A lifecycle rule can take all that an idle broker has ever uploaded, but then spares nothing older.
+        uploads.lostMs()
+                .forEach((broker, times) -> times.stream()
+                        .filter(time -> time > uploads.newestPresentMs(broker)
+                                && time > uploads.presentMs().getMin())
+                        .min(Long::compare)
+                        .filter(unused -> broker >= 0)
+                        .ifPresent(time -> missingSinceMs.put(broker, time)));
+        long filledMs = uploads.presentMsByBroker().keySet().stream()
+                .filter(broker -> !missingSinceMs.containsKey(broker))
+                .mapToLong(uploads::newestPresentMs)
+                .max()
+                .orElse(-1);
+        boolean isCurrent =
+                !missingSinceMs.isEmpty() && missingSinceMs.values().stream().allMatch(time -> time < filledMs);
+        List<Finding> findings = new ArrayList<>();
+        missingSinceMs.forEach((broker, time) -> findings.add(Finding.of(
+                        FindingCause.UPLOADS_NOT_IN_BUCKET,
+                        new Finding.Place(checker.sources().clusterId(), "", "", null),
+                        bucket.bucket() + " lacks the newest segments that broker " + broker + " has uploaded")
+                .withSince(Instant.ofEpochMilli(time))));
+        return new Verdict(
+                findings,
+                isCurrent ? null : whyOldCopy(uploads).map(this::doubt).orElse(null));
+    }
+
+    private boolean hasOurSegments() {
+        return bucket.partitions().stream().anyMatch(key -> topics.isOurs(key.topicId()));
+    }
+
+    private Optional<String> whyEmpty() {
+        return mayBeUnused()
+                ? Optional.empty()
+                : Optional.of("does not contain any segments of cluster "
+                        + checker.sources().clusterId());
     }
 
     /**
@@ -73,33 +146,45 @@ final class WrongBucketCheck {
                         .noneMatch(partition -> partition.liveSegments() > 0 && topics.isSelected(partition.key()));
     }
 
+    private Uploads readUploads(boolean endsOnly) {
+        Uploads uploads = new Uploads(new LongSummaryStatistics(), new HashMap<>(), new HashMap<>(), new ArrayList<>());
+        if (topics.listed().isEmpty()) {
+            return uploads;
+        }
+        SnapshotReader reader = new SnapshotReader(checker, CheckScope.all(mode), null, endsOnly);
+        reader.forEach(key -> null, snapshot -> {
+            bucket.searchLostObjects(snapshot);
+            for (SegmentRecord row : rowsWithObjects(snapshot)) {
+                uploads.presentMs().accept(row.eventTimestampMs());
+                uploads.presentMsByBroker().merge(row.brokerId(), row.eventTimestampMs(), Math::max);
+            }
+            rowsWithoutObjects(snapshot, reader)
+                    .forEach(row -> uploads.lostMs()
+                            .computeIfAbsent(row.brokerId(), broker -> new ArrayList<>())
+                            .add(row.eventTimestampMs()));
+            uploads.newestWithoutRow().addAll(newestWithoutRow(snapshot));
+        });
+        return uploads;
+    }
+
     /**
      * Detects an old copy of the bucket. We take the upload times from the rows and the segments' descriptions, because
      * the timestamp of a copied object only says when it was copied.
      */
-    private Optional<String> whyOldCopy() {
-        if (topics.listed().isEmpty()) {
-            return Optional.empty();
-        }
-        LongSummaryStatistics presentMs = new LongSummaryStatistics();
-        LongSummaryStatistics lostMs = new LongSummaryStatistics();
-        List<SegmentObjects> newestWithoutRow = new ArrayList<>();
-        SnapshotReader reader = new SnapshotReader(checker, CheckScope.all(mode));
-        reader.forEach(key -> null, snapshot -> {
-            bucket.searchLostObjects(snapshot);
-            rowsWithObjects(snapshot).forEach(row -> presentMs.accept(row.eventTimestampMs()));
-            rowsWithoutObjects(snapshot, reader).forEach(row -> lostMs.accept(row.eventTimestampMs()));
-            newestWithoutRow.addAll(newestWithoutRow(snapshot));
-        });
-
+    private Optional<String> whyOldCopy(Uploads uploads) {
+        LongSummaryStatistics lostMs = uploads.lostMs().values().stream()
+                .flatMap(List::stream)
+                .mapToLong(Long::longValue)
+                .summaryStatistics();
         long newestLostMs = lostMs.getMax();
         if (lostMs.getCount() == 0
-                || presentMs.getMax() >= newestLostMs
-                || newestWithoutRow.stream().anyMatch(segment -> bucket.uploadedMs(segment) >= newestLostMs)) {
+                || uploads.presentMs().getMax() >= newestLostMs
+                || uploads.newestWithoutRow().stream()
+                        .anyMatch(segment -> bucket.uploadedMs(segment) >= newestLostMs)) {
             return Optional.empty();
         }
         return Optional.of("lacks the newest tiered segment (uploaded at " + Instant.ofEpochMilli(newestLostMs)
-                + ") and " + Formats.count(lostMs.getCount() - 1) + " more");
+                + ") and at least " + Formats.count(lostMs.getCount() - 1) + " more");
     }
 
     private static List<SegmentRecord> rowsWithObjects(PartitionSnapshot snapshot) {

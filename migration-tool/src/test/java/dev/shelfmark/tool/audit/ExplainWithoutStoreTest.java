@@ -92,7 +92,7 @@ final class ExplainWithoutStoreTest {
     @Test
     void uploadsThatNeverBeginOrFailOrHangAreToldApart() {
         log(200, 900 * MIB);
-        assertThat(explain()).contains("STALLED", "broker 1 has not started an upload");
+        assertThat(explain()).contains("are waiting to be uploaded, partly in closed segments");
 
         upload(200, 3 * HOUR);
         upload(200, 2 * HOUR, DELETE_SEGMENT_STARTED, DELETE_SEGMENT_FINISHED);

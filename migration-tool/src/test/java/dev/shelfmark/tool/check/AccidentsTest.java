@@ -114,7 +114,7 @@ final class AccidentsTest extends TieredCluster {
         SegmentRecord first = tier(0);
         SegmentRecord second = tier(100);
         tier(200);
-        logStartsAt(200, "retention.bytes=5000");
+        logStartsAt(200, "retention.bytes=4000");
         report(first, 601, DELETE_SEGMENT_STARTED);
         report(first, 1, DELETE_SEGMENT_STARTED);
 
@@ -266,23 +266,6 @@ final class AccidentsTest extends TieredCluster {
         assertThat(shell.runConfigured("check --output json" + BROKERS).values("kind"))
                 .doesNotContain(FindingType.GAP.name());
         assertThat(ended).isTrue();
-    }
-
-    @Test
-    void aNewlyTieredPartitionMayWaitWhileItsLeaderUploadsAnotherBacklog() throws IOException {
-        TopicInfo topic = MemoryBrokers.tiered(TOPIC, "segment.bytes=10000");
-        for (int number : List.of(6, 7)) {
-            TopicIdPartition id = new TopicIdPartition(partition.topicId(), number, TOPIC);
-            shell.brokers.localStarts.put(id, 0L);
-            shell.brokers.logs.put(id, new PartitionLog(id.topicPartition(), topic, 3, 0, 0, 9_000, 9_000, 400_000, 0));
-        }
-        report(segment(0, 99), 601, COPY_SEGMENT_STARTED, COPY_SEGMENT_FINISHED);
-        assertThat(shell.runConfigured("check --output json" + BROKERS).values("kind"))
-                .filteredOn("STALLED_UPLOAD"::equals)
-                .hasSize(2);
-
-        report(segment(100, 199), 5, COPY_SEGMENT_STARTED, COPY_SEGMENT_FINISHED);
-        assertThat(kinds()).isEmpty();
     }
 
     @Test

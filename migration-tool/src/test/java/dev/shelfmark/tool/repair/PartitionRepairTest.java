@@ -367,7 +367,7 @@ final class PartitionRepairTest extends TieredCluster {
     void explainDoesNotCallTheRecordsOfAQuarantinedPartitionLost() {
         upload(segment(100, 199));
         TopicPartition partition = new TopicPartition(TOPIC, 7);
-        shell.brokers.logs.put(
+        shell.brokers.putLog(
                 new TopicIdPartition(KafkaMapping.uuid(orders.key().topicId()), partition),
                 new PartitionLog(partition, MemoryBrokers.tiered(TOPIC), 1, 0, 200, 210, 210, 100, 0));
         String explain = "explain orders --output json" + BROKERS;

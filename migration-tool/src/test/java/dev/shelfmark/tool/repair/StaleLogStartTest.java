@@ -18,6 +18,7 @@ import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.UUID;
 import org.apache.kafka.common.TopicIdPartition;
 import org.junit.jupiter.api.Test;
@@ -54,9 +55,10 @@ final class StaleLogStartTest extends TieredCluster {
     }
 
     private static SegmentRecord aged(int days, SegmentRecord segment) {
-        return segment.toBuilder()
-                .maxTimestampMs(Shell.NOW.minus(Duration.ofDays(days)).toEpochMilli())
-                .build();
+        Instant written = Shell.NOW.minus(Duration.ofDays(days));
+        return at(
+                written,
+                segment.toBuilder().maxTimestampMs(written.toEpochMilli()).build());
     }
 
     private void assertLost(String offsets) {

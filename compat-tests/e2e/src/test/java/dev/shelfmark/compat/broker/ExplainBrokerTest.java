@@ -85,17 +85,13 @@ final class ExplainBrokerTest {
         storage.release(StoragePoint.BEFORE_COPY);
         says("explain stuck --stalled-after 1s", "is hanging on broker 1", "restart the broker or move the leader");
 
-        // The broker's only copy thread hangs, so no upload of these begins.
+        // The broker's only copy thread hangs, so no upload of this topic begins.
         written(cluster, onDisk("large"), 200);
-        try (Ledger ledger = new Ledger(cluster.create(onDisk("old").with("segment.ms", "60000")), 0)) {
-            ledger.write(1, System.currentTimeMillis() - 600_000).write(1, System.currentTimeMillis() - 300_000);
-        }
         says(
                 "check --stalled-after 1s",
-                "3 x STALLED_UPLOAD",
+                "1 x STALLED_UPLOAD",
                 "is hanging on broker 1",
-                "KiB are waiting to be uploaded from offset 0",
-                "span more than segment.ms");
+                "closed segments are waiting for their upload in large-0");
         storage.release(StoragePoint.AFTER_COPY);
     }
 

@@ -2,6 +2,7 @@ package dev.shelfmark.tool.migrate.assess;
 
 import dev.shelfmark.tool.check.BucketComparison;
 import dev.shelfmark.tool.check.CheckOptions;
+import dev.shelfmark.tool.check.ProbeOption;
 import dev.shelfmark.tool.migrate.Obstacle;
 import dev.shelfmark.tool.storage.bucket.BucketOptions;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
@@ -55,6 +56,9 @@ public final class AssessCommand implements Callable<Integer> {
     private final BucketOptions bucket = new BucketOptions();
 
     @Mixin
+    private final ProbeOption probe = new ProbeOption();
+
+    @Mixin
     private final CheckOptions thresholds = new CheckOptions();
 
     @Option(
@@ -84,7 +88,8 @@ public final class AssessCommand implements Callable<Integer> {
                 Brokers kafka = context.brokers().connect(connection);
                 MetadataTopicCopy copy = MetadataTopicCopy.open(kafka, context, progress)) {
             Assessor assessor = new Assessor(kafka, copy, context, progress);
-            Assessor.Result result = assessor.assess(thresholds, objects);
+            probe.offByDefault();
+            Assessor.Result result = assessor.assess(thresholds.probing(probe), objects);
             if (file.isPresent()) {
                 assessor.writeReport(result, file.get());
                 progress.line("wrote " + report);

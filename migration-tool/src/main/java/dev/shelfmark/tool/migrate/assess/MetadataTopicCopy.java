@@ -24,6 +24,7 @@ import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import dev.shelfmark.tool.support.kafka.TopicStatus;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -34,6 +35,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
@@ -48,8 +50,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A request for partitions or segments first asks the brokers for the topic's end offsets, and imports whatever is
  * new. That takes one round trip, as a request to a database does. The checks need rows that are at least as new as
- * what the leaders and the bucket have told them, or they would mistake a concurrent upload or deletion for damage. Not
- * thread-safe.
+ * what the leaders and the bucket have told them, or they would mistake a concurrent upload or deletion for damage.
+ * Several threads may use the copy, and take turns for each request.
  */
 public final class MetadataTopicCopy implements TopicCopy {
     private static final int ROWS_PER_PREFETCH = 20_000;
@@ -62,7 +64,7 @@ public final class MetadataTopicCopy implements TopicCopy {
     private final CatalogueListing imported;
     private final EventCounter events;
     private final RecentDeletions deletions;
-    private final Map<UUID, Long> firstDeletionAttemptsMs = new HashMap<>();
+    private final Map<UUID, Long> firstDeletionAttemptsMs = new ConcurrentHashMap<>();
     private final TrialImport trial;
     private final boolean topicExists;
     private boolean hasHistory;
@@ -177,13 +179,13 @@ public final class MetadataTopicCopy implements TopicCopy {
     }
 
     @Override
-    public List<String> problems() {
+    public synchronized List<String> problems() {
         catchUp();
         return problemsSoFar();
     }
 
     @Override
-    public List<String> problemsSoFar() {
+    public synchronized List<String> problemsSoFar() {
         if (!topicExists) {
             return List.of("the cluster has no topic " + MetadataTopic.NAME
                     + ". Tiered storage requires remote.log.storage.system.enable=true on the brokers");
@@ -203,6 +205,12 @@ public final class MetadataTopicCopy implements TopicCopy {
     }
 
     @Override
+    public synchronized void forgetDeletions(Instant now) {
+        deletions.shrink(now);
+        forgetDeletedTopics();
+    }
+
+    @Override
     public void verify() {
         imported.verify();
     }
@@ -213,13 +221,13 @@ public final class MetadataTopicCopy implements TopicCopy {
     }
 
     @Override
-    public Page<ListedPartition> partitions(String clusterId, @Nullable String after, int limit) {
+    public synchronized Page<ListedPartition> partitions(String clusterId, @Nullable String after, int limit) {
         catchUp();
         return imported.partitions(clusterId, after, limit);
     }
 
     @Override
-    public Page<SegmentRecord> segments(PartitionKey key, Kept kept, @Nullable String after, int limit) {
+    public synchronized Page<SegmentRecord> segments(PartitionKey key, Kept kept, @Nullable String after, int limit) {
         if (after == null) {
             catchUp();
         }
@@ -238,7 +246,7 @@ public final class MetadataTopicCopy implements TopicCopy {
     }
 
     @Override
-    public List<Prefetched> prefetch(List<PartitionKey> keys, Prefetched.Scope scope) {
+    public synchronized List<Prefetched> prefetch(List<PartitionKey> keys, Prefetched.Scope scope) {
         catchUp();
         List<Prefetched> set = new ArrayList<>();
         int rows = 0;
@@ -263,13 +271,13 @@ public final class MetadataTopicCopy implements TopicCopy {
     }
 
     @Override
-    public PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
+    public synchronized PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
         catchUp();
         return imported.read(key, selection, segments);
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
         trial.close();
     }
 }

@@ -32,7 +32,7 @@ final class RecentDeletions {
     /** The id for a record that stands for several segments. No object in the bucket has this id. */
     private static final UUID SEVERAL = new UUID(0, 0);
 
-    private final long oldestMs;
+    private long oldestMs;
     private final Map<PartitionKey, List<SegmentRecord>> segments = new HashMap<>();
     private final Map<PartitionKey, SegmentRecord> expired = new HashMap<>();
     private boolean keepsAll;
@@ -47,12 +47,29 @@ final class RecentDeletions {
     }
 
     void add(PartitionKey key, SegmentRecord deleted) {
-        boolean isRecent = deleted.eventTimestampMs() >= oldestMs;
         if (keepsAll) {
             segments.computeIfAbsent(key, unused -> new ArrayList<>()).add(deleted);
-        } else if (isRecent && deleted.finishedVersion() != 0) {
+        } else {
+            addIfNeeded(key, deleted);
+        }
+    }
+
+    /** Keeps only what an import that ended at this time would have kept. */
+    void shrink(Instant now) {
+        oldestMs = now.minus(EventCounter.RECENT).toEpochMilli();
+        expired.values().removeIf(deleted -> deleted.eventTimestampMs() < oldestMs);
+        Map<PartitionKey, List<SegmentRecord>> all = Map.copyOf(segments);
+        segments.clear();
+        all.forEach((key, ofPartition) -> ofPartition.forEach(deleted -> addIfNeeded(key, deleted)));
+    }
+
+    private void addIfNeeded(PartitionKey key, SegmentRecord deleted) {
+        if (deleted.eventTimestampMs() < oldestMs) {
+            return;
+        }
+        if (deleted.finishedVersion() != 0) {
             expired.compute(key, (unused, earlier) -> join(earlier == null ? deleted : earlier, deleted));
-        } else if (isRecent) {
+        } else {
             addFailure(segments.computeIfAbsent(key, unused -> new ArrayList<>()), deleted);
         }
     }

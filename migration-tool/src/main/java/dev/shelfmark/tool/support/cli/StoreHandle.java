@@ -154,7 +154,8 @@ public final class StoreHandle {
         return copy == null ? store().listing() : copy;
     }
 
-    void close() {
+    /** Closes the store. Only the one who has created the handle calls this. */
+    public void close() {
         Optional.ofNullable(copy).ifPresent(TopicCopy::close);
         Optional.ofNullable(store).ifPresent(CatalogueStore::close);
     }

@@ -81,7 +81,7 @@ public abstract class ToolCommand implements Callable<Integer> {
      * metadata topic. Call it before {@link #target}.
      */
     protected final void useMetadataTopicIfNoStore(BrokerOptions brokers) {
-        if (targetOptions.namesStore(config, context())) {
+        if (namesStore()) {
             return;
         }
         brokersOfCopy = brokers.connect(context(), null);
@@ -91,9 +91,17 @@ public abstract class ToolCommand implements Callable<Integer> {
                             + " --bootstrap-server HOST:PORT. To read Shelfmark's catalogue, use --config FILE (or "
                             + ConfigOption.VARIABLE + ") with a file that sets 'store'");
         }
-        TopicCopy.Opener opener = (TopicCopy.Opener) spec.root().userObject();
-        copy = opener.copyMetadataTopic(brokersOfCopy, progress());
+        copy = topicCopyOpener().copyMetadataTopic(brokersOfCopy, progress());
         target = new StoreHandle(copy, context(), err());
+    }
+
+    /** Whether the operator means to use a store, rather than Kafka's metadata topic. */
+    protected final boolean namesStore() {
+        return targetOptions.namesStore(config, context());
+    }
+
+    protected final TopicCopy.Opener topicCopyOpener() {
+        return (TopicCopy.Opener) spec.root().userObject();
     }
 
     /** If the command has read a copy of the metadata topic that may be incomplete, says why and sets the exit code. */
@@ -107,9 +115,14 @@ public abstract class ToolCommand implements Callable<Integer> {
     /** Returns the store that the options name, without connecting. */
     protected final StoreHandle target() {
         if (target == null) {
-            target = targetOptions.target(config, onlyReads() ? Role.READER : Role.COMMAND, context(), err());
+            target = newTarget();
         }
         return target;
+    }
+
+    /** Like {@link #target}, but reads the password again and returns a handle that the caller must close. */
+    protected final StoreHandle newTarget() {
+        return targetOptions.target(config, onlyReads() ? Role.READER : Role.COMMAND, context(), err());
     }
 
     protected final PrintWriter out() {

@@ -4,6 +4,7 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.kafka.Brokers;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +36,12 @@ public interface TopicCopy extends CatalogueListing {
      * by segment id. A catalogue has this in its history.
      */
     Map<UUID, Long> firstDeletionAttemptsMs();
+
+    /**
+     * Keeps a copy that lives long from growing, by dropping most of the segments that were deleted since it was made.
+     * A comparison with an earlier listing of the bucket would then take their objects for orphans.
+     */
+    void forgetDeletions(Instant now);
 
     /** Implemented by the top command, so that this package need not depend on the {@code migrate} package. */
     interface Opener {

@@ -6,7 +6,6 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
-import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -14,27 +13,25 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether the uploads of a partition are stalled, for {@code check} and {@code explain}.
+ * Decides what is known about the uploads of a partition, for {@code check}, {@code explain} and {@code monitor}.
  *
  * <p>We distinguish two situations, because they leave different evidence:
  *
  * <ul>
  *   <li><b>An upload has begun</b>, so it has left a row with the broker's time. If the first such attempt is too old,
- *       uploads are stalled. They are <em>failing</em> if there were recent further attempts, and <em>hanging</em> if
- *       the last attempt is also old and its broker still leads the partition.
+ *       uploads are {@linkplain #stall stalled}. They are <em>failing</em> if there were recent further attempts, and
+ *       <em>hanging</em> if the last attempt is also old and its broker still leads the partition.
  *   <li><b>No upload has begun.</b> That is normal while all untiered records are in the active segment, and a client
- *       cannot see where that segment starts. So we report a stall only if a segment must have been closed, either
- *       because more than twice {@code segment.bytes} is waiting, or because the waiting records span more than
- *       {@code segment.ms}.
+ *       cannot see where that segment starts. Sizes and timestamps may prove that a segment is {@linkplain
+ *       #lastDueOffset closed}, but not since when, because a mirror can write hour-old records within a second. So
+ *       only a caller that looks repeatedly can tell how long the segment has been waiting.
  * </ul>
- *
- * <p>For example, with segments of 1 GiB, a partition that has 800 MiB waiting and no attempt is healthy, whereas one
- * with 3 GiB waiting is stalled. In neither situation do we report a stall if an upload has finished recently.
  */
 public final class UploadProgress {
 
@@ -57,10 +54,15 @@ public final class UploadProgress {
      * Stalled uploads.
      *
      * @param broker the broker that should upload; null if the partition has no leader
-     * @param since null if it is not known
      */
-    public record Stall(
-            Cause cause, @Nullable Integer broker, @Nullable Instant since, String detail, String advice) {}
+    public record Stall(Cause cause, @Nullable Integer broker, Instant since, String detail, String advice) {}
+
+    /**
+     * What we knew when we first saw an offset waiting. Kafka closes a segment at the first record that is more than
+     * {@code segment.ms} newer than the segment's first batch, and that batch was not newer than {@code newestMs}. The
+     * first record's own timestamp would not do, because a mirror's batch can span days.
+     */
+    public record FirstWaiting(long offset, long newestMs, long segmentMs) {}
 
     private final PartitionSummary summary;
     private final @Nullable PartitionLog log;
@@ -116,7 +118,7 @@ public final class UploadProgress {
     }
 
     /** Returns the first offset that has not been uploaded yet. */
-    private long nextOffset() {
+    public long nextOffset() {
         Map.Entry<Integer, Long> highest = summary.highestOffsets().lastEntry();
         if (highest == null) {
             return Math.max(max(tiered, SegmentRecord::endOffset) + 1, logStart());
@@ -147,74 +149,86 @@ public final class UploadProgress {
         return !uploadedSince && !overtakenByLaterEpoch;
     }
 
-    /**
-     * Returns how the uploads are stalled, if they have been for longer than {@code stalledAfter}.
-     *
-     * @param brokers the brokers, which we ask for timestamps only if a closed segment may be waiting
-     */
-    public Optional<Stall> stall(Instant now, Duration stalledAfter, @Nullable Brokers brokers) {
+    /** Returns how the uploads are stalled, if an attempt shows that they have been for longer than {@code stalledAfter}. */
+    public Optional<Stall> stall(Instant now, Duration stalledAfter) {
         long dueMs = now.minus(stalledAfter).toEpochMilli();
-        if (lastUploadMs > dueMs || (log != null && !log.topic().uploadsEnabled())) {
-            return Optional.empty();
-        }
         SegmentRecord lastAttempt = lastAttempt();
-        if (lastAttempt != null) {
-            return stallOfAttempts(lastAttempt, dueMs);
-        }
-        if (log == null || brokers == null || !recordsWait()) {
+        if (lastAttempt == null
+                || lastUploadMs > dueMs
+                || (log != null && !log.topic().uploadsEnabled())) {
             return Optional.empty();
         }
-        return stallOfBacklog(log, brokers, now, dueMs);
+        return stallOfAttempts(lastAttempt, dueMs);
     }
 
-    /** Handles the situation in which no upload has begun, by looking for proof that a closed segment is waiting. */
-    private Optional<Stall> stallOfBacklog(PartitionLog log, Brokers brokers, Instant now, long dueMs) {
-        TopicInfo topic = log.topic();
-        // Kafka uploads a segment as soon as one of its two limits is reached.
-        boolean byTime = topic.copyLagMs() >= 0
-                && isOverdue(log, brokers, now, dueMs - topic.copyLagMs(), 0).orElse(topic.copyLagMs() == 0);
-        if (byTime
-                || (topic.copyLagBytes() > 0
-                        && isOverdue(log, brokers, now, dueMs, topic.copyLagBytes())
-                                .orElse(true))) {
-            return notStarted(
-                    log,
-                    null,
-                    Formats.bytes(waitingBytes()) + " are waiting to be uploaded from offset " + nextOffset());
-        }
-        long closedMs = topic.copyLagMs() < 0 ? -1 : closedByTimeMs(log, brokers);
-        if (closedMs < 0 || closedMs > dueMs - log.topic().copyLagMs()) {
-            return Optional.empty();
-        }
-        return notStarted(
-                log,
-                Instant.ofEpochMilli(closedMs),
-                "the records from offset " + nextOffset() + " span more than segment.ms");
+    /** Describes a stall that the caller has watched since some time, and that no attempt explains. */
+    public Stall stallSince(Instant since) {
+        return notStarted(Objects.requireNonNull(log), since, describeWaiting());
+    }
+
+    /** Says what is waiting, without a full stop. */
+    public String describeWaiting() {
+        long bytes = waitingBytes();
+        return (bytes < 0 ? "records" : Formats.bytes(bytes)) + " are waiting to be uploaded from offset "
+                + nextOffset();
     }
 
     /**
-     * Returns whether a whole segment was already waiting at some time, with at least {@code lagBytes} after it. Empty if
-     * enough is waiting now, but the records' timestamps do not tell since when.
+     * Returns what a later call of {@link #lastDueOffset} needs; null if no record is waiting.
      *
-     * <p>The age of the first record would not do. A segment may take hours to fill, and a burst may then close several
-     * segments just before the leader's next round of uploads.
+     * @param earlier the previous result, which stays valid until that offset is uploaded or {@code segment.ms} changes
      */
-    private Optional<Boolean> isOverdue(PartitionLog log, Brokers brokers, Instant now, long timeMs, long lagBytes) {
+    public @Nullable FirstWaiting firstWaiting(@Nullable FirstWaiting earlier) {
+        if (log == null || !recordsWait() || log.newestMs() <= max(tiered, SegmentRecord::maxTimestampMs)) {
+            return null;
+        }
+        long segmentMs = log.topic().segmentMs();
+        boolean isValid = earlier != null && earlier.offset() == nextOffset() && earlier.segmentMs() == segmentMs;
+        return isValid ? earlier : new FirstWaiting(nextOffset(), log.newestMs(), segmentMs);
+    }
+
+    /**
+     * Returns about the last offset that the leader should upload now, because its segment is closed and any delay that
+     * the topic asks for has passed. Returns -1 unless it is certain that there is such a segment.
+     *
+     * @param brokers asked for an offset only if the topic delays its uploads by time
+     */
+    public long lastDueOffset(Instant now, @Nullable FirstWaiting first, Brokers brokers) {
+        if (log == null || !log.topic().uploadsEnabled() || !recordsWait()) {
+            return -1;
+        }
+        // Kafka uploads a segment as soon as one of the two delays is over.
+        long lagBytes = log.topic().copyLagBytes();
+        long bySize = lagBytes > 0
+                ? offsetAfter(waitingBytes() - lagBytes - log.topic().segmentBytes(), log)
+                : -1;
+        return log.topic().copyLagMs() < 0 ? bySize : Math.max(bySize, lastOffsetDueByTime(log, now, first, brokers));
+    }
+
+    private long lastOffsetDueByTime(PartitionLog log, Instant now, @Nullable FirstWaiting first, Brokers brokers) {
+        long lagMs = log.topic().copyLagMs();
         long segmentBytes = log.topic().segmentBytes();
-        // Twice the size, because one segment may have closed a moment ago.
-        if (waitingBytes() - lagBytes <= 2 * segmentBytes) {
-            return Optional.of(false);
+        long dueMs = lagMs == 0 ? Long.MAX_VALUE : now.toEpochMilli() - lagMs;
+        boolean closedByTime = first != null
+                && log.newestMs() - first.newestMs() > first.segmentMs()
+                && dueMs - first.segmentMs() >= first.newestMs();
+        double dueBytes = 0;
+        if (log.newestMs() <= dueMs) {
+            dueBytes = waitingBytes() - segmentBytes;
+        } else if (waitingBytes() > 2 * segmentBytes
+                && !isInTheFuture(log.newestMs(), now)
+                // Asking for a time that the tiered segments reach would cause a remote read.
+                && max(tiered, SegmentRecord::maxTimestampMs) <= dueMs) {
+            long offset = brokers.firstOffsetSince(log.partition(), dueMs + 1);
+            // With a delay, a healthy partition is always close to the limit, so the estimate needs a margin.
+            dueBytes = offset < 0 ? 0 : waitingBytesBefore(offset, log) - 2 * segmentBytes;
         }
-        if (log.newestMs() <= timeMs) {
-            return Optional.of(true);
-        }
-        // Asking for a time that the tiered segments reach would cause a remote read.
-        boolean canAskLeader =
-                !isInTheFuture(log.newestMs(), now) && max(tiered, SegmentRecord::maxTimestampMs) <= timeMs;
-        long offset = canAskLeader ? brokers.firstOffsetSince(log.partition(), timeMs + 1) : -1;
-        // With a delay, a healthy partition is always close to the limit, so the estimate needs a margin.
-        long limit = log.topic().copyLagMs() == 0 ? segmentBytes : 2 * segmentBytes;
-        return offset < 0 ? Optional.empty() : Optional.of(waitingBytesBefore(offset, log) - lagBytes > limit);
+        return Math.max(closedByTime ? nextOffset() : -1, offsetAfter(dueBytes, log));
+    }
+
+    /** Estimates the offset that this many waiting bytes reach, from the records' average size; -1 for no bytes. */
+    private long offsetAfter(double bytes, PartitionLog log) {
+        return bytes <= 0 ? -1 : nextOffset() + (long) (bytes / waitingBytes() * (log.end() - nextOffset()));
     }
 
     /** Estimates the size of the waiting records before an offset from their average size. */
@@ -260,20 +274,20 @@ public final class UploadProgress {
             String detail = upload + " is hanging on broker " + broker + ", or its copy task has died";
             return Optional.of(new Stall(Cause.HANGS, broker, since, detail, advice));
         }
-        return log == null ? Optional.empty() : notStarted(log, since, upload + " did not finish");
+        return log == null ? Optional.empty() : Optional.of(notStarted(log, since, upload + " did not finish"));
     }
 
-    private Optional<Stall> notStarted(PartitionLog log, @Nullable Instant since, String what) {
+    private Stall notStarted(PartitionLog log, Instant since, String what) {
         if (log.leader() < 0) {
             String detail = what + ", and the partition has no leader";
-            return Optional.of(new Stall(Cause.NOT_STARTED, null, since, detail, "Start one of its replicas."));
+            return new Stall(Cause.NOT_STARTED, null, since, detail, "Start one of its replicas.");
         }
         if (waitsForTransaction()) {
             String detail = "a transaction is open at offset " + log.stable()
                     + ", and Kafka does not upload past an open transaction: " + what;
             String advice = "The producer has to commit or abort the transaction. If the transaction is hanging, you"
                     + " can find it with 'kafka-transactions.sh find-hanging'.";
-            return Optional.of(new Stall(Cause.OPEN_TRANSACTION, log.leader(), since, detail, advice));
+            return new Stall(Cause.OPEN_TRANSACTION, log.leader(), since, detail, advice);
         }
         String advice = "Search the log of broker " + log.leader()
                 + " for 'is not ready' and 'Custom metadata size', and check its copy quota and threads."
@@ -281,7 +295,7 @@ public final class UploadProgress {
                 + " segment.ms or segment.bytes only takes effect with the next record.";
 
         String detail = what + ", but broker " + log.leader() + " has not started an upload";
-        return Optional.of(new Stall(Cause.NOT_STARTED, log.leader(), since, detail, advice));
+        return new Stall(Cause.NOT_STARTED, log.leader(), since, detail, advice);
     }
 
     /**
@@ -296,22 +310,15 @@ public final class UploadProgress {
         return waitingBytesBefore(log.stable(), log) <= log.topic().segmentBytes();
     }
 
-    /** Whether {@code segment.ms} has closed a segment that waits for its upload, however small that segment is. */
+    /** Whether the waiting records span more than {@code segment.ms}, which nearly always means that a segment is closed. */
     public boolean hasSegmentClosedByTime(Brokers brokers) {
-        return log != null && closedByTimeMs(log, brokers) >= 0;
-    }
-
-    /**
-     * Returns when {@code segment.ms} closed the first waiting segment, or -1 if it has not. Kafka closes a segment at
-     * the first record that is more than {@code segment.ms} newer than the segment's first record.
-     */
-    private long closedByTimeMs(PartitionLog log, Brokers brokers) {
-        long newestTieredMs = max(tiered, SegmentRecord::maxTimestampMs);
-        long segmentMs = log.topic().segmentMs();
-        long firstMs = log.newestMs() - newestTieredMs > segmentMs ? firstWaitingMs(brokers) : -1;
-        return firstMs >= 0 && log.newestMs() - firstMs > segmentMs
-                ? brokers.firstTimestampSince(log.partition(), firstMs + segmentMs + 1)
-                : -1;
+        if (log == null
+                || log.newestMs() - max(tiered, SegmentRecord::maxTimestampMs)
+                        <= log.topic().segmentMs()) {
+            return false;
+        }
+        long firstMs = firstWaitingMs(brokers);
+        return firstMs >= 0 && log.newestMs() - firstMs > log.topic().segmentMs();
     }
 
     /** The timestamp of the first record that is newer than all tiered ones, or -1. Causes no remote read. */
@@ -343,14 +350,6 @@ public final class UploadProgress {
     /** The last attempt to upload the records that wait, or null. */
     public @Nullable SegmentRecord lastAttempt() {
         return attempts.isEmpty() ? null : attempts.get(attempts.size() - 1);
-    }
-
-    /** Whether the leader is uploading a backlog of this partition, which occupies one of its few copy threads. */
-    public boolean isCatchingUp(Instant now, Duration stalledAfter) {
-        return log != null
-                && log.topic().copyLagMs() == 0
-                && lastUploadMs > now.minus(stalledAfter).toEpochMilli()
-                && waitingBytes() > 2 * log.topic().segmentBytes();
     }
 
     /** Whether records are waiting, but the leader has not told their size, without which a backlog cannot be seen. */

@@ -120,6 +120,18 @@ public interface Brokers extends AutoCloseable {
     long firstOffsetSince(TopicPartition partition, long timestampMs);
 
     /**
+     * Asks a partition's leader to read the first record from the remote storage. The read occupies one of the threads
+     * that consumers need, so callers send one probe at a time, and spare a leader that {@linkplain
+     * ReadProbe#mayOccupyLeader may still be occupied}.
+     *
+     * @param spared brokers that must not be asked
+     */
+    ReadProbe probe(TopicPartition partition, Set<Integer> spared);
+
+    /** Whether {@code metadata.version} shows that every broker runs Kafka 4.0 or newer. */
+    boolean runKafka4();
+
+    /**
      * Returns the offset after the last record of each leader epoch that has ended earlier than expected, as it does after an
      * unclean election. Needs only Describe on the topics.
      *

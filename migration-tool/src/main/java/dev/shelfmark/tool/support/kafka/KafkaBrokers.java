@@ -73,6 +73,7 @@ public final class KafkaBrokers implements Brokers {
     private final KafkaClients kafka;
     private final Admin admin;
     private final PartitionLogs logs;
+    private final ReadProber prober;
 
     /**
      * Creates a client for a Kafka cluster.
@@ -84,6 +85,7 @@ public final class KafkaBrokers implements Brokers {
         this.kafka = new KafkaClients(connection, notices);
         this.admin = kafka.admin();
         this.logs = new PartitionLogs(kafka, notices);
+        this.prober = new ReadProber(connection, kafka);
     }
 
     @Override
@@ -147,6 +149,16 @@ public final class KafkaBrokers implements Brokers {
         return logs.firstRecordSince(partition, timestampMs)
                 .map(ListOffsetsResultInfo::offset)
                 .orElse(-1L);
+    }
+
+    @Override
+    public ReadProbe probe(TopicPartition partition, Set<Integer> spared) {
+        return prober.probe(partition, spared);
+    }
+
+    @Override
+    public boolean runKafka4() {
+        return prober.runKafka4();
     }
 
     @Override
@@ -433,6 +445,7 @@ public final class KafkaBrokers implements Brokers {
 
     @Override
     public void close() {
+        prober.close();
         kafka.close();
     }
 }

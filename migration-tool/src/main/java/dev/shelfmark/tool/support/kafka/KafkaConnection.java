@@ -67,6 +67,15 @@ public record KafkaConnection(String bootstrapServers, Properties clientProperti
         return create(() -> Admin.create(settings()));
     }
 
+    /** Creates an admin client that sends each request only once, and waits this long for the answer. */
+    Admin adminWithoutRetries(Duration timeout) {
+        Map<String, Object> settings = settings();
+        settings.put("retries", 0);
+        settings.put(REQUEST_TIMEOUT, Math.toIntExact(timeout.toMillis()));
+        settings.put(CALL_TIMEOUT, Math.toIntExact(timeout.toMillis()));
+        return create(() -> Admin.create(settings));
+    }
+
     /** Creates a consumer without a group, which reads only where it is told to. */
     KafkaConsumer<byte[], byte[]> consumer(Map<String, Object> more) {
         Map<String, Object> settings = settings();

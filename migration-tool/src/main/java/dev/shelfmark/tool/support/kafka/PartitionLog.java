@@ -22,4 +22,10 @@ public record PartitionLog(
         long stable,
         long end,
         long bytes,
-        long newestMs) {}
+        long newestMs) {
+
+    /** Whether some records are no longer on the leader's disk, so that they are read from the remote storage. */
+    public boolean hasRemoteOnlyRecords() {
+        return topic.tiered() && start >= 0 && start < localStart;
+    }
+}

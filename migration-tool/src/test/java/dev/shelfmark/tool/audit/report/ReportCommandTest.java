@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.servers.BuildConsole;
 import dev.shelfmark.store.PartitionDeletion;
+import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
@@ -126,10 +128,13 @@ final class ReportCommandTest {
         shell.brokers.logs.put(
                 new TopicIdPartition(KafkaMapping.uuid(id), stuck),
                 new PartitionLog(stuck, MemoryBrokers.tiered("stuck"), 1, 0, 0, 900, 900, 9L << 30, 0));
+        new AuditFixture(shell.store(), new PartitionKey(Shell.CLUSTER, id, 0), "stuck")
+                .put(AuditFixture.segment(
+                        SegmentState.COPY_SEGMENT_STARTED, 0, 99, Map.of(0, 0L), Duration.ofHours(1)));
     }
 
     @Test
-    void aDeletedTopicIsMarkedAndAStalledPartitionWithoutRowsIsListed() throws IOException {
+    void aDeletedTopicIsMarkedAndAStalledPartitionIsListed() throws IOException {
         fillWithDeletedAndStalled();
         assertThat(shell.runConfigured("report --bootstrap-server b:1 --file " + report)
                         .err())

@@ -11,6 +11,7 @@ import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.support.cluster.UploadProgress.Cause;
+import dev.shelfmark.tool.support.cluster.UploadProgress.FirstWaiting;
 import dev.shelfmark.tool.support.cluster.UploadProgress.Stall;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
@@ -72,7 +73,7 @@ final class UploadProgressTest {
     @Test
     void futureTimestampDoesNotHideAStall() {
         rows.set(0, rows.get(0).toBuilder().maxTimestampMs(ago(-74 * 365 * DAY)).build());
-        assertThat(stall(log(2, 3 * GIB)).map(Stall::cause)).contains(Cause.NOT_STARTED);
+        assertThat(isDue(log(2, 3 * GIB))).isTrue();
 
         row(21, DELETE_SEGMENT_FINISHED, 11);
         row(21, DELETE_SEGMENT_FINISHED, 0);
@@ -83,58 +84,71 @@ final class UploadProgressTest {
     }
 
     @Test
-    void recordsLagOnlyIfTheActiveSegmentCannotHoldThem() {
-        brokers.timestamps.put(PARTITION, new TreeSet<>(Set.of(ago(6 * DAY), ago(60))));
-        assertThat(stall(log(2, 5_000))).isEmpty();
+    void aBacklogWithoutAnAttemptIsNoStallHoweverOldItsRecordsAre() {
+        assertThat(stall(log(2, 30 * GIB))).isEmpty();
+    }
 
-        brokers.timestamps.put(PARTITION, new TreeSet<>(Set.of(ago(8 * DAY), ago(60))));
-        assertThat(stall(log(2, 5_000)).map(Stall::since)).contains(NOW.minusSeconds(3_600));
+    @Test
+    void aSegmentIsClosedIfTheActiveSegmentCannotHoldTheWaitingRecords() {
+        assertThat(lastDue(log(2, GIB), null)).isEqualTo(-1);
+        assertThat(lastDue(log(2, GIB + 1), null)).isEqualTo(21);
+        assertThat(lastDue(log(2, 5 * GIB), null))
+                .as("four fifths of 50 records")
+                .isEqualTo(61);
+        topic = MemoryBrokers.tiered("orders", "remote.log.copy.disable=true");
+        assertThat(lastDue(log(2, 5 * GIB), null)).isEqualTo(-1);
+    }
 
-        topic = MemoryBrokers.tiered("orders", "remote.copy.lag.ms=3600000");
-        assertThat(stall(log(2, 3 * GIB))).as("within remote.copy.lag.ms").isEmpty();
+    @Test
+    void aSegmentIsClosedByTimeOnlyOnceWeHaveSeenItsRecordsGetNewer() {
+        // These records could all be in one batch of a mirror, which closes no segment.
+        brokers.timestamps.put(PARTITION, new TreeSet<>(Set.of(ago(20 * DAY), ago(8 * DAY))));
+        PartitionLog before = new PartitionLog(PARTITION, topic, 2, 0, 21, 71, 71, 5_000, ago(8 * DAY));
+        FirstWaiting first = progress(before).firstWaiting(null);
+        assertThat(lastDue(before, first)).isEqualTo(-1);
+
+        assertThat(lastDue(log(2, 5_000), progress(log(2, 5_000)).firstWaiting(first)))
+                .isEqualTo(21);
+
+        topic = MemoryBrokers.tiered("orders", "segment.ms=60000");
+        assertThat(lastDue(log(2, 5_000), progress(log(2, 5_000)).firstWaiting(first)))
+                .as("a new segment.ms takes effect with the next record")
+                .isEqualTo(-1);
     }
 
     @Test
     void anOpenTransactionIsTheOnlyCauseNamedUnlessWholeSegmentsLieBeforeIt() {
-        assertThat(stall(new PartitionLog(PARTITION, topic, 2, 0, 21, 25, 71, 3 * GIB, ago(60)))
-                        .orElseThrow()
+        assertThat(progress(new PartitionLog(PARTITION, topic, 2, 0, 21, 25, 71, 3 * GIB, ago(60)))
+                        .stallSince(NOW)
                         .advice())
                 .isEqualTo(
                         "The producer has to commit or abort the transaction. If the transaction is hanging, you can find it with 'kafka-transactions.sh find-hanging'.");
-        assertThat(stall(new PartitionLog(PARTITION, topic, 2, 0, 21, 70, 71, 3 * GIB, ago(60)))
-                        .orElseThrow()
+        assertThat(progress(new PartitionLog(PARTITION, topic, 2, 0, 21, 70, 71, 3 * GIB, ago(60)))
+                        .stallSince(NOW)
                         .cause())
                 .isEqualTo(UploadProgress.Cause.NOT_STARTED);
     }
 
     @Test
-    void aBacklogIsNoStallBeforeAWholeSegmentHasWaitedLongEnough() {
-        PartitionLog log = new PartitionLog(PARTITION, topic, 2, 0, 21, 71, 71, 3 * GIB, ago(0));
-        brokers.timestamps.put(PARTITION, new TreeSet<>(Set.of(ago(600), ago(0))));
-        brokers.offsetsByTimestamp.putAll(Map.of(ago(600), 21L, ago(0), 25L));
-        assertThat(stall(log)).as("a burst after a quiet night").isEmpty();
-        brokers.offsetsByTimestamp.put(ago(0), 50L);
-        assertThat(stall(log)).isPresent();
-    }
-
-    @Test
-    void aDelayedUploadIsStalledAfterItsDelay() {
+    void aDelayedUploadIsDueAfterItsDelay() {
         topic = MemoryBrokers.tiered("orders", "remote.copy.lag.ms=3600000");
         PartitionLog log = new PartitionLog(PARTITION, topic, 2, 0, 21, 25, 71, 3 * GIB, ago(0));
-        brokers.offsetsByTimestamp.putAll(Map.of(ago(90), 21L, ago(69), 30L, ago(0), 70L));
-        assertThat(stall(log)).as("the first segment is still young").isEmpty();
-        brokers.offsetsByTimestamp.put(ago(69), 40L);
-        assertThat(stall(log)).as("its records may be smaller than the others").isEmpty();
-        brokers.offsetsByTimestamp.put(ago(69), 60L);
-        assertThat(stall(log).map(Stall::cause)).contains(Cause.OPEN_TRANSACTION);
+        brokers.offsetsByTimestamp.putAll(Map.of(ago(90), 21L, ago(59), 30L, ago(0), 70L));
+        assertThat(isDue(log)).as("the first segment is still young").isFalse();
+
+        brokers.offsetsByTimestamp.put(ago(59), 40L);
+        assertThat(isDue(log)).as("its records may be smaller than the others").isFalse();
+
+        brokers.offsetsByTimestamp.put(ago(59), 60L);
+        assertThat(isDue(log)).isTrue();
     }
 
     @Test
-    void anUploadThatIsDelayedBySizeIsStalledBeyondThatSize() {
+    void anUploadThatIsDelayedBySizeIsDueBeyondThatSize() {
         topic = MemoryBrokers.tiered(
                 "orders", "remote.copy.lag.ms=-1", "remote.copy.lag.bytes=" + 5 * GIB, "local.retention.ms=-1");
-        assertThat(stall(log(2, 6 * GIB))).isEmpty();
-        assertThat(stall(log(2, 8 * GIB)).map(Stall::cause)).contains(Cause.NOT_STARTED);
+        assertThat(isDue(log(2, 6 * GIB))).isFalse();
+        assertThat(isDue(log(2, 7 * GIB))).isTrue();
     }
 
     @Test
@@ -150,11 +164,10 @@ final class UploadProgressTest {
 
     @Test
     void afterAnUncleanElectionRecordsBelowTheHighestOffsetCanWait() {
-        assertThat(stall(new PartitionLog(PARTITION, topic, 2, 0, 10, 15, 15, 3 * GIB, ago(60)))
-                        .map(Stall::cause))
-                .contains(Cause.NOT_STARTED);
-        assertThat(stall(new PartitionLog(PARTITION, topic, 2, 0, 10, 15, 15, 100, ago(60))))
-                .isEmpty();
+        assertThat(isDue(new PartitionLog(PARTITION, topic, 2, 0, 10, 15, 15, 3 * GIB, ago(60))))
+                .isTrue();
+        assertThat(isDue(new PartitionLog(PARTITION, topic, 2, 0, 10, 15, 15, 100, ago(60))))
+                .isFalse();
     }
 
     private void row(long offset, SegmentState state, long minutesAgo) {
@@ -177,9 +190,20 @@ final class UploadProgressTest {
     }
 
     private Optional<Stall> stall(@Nullable PartitionLog log) {
+        return progress(log).stall(NOW, UploadProgress.DEFAULT_STALLED_AFTER);
+    }
+
+    private boolean isDue(PartitionLog log) {
+        return lastDue(log, null) >= 0;
+    }
+
+    private long lastDue(PartitionLog log, @Nullable FirstWaiting first) {
+        return progress(log).lastDueOffset(NOW, first, brokers);
+    }
+
+    private UploadProgress progress(@Nullable PartitionLog log) {
         PartitionSummary summary =
                 new PartitionSummary(1, "orders", 21, 0, PartitionDeletion.NONE, new TreeMap<>(Map.of(0, 20L)));
-        UploadProgress progress = new UploadProgress(summary, rows, log);
-        return progress.stall(NOW, UploadProgress.DEFAULT_STALLED_AFTER, brokers);
+        return new UploadProgress(summary, rows, log);
     }
 }

@@ -24,8 +24,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -331,6 +333,39 @@ public final class MemoryBrokers implements Brokers {
         return asked;
     }
 
+    /** How leaders answer a probe of a partition that has records only in the remote storage. */
+    public volatile Function<TopicPartition, ReadProbe.Result> probeResults = partition -> ReadProbe.Result.READ;
+
+    /** The probes that have reached a leader. */
+    public final List<ReadProbe> probes = new CopyOnWriteArrayList<>();
+
+    /** Partitions whose leader lets a request time out. */
+    public final Set<TopicPartition> unanswered = new HashSet<>();
+
+    public boolean kafka4 = true;
+
+    @Override
+    public ReadProbe probe(TopicPartition partition, Set<Integer> spared) {
+        PartitionLog log = logs.values().stream()
+                .filter(each -> each.partition().equals(partition))
+                .findAny()
+                .orElse(null);
+        if (log == null || !log.hasRemoteOnlyRecords() || spared.contains(log.leader())) {
+            return ReadProbe.of(partition, log == null ? -1 : log.leader(), ReadProbe.Result.NOTHING_TO_READ);
+        }
+        ReadProbe.Result result = probeResults.apply(partition);
+        ReadProbe probe = result == ReadProbe.Result.READ
+                ? new ReadProbe(partition, log.leader(), result, log.start(), firstTimestampSince(partition, 0))
+                : ReadProbe.of(partition, log.leader(), result);
+        probes.add(probe);
+        return probe;
+    }
+
+    @Override
+    public boolean runKafka4() {
+        return kafka4;
+    }
+
     @Override
     public Map<TopicPartition, Map<Integer, Long>> replicaSizes(String topic) {
         return replicaSizes;
@@ -381,6 +416,9 @@ public final class MemoryBrokers implements Brokers {
     @Override
     public Map<TopicPartition, LogRange> logRanges(Set<TopicPartition> partitions) {
         onLogRanges.run();
+        if (partitions.stream().anyMatch(unanswered::contains)) {
+            throw CommandException.kafka("no answer from a leader", null);
+        }
         Map<TopicPartition, LogRange> asked = new HashMap<>();
         partitions.forEach(partition ->
                 asked.put(partition, logRanges.getOrDefault(partition, new LogRange(0, 0, Long.MAX_VALUE))));

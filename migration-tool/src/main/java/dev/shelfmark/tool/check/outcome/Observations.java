@@ -1,0 +1,72 @@
+package dev.shelfmark.tool.check.outcome;
+
+import dev.shelfmark.store.PartitionKey;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * What one check sees of the tiered partitions, and what the check before it saw. {@code monitor} hands this from round
+ * to round. A single run begins with nothing, and therefore cannot say how long anything has been waiting.
+ */
+public final class Observations {
+
+    private final Map<PartitionKey, PartitionOutcome> earlier;
+    private final Map<PartitionKey, PartitionOutcome> current = new HashMap<>();
+    private final RemoteSizes sizes;
+    private final KnownExcerpts excerpts;
+
+    /** Begins without earlier observations. */
+    public Observations(RemoteSizes sizes, KnownExcerpts excerpts) {
+        this(Map.of(), sizes, excerpts);
+    }
+
+    private Observations(Map<PartitionKey, PartitionOutcome> earlier, RemoteSizes sizes, KnownExcerpts excerpts) {
+        this.earlier = earlier;
+        this.sizes = sizes;
+        this.excerpts = excerpts;
+    }
+
+    /** Returns the observations of a check that no other follows. */
+    public static Observations ofSingleRun() {
+        return new Observations(new RemoteSizes(), new KnownExcerpts(0));
+    }
+
+    /** Returns the observations for the next check. Partitions that this check has not seen are forgotten. */
+    public Observations next() {
+        sizes.retain(current.keySet());
+        excerpts.retain(current.keySet());
+        return new Observations(Map.copyOf(current), sizes, excerpts);
+    }
+
+    /** Returns the observations for another attempt, after this check has failed. */
+    public Observations again() {
+        return new Observations(earlier, sizes, excerpts);
+    }
+
+    /** Whether no other check follows, which could tell how long something waits. */
+    public boolean isSingleRun() {
+        return !excerpts.keepsAny();
+    }
+
+    public KnownExcerpts excerpts() {
+        return excerpts;
+    }
+
+    public PartitionOutcome earlier(PartitionKey key, String topic) {
+        PartitionOutcome outcome = earlier.get(key);
+        return outcome == null ? PartitionOutcome.unknown(topic) : outcome;
+    }
+
+    public void put(PartitionKey key, PartitionOutcome outcome) {
+        current.put(key, outcome);
+    }
+
+    public Map<PartitionKey, PartitionOutcome> current() {
+        return Collections.unmodifiableMap(current);
+    }
+
+    public RemoteSizes sizes() {
+        return sizes;
+    }
+}

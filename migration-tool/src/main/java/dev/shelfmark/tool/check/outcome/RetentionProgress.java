@@ -1,0 +1,151 @@
+package dev.shelfmark.tool.check.outcome;
+
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.tool.support.cluster.Actor;
+import dev.shelfmark.tool.support.cluster.RetentionLimits;
+import dev.shelfmark.tool.support.kafka.PartitionLog;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Compares what a partition keeps in the remote storage with what its retention promises. */
+public final class RetentionProgress {
+
+    /** A record may be dated this much later than its upload before we stop believing its timestamp. */
+    private static final Duration CLOCK_SKEW = Duration.ofHours(1);
+
+    /**
+     * The segments that retention should have deleted.
+     *
+     * @param segments at least one, by start offset
+     * @param blocker the first segment that Kafka keeps only because one of its records is dated in the future. Kafka
+     *     then keeps all later segments too
+     * @param blockedSince when the blocker began to hold something back, by the brokers' clocks; null without one
+     */
+    public record Due(
+            List<SegmentRecord> segments,
+            @Nullable SegmentRecord blocker,
+            @Nullable Instant blockedSince) {
+
+        /** The last offset of the first segment, which rises whenever that segment is deleted. */
+        public long firstEnd() {
+            return segments.get(0).endOffset();
+        }
+
+        public long lastEnd() {
+            return segments.stream().mapToLong(SegmentRecord::endOffset).max().orElseThrow();
+        }
+
+        public long bytes() {
+            return sizeOf(segments);
+        }
+    }
+
+    private final PartitionLog log;
+    private final RetentionLimits limits;
+
+    /** The uploaded segments below the log start offset that still exist. */
+    private final List<SegmentRecord> leftovers = new ArrayList<>();
+
+    private final List<SegmentRecord> readable = new ArrayList<>();
+
+    /** The size from the log start offset on, including the records that are not tiered yet; -1 if unknown. */
+    private final long retainedBytes;
+
+    /**
+     * Evaluates a partition.
+     *
+     * @param oldestRows the partition's rows in any order. Rows may be left out only after those that are given
+     * @param remoteBytes the {@link RemoteSize} of the whole partition, or -1 if unknown
+     * @param waitingBytes the size of the records that only the brokers have, or -1 if unknown
+     */
+    public RetentionProgress(
+            Collection<SegmentRecord> oldestRows, PartitionLog log, long remoteBytes, long waitingBytes) {
+        this.log = log;
+        this.limits = new RetentionLimits(log.topic().retentionMs(), log.topic().retentionBytes());
+        List<SegmentRecord> stored = oldestRows.stream()
+                .filter(row -> row.state().live() && RemoteSize.wasUploaded(row))
+                .sorted(Comparator.comparingLong(SegmentRecord::startOffset))
+                .toList();
+        for (SegmentRecord row : stored) {
+            if (row.finished() && row.endOffset() >= log.start()) {
+                readable.add(row);
+            } else if (row.endOffset() < log.start() && (row.finished() || !Actor.isRepair(row.brokerId()))) {
+                leftovers.add(row);
+            }
+        }
+        this.retainedBytes =
+                remoteBytes < 0 ? -1 : remoteBytes - sizeOf(stored) + sizeOf(readable) + Math.max(0, waitingBytes);
+    }
+
+    private static long sizeOf(List<SegmentRecord> segments) {
+        return segments.stream().mapToLong(SegmentRecord::sizeInBytes).sum();
+    }
+
+    /**
+     * Returns the segments that should be gone; empty if there are none. Like Kafka, we stop at the first segment that
+     * must stay, because timestamps may be out of order. Unlike Kafka, we look past a segment whose timestamp is later
+     * than its own upload, and take that segment's age from its upload.
+     */
+    public Optional<Due> due(Instant now) {
+        List<SegmentRecord> due = new ArrayList<>(leftovers);
+        SegmentRecord blocker = null;
+        long blockedSinceMs = Long.MAX_VALUE;
+        long bytes = retainedBytes;
+        for (SegmentRecord row : readable) {
+            bytes -= row.sizeInBytes();
+            if (blocker == null && limits.deletes(row, bytes, now)) {
+                due.add(row);
+                continue;
+            }
+            boolean misdated = row.maxTimestampMs() > row.eventTimestampMs() + CLOCK_SKEW.toMillis();
+            long ageMs = now.toEpochMilli() - (misdated ? row.eventTimestampMs() : row.maxTimestampMs());
+            if (limits.ms() < 0 || (!misdated && ageMs < limits.ms())) {
+                break;
+            }
+            blocker = blocker == null ? row : blocker;
+            if (ageMs >= limits.ms()) {
+                due.add(row);
+                long expiredMs = now.toEpochMilli() - (ageMs - limits.ms());
+                blockedSinceMs = Math.min(blockedSinceMs, Math.max(expiredMs, row.eventTimestampMs()));
+            }
+        }
+        if (blockedSinceMs != Long.MAX_VALUE) {
+            return Optional.of(new Due(due, blocker, Instant.ofEpochMilli(blockedSinceMs)));
+        }
+        return due.isEmpty() ? Optional.empty() : Optional.of(new Due(due, null, null));
+    }
+
+    /**
+     * Whether {@code retention.bytes} has given up a segment, although the partition is now smaller than that
+     * limit. Kafka's own manager does this while deletions fail, because it keeps counting the segments that it
+     * could not delete.
+     *
+     * <p>Delete-records leaves the same traces, so we require what Kafka's mistake needs as well: the log starts
+     * exactly after that segment, and Kafka's sum, which includes the leftovers, would have given the segment up.
+     */
+    public boolean hasExpiredTooEarly(Instant now) {
+        if (limits.bytes() < 0 || retainedBytes < 0 || retainedBytes >= limits.bytes() || leftovers.isEmpty()) {
+            return false;
+        }
+        SegmentRecord last = leftovers.get(leftovers.size() - 1);
+        boolean bySize = last.endOffset() + 1 == log.start()
+                && retainedBytes + sizeOf(leftovers) - last.sizeInBytes() >= limits.bytes();
+        return bySize && !limits.deletes(last, retainedBytes, now);
+    }
+
+    /** The size of the log from its start offset on, or -1 if unknown. */
+    public long retainedBytes() {
+        return retainedBytes;
+    }
+
+    /** The newest timestamp in the oldest readable segment, or -1 if there is none. */
+    public long oldestMs() {
+        return readable.isEmpty() ? -1 : readable.get(0).maxTimestampMs();
+    }
+}

@@ -1,0 +1,49 @@
+package dev.shelfmark.tool.support.kafka;
+
+import java.time.Duration;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * What happened when a leader was asked for the first record of a partition, which it has to read from the remote
+ * storage through its own plugin. This needs only Describe on the topic.
+ *
+ * @param leader the broker that was asked, or -1
+ * @param offset the offset of the record that was read, or -1
+ * @param timestampMs the timestamp of that record, or -1
+ */
+public record ReadProbe(TopicPartition partition, int leader, Result result, long offset, long timestampMs) {
+
+    /** How long a leader may take. Kafka allows the same time for such a lookup by default. */
+    public static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    /** How a probe ended. */
+    public enum Result {
+        /** The leader returned a record that is no longer on its disk. */
+        READ,
+        /** The leader answered with an error. A busy leader does so too, so one failure proves nothing. */
+        FAILED,
+        /** The leader asks us to try again later, or has not loaded the partition's metadata yet. */
+        NOT_READY,
+        /** The leader did not answer in time, although it answers other requests. The read may still occupy it. */
+        TIMED_OUT,
+        /** The leader stopped answering altogether during the probe. The read may still occupy it. */
+        LEADER_LOST,
+        /** No tiered record was read, for example because all records are on the disk, or because there is no leader. */
+        NOTHING_TO_READ
+    }
+
+    /** Returns a probe that has not read a record. */
+    public static ReadProbe of(TopicPartition partition, int leader, Result result) {
+        return new ReadProbe(partition, leader, result, -1, -1);
+    }
+
+    /** Whether the leader answered with an error, which a later probe has to confirm. */
+    public boolean isError() {
+        return result == Result.FAILED || result == Result.NOT_READY;
+    }
+
+    /** Whether another probe could take another of the leader's threads. */
+    public boolean mayOccupyLeader() {
+        return result == Result.TIMED_OUT || result == Result.LEADER_LOST;
+    }
+}

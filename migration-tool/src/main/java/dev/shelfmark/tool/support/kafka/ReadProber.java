@@ -1,0 +1,136 @@
+package dev.shelfmark.tool.support.kafka;
+
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.ReadProbe.Result;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.FinalizedVersionRange;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.jspecify.annotations.Nullable;
+
+/** Sends {@linkplain ReadProbe probes}, one at a time. Not thread-safe. */
+final class ReadProber implements AutoCloseable {
+
+    /** The feature level of {@code metadata.version} 4.0-IV0. */
+    private static final short KAFKA_4_0 = 22;
+
+    private static final int ORDINARY_TIMEOUT_MS = 10_000;
+
+    private final KafkaConnection connection;
+    private final KafkaClients kafka;
+
+    /** The usual client repeats a slow request, and each repetition would occupy another of the broker's threads. */
+    private @Nullable Admin withoutRetries;
+
+    ReadProber(KafkaConnection connection, KafkaClients kafka) {
+        this.connection = connection;
+        this.kafka = kafka;
+    }
+
+    /** See {@link Brokers#runKafka4}. */
+    boolean runKafka4() {
+        return kafka.getUnless(
+                        UnsupportedVersionException.class,
+                        "describe the cluster's features",
+                        kafka.admin().describeFeatures().featureMetadata())
+                .map(features -> features.finalizedFeatures().get("metadata.version"))
+                .map(FinalizedVersionRange::maxVersionLevel)
+                .filter(level -> level >= KAFKA_4_0)
+                .isPresent();
+    }
+
+    /** See {@link Brokers#probe}. */
+    ReadProbe probe(TopicPartition partition, Set<Integer> spared) {
+        int leader = leaderOf(partition);
+        if (leader < 0 || spared.contains(leader)) {
+            return ReadProbe.of(partition, leader, Result.NOTHING_TO_READ);
+        }
+        // This is asked first, because the local log's start only rises. An offset below it was not read from the disk.
+        long localStart = offset(partition, OffsetSpec.earliestLocal()).orElse(-1L);
+        if (localStart <= 0 || offset(partition, OffsetSpec.earliest()).orElse(localStart) >= localStart) {
+            return ReadProbe.of(partition, leader, Result.NOTHING_TO_READ);
+        }
+        long began = System.nanoTime();
+        try {
+            ListOffsetsResultInfo first = readFirstRecord(partition);
+            return first.offset() >= 0 && first.offset() < localStart
+                    ? new ReadProbe(partition, leader, Result.READ, first.offset(), first.timestamp())
+                    : ReadProbe.of(partition, leader, Result.NOTHING_TO_READ);
+        } catch (CommandException e) {
+            if (e.getCause() instanceof AuthorizationException || e.getCause() instanceof AuthenticationException) {
+                throw e;
+            }
+            // Without retries, Kafka's client reports every retriable error as a timeout, so only the time tells.
+            boolean waited = System.nanoTime() - began > ReadProbe.TIMEOUT.toNanos() / 2;
+            Result result = waited ? afterTimeout(partition) : afterError(partition, leader, e);
+            return ReadProbe.of(partition, leader, result);
+        }
+    }
+
+    private ListOffsetsResultInfo readFirstRecord(TopicPartition partition) {
+        if (withoutRetries == null) {
+            withoutRetries = connection.adminWithoutRetries(ReadProbe.TIMEOUT);
+        }
+        return kafka.get(
+                "read the first record of " + partition,
+                withoutRetries
+                        .listOffsets(Map.of(partition, OffsetSpec.forTimestamp(0)))
+                        .partitionResult(partition));
+    }
+
+    private Result afterTimeout(TopicPartition partition) {
+        return offset(partition, OffsetSpec.earliest()).isPresent() ? Result.TIMED_OUT : Result.LEADER_LOST;
+    }
+
+    /** A leader that has just started fails every lookup until it has loaded the metadata of its tiered segments. */
+    private Result afterError(TopicPartition partition, int leader, CommandException failure) {
+        Optional<Long> latestTiered = offset(partition, OffsetSpec.latestTiered());
+        if (latestTiered.isEmpty() || leaderOf(partition) != leader) {
+            return Result.NOTHING_TO_READ;
+        }
+        boolean isLoading = latestTiered.get() < 0
+                && kafka.settings(List.of(partition.topic()))
+                        .apply(partition.topic())
+                        .uploadsEnabled();
+        return isLoading || failure.getCause() instanceof RetriableException ? Result.NOT_READY : Result.FAILED;
+    }
+
+    private int leaderOf(TopicPartition partition) {
+        return KafkaClients.leaders(kafka.describe(List.of(partition.topic()))).getOrDefault(partition, -1);
+    }
+
+    /** Returns an offset that the leader knows without any remote read; empty if the leader does not tell. */
+    private Optional<Long> offset(TopicPartition partition, OffsetSpec which) {
+        ListOffsetsOptions options = new ListOffsetsOptions().timeoutMs(ORDINARY_TIMEOUT_MS);
+        try {
+            return Optional.of(kafka.get(
+                            "list the offsets of " + partition,
+                            kafka.admin()
+                                    .listOffsets(Map.of(partition, which), options)
+                                    .partitionResult(partition))
+                    .offset());
+        } catch (CommandException e) {
+            if (e.getCause() instanceof RetriableException || e.getCause() instanceof UnsupportedVersionException) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public void close() {
+        if (withoutRetries != null) {
+            withoutRetries.close(KafkaClients.CLOSE_TIMEOUT);
+        }
+    }
+}

@@ -1,0 +1,237 @@
+package dev.shelfmark.tool.monitor;
+
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Uploads and retention, as the monitor and single runs judge them on both managers. */
+final class OutcomesTest extends WatchedTopic {
+
+    private static final String WEEK = "retention.ms=" + Duration.ofDays(7).toMillis();
+
+    OutcomesTest(@TempDir Path directory) throws IOException {
+        super(directory);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aBurstOfOldRecordsIsNoFinding(Manager manager) {
+        partition.tier(1);
+        watch(manager, "");
+        for (int round = 0; round < 5; round++) {
+            partition.produce(20);
+            rounds(1);
+            assertThat(findings()).isEmpty();
+            assertThat(gauge("topic_upload_lag_seconds", TOPIC)).contains(0.0);
+            assertThat(kindsOf(manager, "check")).isEmpty();
+            assertThat(once(manager, "check").notes()).anyMatch(note -> note.contains("their upload in orders-7"));
+            for (int i = 0; i < 20; i++) {
+                partition.upload(shell.now);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anOccasionalUploadDoesNotHideABacklog(Manager manager) {
+        shell.brokers.settings.put(3, Map.of("remote.log.manager.copy.max.bytes.per.second", "1"));
+        partition.tier(1);
+        partition.produce(197);
+        watch(manager, "");
+        for (int round = 1; round <= 3; round++) {
+            assertThat(findings()).isEmpty();
+            partition.upload(shell.now);
+            rounds(1);
+        }
+
+        assertThat(findings()).containsExactly("UPLOADS_BEHIND orders");
+        assertThat(gauge("topic_upload_lag_seconds", TOPIC)).contains(900.0);
+        assertThat(log()).contains("Broker 3 may upload only 1 B a second");
+
+        for (int i = 0; i < 193; i++) {
+            partition.upload(shell.now);
+        }
+        rounds(1);
+        assertThat(findings()).isEmpty();
+        assertThat(log()).contains("ended: UPLOADS_BEHIND in orders");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void eachStalledTopicHasItsOwnFindingAndCause(Manager manager) {
+        Partition other = new Partition("payments", 0, 3);
+        partition.tier(1);
+        partition.stable = 110;
+        partition.produce(5);
+        watch(manager, "");
+        rounds(3);
+        assertThat(findings()).containsExactly("STALLED_UPLOAD orders");
+        assertThat(log()).containsOnlyOnce("a transaction is open at offset 110");
+
+        other.produce(5);
+        rounds(4);
+        assertThat(findings()).containsExactlyInAnyOrder("STALLED_UPLOAD orders", "STALLED_UPLOAD payments");
+    }
+
+    @Test
+    void aPartitionThatWaitsForItsTurnIsBehindButNotStalled() {
+        Partition queued = new Partition("payments", 0, 3);
+        queued.produce(50);
+        partition.produce(50);
+        watch(Manager.SHELFMARK, "");
+        for (int round = 0; round < 3; round++) {
+            partition.upload(shell.now);
+            rounds(1);
+        }
+        assertThat(findings()).containsExactlyInAnyOrder("UPLOADS_BEHIND orders", "UPLOADS_BEHIND payments");
+
+        rounds(4);
+        assertThat(findings()).containsExactlyInAnyOrder("STALLED_UPLOAD orders", "STALLED_UPLOAD payments");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aRecordFromTheFutureMakesRetentionOverdue(Manager manager) {
+        partition.configure(WEEK);
+        partition.produce(30);
+        partition.upload(shell.now.plus(Duration.ofDays(365)));
+        for (int i = 1; i < 30; i++) {
+            partition.upload(shell.now.minus(Duration.ofDays(8)));
+        }
+        watch(manager, "");
+        assertThat(findings()).isEmpty();
+
+        rounds(3);
+        assertThat(findings()).containsExactly("OVERDUE_RETENTION orders");
+        assertThat(gauge("topic_retention_overdue_seconds", TOPIC)).contains(900.0);
+        assertThat(kindsOf(manager, "check --quick")).containsExactly("OVERDUE_RETENTION");
+        assertThat(kindsOf(manager, "explain orders")).containsExactly("OVERDUE_RETENTION");
+        assertThat(once(manager, "explain orders").out()).containsOnlyOnce("kafka-delete-records.sh");
+    }
+
+    @Test
+    void segmentsThatAreAllDatedInTheFutureAreAsOldAsTheirUploads() {
+        partition.configure(WEEK);
+        partition.produce(30);
+        for (int i = 0; i < 30; i++) {
+            partition.upload(shell.now.plus(Duration.ofDays(365)));
+        }
+        shell.now = shell.now.plus(Duration.ofDays(6));
+        assertThat(kindsOf(Manager.KAFKA, "check")).isEmpty();
+
+        shell.now = shell.now.plus(Duration.ofDays(2));
+        assertThat(kindsOf(Manager.KAFKA, "check")).containsExactly("OVERDUE_RETENTION");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void oldRecordsBehindNewerOnesAreNotOverdue(Manager manager) {
+        partition.configure(WEEK);
+        partition.tier(1);
+        partition.produce(1);
+        partition.upload(shell.now.minus(Duration.ofDays(95)));
+        watch(manager, "");
+
+        rounds(4);
+
+        assertThat(findings()).isEmpty();
+        assertThat(gauge("topic_retention_overdue_seconds", TOPIC)).contains(0.0);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aLoweredRetentionGetsTimeForAsLongAsItCatchesUp(Manager manager) {
+        partition.tier(40);
+        watch(manager, "");
+        partition.configure("retention.bytes=" + 2 * SEGMENT);
+        assertThat(kindsOf(manager, "check")).isEmpty();
+        partition.startAt(3_800);
+        for (int i = 0; i < 6; i++) {
+            partition.delete(i);
+            rounds(1);
+            assertThat(findings()).isEmpty();
+        }
+
+        rounds(7);
+        assertThat(findings()).containsExactly("OVERDUE_RETENTION orders");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void retentionBySizeIsOverdueIfNothingIsDeleted(Manager manager) {
+        partition.configure("retention.bytes=" + 40 * SEGMENT);
+        partition.tier(40);
+        watch(manager, "");
+        rounds(4);
+        assertThat(findings()).isEmpty();
+
+        partition.tier(1);
+        rounds(4);
+        assertThat(findings()).containsExactly("OVERDUE_RETENTION orders");
+
+        partition.startAt(100);
+        partition.delete(0);
+        rounds(1);
+        assertThat(findings()).isEmpty();
+    }
+
+    @Test
+    void oneSegmentThatCannotBeDeletedIsOverdueAlthoughOthersGo() {
+        partition.tier(40);
+        watch(Manager.SHELFMARK, "");
+        for (int i = 1; i <= 4; i++) {
+            partition.startAt(100L * (i + 1));
+            partition.report(partition.segments.get(0), DELETE_SEGMENT_STARTED);
+            partition.delete(i);
+            rounds(1);
+        }
+
+        assertThat(findings()).containsExactly("OVERDUE_RETENTION orders");
+    }
+
+    @Test
+    void kafkasManagerLosesRecordsAsSoonAsTheLogStartPassesWhatRetentionPromises() {
+        partition.configure("retention.bytes=" + 16 * SEGMENT);
+        partition.tier(20);
+        watch(Manager.KAFKA, " --interval 30s");
+        failDeletionsUpTo(400);
+        assertThat(findings()).as("retention has kept what it should").isEmpty();
+
+        failDeletionsUpTo(700);
+
+        assertThat(findings()).containsExactly("EXPIRED_TOO_EARLY orders");
+        assertThat(kindsOf(Manager.KAFKA, "check")).containsExactly("EXPIRED_TOO_EARLY");
+        assertThat(once(Manager.KAFKA, "check").err()).contains("Set retention.bytes=-1");
+    }
+
+    @Test
+    void deleteRecordsAloneIsNoLoss() {
+        partition.configure("retention.bytes=" + 16 * SEGMENT);
+        partition.tier(20);
+        partition.startAt(1_500);
+        partition.report(partition.segments.get(0), DELETE_SEGMENT_STARTED);
+        assertThat(kindsOf(Manager.KAFKA, "check")).as("no deletion has failed").isEmpty();
+
+        partition.configure("retention.bytes=" + 30 * SEGMENT);
+        watch(Manager.KAFKA, " --interval 30s");
+        seconds(1);
+        failDeletionsUpTo(1_500);
+        assertThat(findings()).as("the partition is below its limit").isEmpty();
+    }
+
+    private void failDeletionsUpTo(long logStart) {
+        partition.startAt(logStart);
+        for (int cycle = 0; cycle < 2; cycle++) {
+            partition.report(partition.segments.get(0), DELETE_SEGMENT_STARTED);
+            pass(Duration.ofSeconds(30));
+        }
+    }
+}

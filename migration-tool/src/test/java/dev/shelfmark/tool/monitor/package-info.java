@@ -1,0 +1,5 @@
+/** Tests of the monitor. */
+@NullMarked
+package dev.shelfmark.tool.monitor;
+
+import org.jspecify.annotations.NullMarked;
