@@ -1,4 +1,4 @@
-# Runs the quick check every five minutes and the full check once a day, and offers their findings to Prometheus.
+# Runs 'shelfmark monitor', which watches the cluster's tiered storage and offers its findings to Prometheus.
 # monitoring.yaml tells the Prometheus Operator about it.
 apiVersion: apps/v1
 kind: Deployment
@@ -6,6 +6,7 @@ metadata:
   name: shelfmark-check
 spec:
   replicas: 1
+  # Two monitors would send twice the probes, and fire each alert twice.
   strategy: {type: Recreate}
   selector:
     matchLabels: {app.kubernetes.io/name: shelfmark-check}
@@ -13,92 +14,48 @@ spec:
     metadata:
       labels: {app.kubernetes.io/name: shelfmark-check}
     spec:
-      terminationGracePeriodSeconds: 1
       serviceAccountName: shelfmark
       automountServiceAccountToken: false
       securityContext:
         runAsNonRoot: true
         seccompProfile: {type: RuntimeDefault}
       containers:
-        - name: quick
+        - name: monitor
           image: registry.example.com/shelfmark:VERSION
-          # A check that hangs must not hold up the next one.
-          command:
-            - bash
-            - -c
-            - |
-              while true; do
-                timeout -k 1m 20m shelfmark check --quick --metrics /metrics/shelfmark-quick.prom
-                sleep 5m
-              done
+          args: [monitor, --listen, "0.0.0.0:9468"]
           env:
             - {name: SHELFMARK_CONFIG, value: /etc/shelfmark/shelfmark.properties}
-          resources:
-            requests: {cpu: 50m, memory: 256Mi}
-            limits: {memory: 1Gi}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
-          volumeMounts:
-            - {name: config, mountPath: /etc/shelfmark, readOnly: true}
-            - {name: login, mountPath: /mnt/shelfmark-login, readOnly: true}
-            - {name: shelfmark-broker, mountPath: /mnt/shelfmark-broker, readOnly: true}
-            - {name: metrics, mountPath: /metrics}
-            - {name: tmp, mountPath: /tmp}
-        - name: full
-          image: registry.example.com/shelfmark:VERSION
-          # The exit code 1 means that the check has found something. After a failure, it is repeated early.
-          command:
-            - bash
-            - -c
-            - |
-              while true; do
-                sleep 1d &
-                until timeout -k 1m 20h shelfmark check --metrics /metrics/shelfmark.prom || [ $? = 1 ]; do
-                  sleep 10m
-                done
-                wait
-              done
-          env:
-            - {name: SHELFMARK_CONFIG, value: /etc/shelfmark/shelfmark.properties}
-          resources:
-            requests: {cpu: 50m, memory: 256Mi}
-            limits: {memory: 1Gi}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
-          volumeMounts:
-            - {name: config, mountPath: /etc/shelfmark, readOnly: true}
-            - {name: login, mountPath: /mnt/shelfmark-login, readOnly: true}
-            - {name: shelfmark-broker, mountPath: /mnt/shelfmark-broker, readOnly: true}
-            - {name: metrics, mountPath: /metrics}
-            - {name: tmp, mountPath: /tmp}
-        - name: exporter
-          image: quay.io/prometheus/node-exporter:v1.9.1
-          args:
-            - --collector.disable-defaults
-            - --collector.textfile
-            - --collector.textfile.directory=/metrics
-            - --web.disable-exporter-metrics
           ports:
-            - {name: metrics, containerPort: 9100}
+            - {name: metrics, containerPort: 9468}
+          # This asks only whether the process lives, because a restart does not help against an outage of the database or the brokers.
+          livenessProbe:
+            httpGet: {path: /-/healthy, port: metrics}
+            periodSeconds: 30
+            timeoutSeconds: 10
+            failureThreshold: 10
           resources:
-            requests: {cpu: 10m, memory: 32Mi}
-            limits: {memory: 64Mi}
+            requests: {cpu: 100m, memory: 512Mi}
+            limits: {memory: 1Gi}
           securityContext:
-            # The image names its user, whereas runAsNonRoot needs a number. On OpenShift, remove this line.
-            runAsUser: 65534
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
           volumeMounts:
-            - {name: metrics, mountPath: /metrics, readOnly: true}
+            - {name: config, mountPath: /etc/shelfmark, readOnly: true}
+            - {name: login, mountPath: /mnt/shelfmark-login, readOnly: true}
+            - {name: shelfmark-broker, mountPath: /mnt/shelfmark-broker, readOnly: true}
+            - {name: kafka-ca, mountPath: /mnt/kafka-ca, readOnly: true}
+            - {name: kafka-user, mountPath: /mnt/kafka-user, readOnly: true}
+            - {name: tmp, mountPath: /tmp}
       volumes:
         - {name: config, secret: {secretName: shelfmark-command}}
-        # The checks only read, so they do not get the owner's login. An auditor's login works too.
-        - {name: login, secret: {secretName: shelfmark-broker}}
-        - {name: shelfmark-broker, secret: {secretName: shelfmark-broker}}
-        - {name: metrics, emptyDir: {}}
+        - {name: login, secret: {secretName: shelfmark-auditor}}
+        # The monitor needs the database's address and certificate from this Secret, but not the brokers' password.
+        - name: shelfmark-broker
+          secret:
+            secretName: shelfmark-broker
+            optional: true
+            items: [{key: url, path: url}, {key: username, path: username}, {key: ca.crt, path: ca.crt}]
+        - {name: kafka-ca, secret: {secretName: my-cluster-cluster-ca-cert, optional: true}}
+        - {name: kafka-user, secret: {secretName: shelfmark, optional: true}}
         - {name: tmp, emptyDir: {}}

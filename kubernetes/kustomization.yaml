@@ -20,6 +20,12 @@ secretGenerator:
       - username=app
     files:
       - password=owner.password
+  # The monitor only reads. If you have an auditor's login, such as shelfmark_auditor, enter it here instead of the brokers' login.
+  - name: shelfmark-auditor
+    literals:
+      - username=shelfmark_broker
+    files:
+      - password=broker.password
   - name: shelfmark-command
     files:
       - shelfmark.properties

@@ -1,6 +1,151 @@
-# Alerts for Kafka's tiered storage. docs/guides/monitoring.md explains each metric, and has a row for each alert. A counter only appears
-# with its first event, so the rules also treat a new series as an increase.
+# Alerts for Kafka's tiered storage. docs/guides/monitoring.md explains each metric, and has a row for each alert.
 groups:
+  # These need only 'shelfmark monitor', and work with or without the plugin. The monitor has already waited for --stalled-after before
+  # it reports an outcome, so these alerts wait only briefly.
+  - name: shelfmark-monitor
+    rules:
+      - alert: ShelfmarkTopicUnreadable
+        expr: shelfmark_findings{kind=~"UNREADABLE_TOPIC|READ_TIMEOUT"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Topic {{ $labels.topic }} in cluster {{ $labels.cluster }}: consumers cannot read its tiered records"
+          description: "The leader has failed to read the oldest tiered record, or has not done so in time. The leader's log has the storage's error."
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#{{ $labels.kind | toLower }}"
+      - alert: ShelfmarkTopicLosesRecords
+        expr: shelfmark_findings{kind="EXPIRED_TOO_EARLY"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Topic {{ $labels.topic }} in cluster {{ $labels.cluster }}: Kafka is giving up records that retention.bytes should keep"
+          description: "Set retention.bytes=-1 on the topic now, and only then make deletions work again."
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#{{ $labels.kind | toLower }}"
+      - alert: ShelfmarkTopicNotUploaded
+        expr: shelfmark_findings{kind="STALLED_UPLOAD"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Topic {{ $labels.topic }} in cluster {{ $labels.cluster }}: uploads have stopped, so the brokers' disks fill up"
+          description: "The monitor's log names the broker or the transaction, and 'shelfmark explain {{ $labels.topic }}' has the details."
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#{{ $labels.kind | toLower }}"
+      - alert: ShelfmarkTopicUploadsBehind
+        expr: shelfmark_findings{kind="UPLOADS_BEHIND"} > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Topic {{ $labels.topic }} in cluster {{ $labels.cluster }}: uploads do not keep up"
+          description: "Unless tiering was just turned on for a large topic, raise the leader's copy quota or its number of copy threads."
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#{{ $labels.kind | toLower }}"
+      - alert: ShelfmarkTopicDeletionsFail
+        expr: shelfmark_findings{kind="STALLED_DELETION"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Topic {{ $labels.topic }} in cluster {{ $labels.cluster }}: expired segments cannot be deleted"
+          description: "With Kafka's own manager, first set retention.bytes=-1. Then look for the storage's error in the leader's log."
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#{{ $labels.kind | toLower }}"
+      - alert: ShelfmarkTopicRetentionOverdue
+        expr: shelfmark_findings{kind="OVERDUE_RETENTION"} > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Topic {{ $labels.topic }} in cluster {{ $labels.cluster }}: records are kept for longer than its retention allows"
+          description: "'shelfmark explain {{ $labels.topic }}' says what holds them back, such as a record with a timestamp in the future."
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#{{ $labels.kind | toLower }}"
+      # The next two rules select by severity, so that every other serious finding fires an alert too, whatever its kind.
+      - alert: ShelfmarkCheckFoundLoss
+        expr: shelfmark_findings{severity="loss",kind!~"UNREADABLE_TOPIC|EXPIRED_TOO_EARLY"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            {{ with $labels.topic }}Topic {{ . }} in cluster{{ else }}Cluster{{ end }} {{ $labels.cluster }}:
+            {{ if eq $labels.kind "MISSING_OBJECT" }}objects are missing from the bucket
+            {{- else if eq $labels.kind "GAP" }}some tiered offsets are in no segment
+            {{- else if eq $labels.kind "ONLY_LOCAL" }}records that count as tiered are only on the brokers' disks
+            {{- else if eq $labels.kind "OUTSIDE_LOG" }}the brokers' disks have lost records that were tiered
+            {{- else }}some tiered records cannot be read{{ end }} ({{ $labels.kind }})
+          description: "The monitor's log has an example. 'shelfmark check --only {{ $labels.kind }}' with the same brokers and bucket names the offsets and the next step. Do not wait: retention may delete the last copy."
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#{{ $labels.kind | toLower }}"
+      - alert: ShelfmarkCheckFoundError
+        # Two rounds must agree, because one round may fall into the few seconds of a cutover or a restart.
+        expr: shelfmark_findings{severity="error",kind!~"READ_TIMEOUT|STALLED_UPLOAD|STALLED_DELETION"} > 0
+        for: 6m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            {{ with $labels.topic }}Topic {{ . }} in cluster{{ else }}Cluster{{ end }} {{ $labels.cluster }}:
+            {{ if eq $labels.kind "CLOSED" }}tiered storage is paused on all brokers
+            {{- else if eq $labels.kind "BROKER_NOT_TIERING" }}a broker tiers nothing
+            {{- else if eq $labels.kind "FOREIGN_BROKER" }}a broker of another cluster uses the catalogue
+            {{- else if eq $labels.kind "UPLOADS_NOT_IN_BUCKET" }}a broker's uploads do not arrive in the bucket
+            {{- else if eq $labels.kind "SAFEGUARD_OFF" }}a safeguard against losing records is off
+            {{- else if eq $labels.kind "QUARANTINED" }}a partition is quarantined
+            {{- else if eq $labels.kind "EMPTY_CLEANUP_POLICY" }}Kafka deletes segments although cleanup.policy is empty
+            {{- else }}the segments' metadata or indexes are wrong{{ end }} ({{ $labels.kind }})
+          description: "The monitor's log has an example. 'shelfmark check --only {{ $labels.kind }}' with the same brokers and bucket names the broker or partition, and the next step."
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#{{ $labels.kind | toLower }}"
+      - alert: ShelfmarkCheckFoundRisk
+        # During a rolling restart, a partition may lack a leader and so cannot be examined. The delay lets that pass.
+        expr: shelfmark_findings{severity="warning",kind=~"SAFEGUARD_OFF|STALE_OFFSETS|NOT_EXAMINED"} > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            {{ with $labels.topic }}Topic {{ . }} in cluster{{ else }}Cluster{{ end }} {{ $labels.cluster }}:
+            {{ if eq $labels.kind "SAFEGUARD_OFF" }}a safeguard is off
+            {{- else if eq $labels.kind "STALE_OFFSETS" }}turning tiering on again would lose records
+            {{- else }}the monitor cannot see everything{{ end }} ({{ $labels.kind }})
+          description: "The monitor's log has an example. 'shelfmark check --only {{ $labels.kind }}' with the same brokers and bucket names the cause and the next step."
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#{{ $labels.kind | toLower }}"
+      - alert: ShelfmarkCheckFoundLeak
+        expr: shelfmark_findings{kind=~"ORPHAN|POSSIBLE_LAST_COPY|LEFTOVER_SEGMENT|OBJECT_OF_UNKNOWN_TOPIC"} > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ with $labels.topic }}Topic {{ . }} in cluster{{ else }}Cluster{{ end }} {{ $labels.cluster }}: the bucket has objects that Kafka will never delete ({{ $labels.kind }})"
+          description: "You pay for these objects. 'shelfmark check --only {{ $labels.kind }}' with the bucket names them, and the next step."
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#{{ $labels.kind | toLower }}"
+      - alert: ShelfmarkPurgeBehind
+        expr: max without (topic) (shelfmark_findings{kind="PURGE_BACKLOG"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Cluster {{ $labels.cluster }}: rows of deleted segments are not purged"
+          description: "Do brokers run, and do their logs tell of failed purges? On DynamoDB: is the table's time to live on?"
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#purge_backlog"
+      - alert: ShelfmarkMonitorAbsent
+        expr: absent(shelfmark_monitor_start_timestamp_seconds)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Prometheus has no metrics from 'shelfmark monitor', so the alerts about topics cannot fire"
+          description: "Start 'shelfmark monitor', and let Prometheus scrape it. It listens only on loopback unless you give it --listen."
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkmonitorabsent"
+      - alert: ShelfmarkMonitorFails
+        # Looking back bridges the gaps of a monitor that keeps crashing. Raise the limit if you raise --interval.
+        expr: time() - max_over_time(shelfmark_monitor_last_success_timestamp_seconds{scope="round"}[10m]) > 600
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The monitor at {{ $labels.instance }} completes no rounds, so new problems go unnoticed"
+          description: "The monitor's log says whether the database or the brokers do not answer."
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkmonitorfails"
+      - alert: ShelfmarkFullCheckFails
+        expr: >-
+          shelfmark_monitor_success{scope="full"} == 0
+          or (
+            time() - shelfmark_monitor_last_success_timestamp_seconds{scope="full"} > 26 * 3600
+            and ignoring (scope) time() - shelfmark_monitor_start_timestamp_seconds > 26 * 3600
+          )
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "The monitor at {{ $labels.instance }} completes no full check, so gaps and lost objects may go unnoticed"
+          description: "The monitor's log says why. Often the credentials for the bucket have expired."
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkfullcheckfails"
+  # These need the plugin and the JMX exporter. Remove this group if the brokers run Kafka's own manager. A counter only appears with its
+  # first event, so the rules also treat a new series as an increase.
   - name: shelfmark
     rules:
       - alert: ShelfmarkBrokerMetricsAbsent
@@ -11,22 +156,6 @@ groups:
           summary: "No broker exports Shelfmark's metrics, so the alerts about brokers cannot fire"
           description: "Run Prometheus' JMX exporter with the rules of jmx-exporter.yml. Strimzi's Metrics Reporter does not export these metrics."
           runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkbrokermetricsabsent"
-      - alert: ShelfmarkCheckMetricsAbsent
-        expr: absent(shelfmark_check_completed_timestamp_seconds)
-        for: 3h
-        labels: {severity: warning}
-        annotations:
-          summary: "There are no metrics of 'shelfmark check', so the alerts about its findings cannot fire"
-          description: "Run 'shelfmark check --metrics' from a timer, and let Prometheus collect its file."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkcheckmetricsabsent"
-      - alert: ShelfmarkFullCheckAbsent
-        expr: absent(shelfmark_check_completed_timestamp_seconds{scope!="quick"}) and on () shelfmark_check_completed_timestamp_seconds
-        for: 26h
-        labels: {severity: warning}
-        annotations:
-          summary: "Only the quick check runs, so gaps and lost objects may go unnoticed"
-          description: "Also run 'shelfmark check --metrics' without --quick, once a day."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkfullcheckabsent"
       - alert: ShelfmarkNotReady
         # Until the cutover of a migration, a broker serves from Kafka's topic.
         expr: shelfmark_ready == 0 unless shelfmark_bridge_source_of_truth == 1
@@ -54,6 +183,7 @@ groups:
           runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkpartitionsquarantined"
       - alert: ShelfmarkStaleAnswers
         expr: increase(shelfmark_outage_answers_total[5m]) > 0 or (shelfmark_outage_answers_total unless shelfmark_outage_answers_total offset 5m) > 0
+        for: 1m
         labels: {severity: warning}
         annotations:
           summary: "Broker {{ $labels.broker }} answers from memory because the database is away"
@@ -97,64 +227,9 @@ groups:
           runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkcommitconflicts"
       - alert: ShelfmarkUploadStalled
         expr: shelfmark_upload_pending_seconds > 600
+        for: 1m
         labels: {severity: critical}
         annotations:
           summary: "Broker {{ $labels.broker }} has not finished an upload of {{ $labels.topic }}-{{ $labels.partition }} for ten minutes"
           description: "'shelfmark explain {{ $labels.topic }}' says why. If the upload hangs, restart the broker or move the leader."
           runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkuploadstalled"
-      # The next two rules select by severity alone, so that every serious finding fires an alert, whatever its kind. A finding that both
-      # the quick and the full check report fires once.
-      - alert: ShelfmarkCheckFoundLoss
-        expr: max without (scope) (shelfmark_findings{severity="loss"}) > 0
-        labels: {severity: critical}
-        annotations:
-          summary: "Cluster {{ $labels.cluster }}: records cannot be read, or are about to be lost ({{ $labels.kind }})"
-          description: "'shelfmark check --only {{ $labels.kind }}' with the same brokers and bucket names the offsets and the next step. Do not wait: retention may delete the last copy."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#{{ $labels.kind | toLower }}"
-      - alert: ShelfmarkCheckFoundError
-        expr: max without (scope) (shelfmark_findings{severity="error"}) > 0
-        labels: {severity: critical}
-        annotations:
-          summary: "Cluster {{ $labels.cluster }}: tiered storage does not work as it should ({{ $labels.kind }})"
-          description: "'shelfmark check --only {{ $labels.kind }}' with the same brokers and bucket names the broker or partition, and the next step."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#{{ $labels.kind | toLower }}"
-      - alert: ShelfmarkCheckFoundRisk
-        # During a rolling restart, a partition may lack a leader and so cannot be examined. The delay lets that pass, and where quick checks
-        # run, they decide, because the result of a full check stays for a day.
-        expr: >-
-          max without (scope) (
-            shelfmark_findings{severity="warning",kind="SAFEGUARD_OFF"}
-            or shelfmark_findings{kind="NOT_EXAMINED",scope="quick"}
-            or (shelfmark_findings{kind="NOT_EXAMINED"} unless on () shelfmark_check_completed_timestamp_seconds{scope="quick"})
-          ) > 0
-        for: 10m
-        labels: {severity: warning}
-        annotations:
-          summary: "Cluster {{ $labels.cluster }}: a safeguard is off, or the check cannot see everything ({{ $labels.kind }})"
-          description: "'shelfmark check --only {{ $labels.kind }}' with the same brokers and bucket names the cause and the next step."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#{{ $labels.kind | toLower }}"
-      - alert: ShelfmarkCheckFoundLeak
-        expr: max without (scope) (shelfmark_findings{kind=~"ORPHAN|LEFTOVER_SEGMENT|OBJECT_OF_UNKNOWN_TOPIC"}) > 0
-        labels: {severity: warning}
-        annotations:
-          summary: "Cluster {{ $labels.cluster }}: the bucket has objects that Kafka will never delete ({{ $labels.kind }})"
-          description: "You pay for these objects. 'shelfmark check --only {{ $labels.kind }}' with the bucket names them, and the next step."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#{{ $labels.kind | toLower }}"
-      - alert: ShelfmarkPurgeBehind
-        expr: max without (scope) (shelfmark_findings{kind="PURGE_BACKLOG"}) > 0
-        labels: {severity: warning}
-        annotations:
-          summary: "Cluster {{ $labels.cluster }}: rows of deleted segments are not purged"
-          description: "Do brokers run, and do their logs tell of failed purges? On DynamoDB: is the table's time to live on?"
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#purge_backlog"
-      - alert: ShelfmarkCheckStale
-        # A full check once a day is only enough if quick checks run in between.
-        expr: >-
-          time() - shelfmark_check_completed_timestamp_seconds{scope="quick"} > 1800
-          or time() - shelfmark_check_completed_timestamp_seconds > 26 * 3600
-          or (time() - shelfmark_check_completed_timestamp_seconds > 3 * 3600 unless on () shelfmark_check_completed_timestamp_seconds{scope="quick"})
-        labels: {severity: warning}
-        annotations:
-          summary: "A scheduled check of tiered storage is overdue"
-          description: "'shelfmark check --metrics' fails or does not run: its output says why."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkcheckstale"

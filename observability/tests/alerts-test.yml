@@ -2,11 +2,11 @@
 rule_files: [../prometheus-alerts.yml]
 evaluation_interval: 1m
 tests:
-  - name: brokers that export only Kafka's metrics, and a check that has never run
+  - name: brokers that export only Kafka's metrics, and no monitor
     interval: 1m
     input_series:
       - series: kafka_server_replicamanager_leadercount{broker="1"}
-        values: 7x190
+        values: 7x20
     alert_rule_test:
       - {eval_time: 9m, alertname: ShelfmarkBrokerMetricsAbsent, exp_alerts: []}
       - eval_time: 11m
@@ -17,26 +17,26 @@ tests:
               summary: "No broker exports Shelfmark's metrics, so the alerts about brokers cannot fire"
               description: "Run Prometheus' JMX exporter with the rules of jmx-exporter.yml. Strimzi's Metrics Reporter does not export these metrics."
               runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkbrokermetricsabsent"
-      - {eval_time: 179m, alertname: ShelfmarkCheckMetricsAbsent, exp_alerts: []}
-      - eval_time: 181m
-        alertname: ShelfmarkCheckMetricsAbsent
+      - {eval_time: 9m, alertname: ShelfmarkMonitorAbsent, exp_alerts: []}
+      - eval_time: 11m
+        alertname: ShelfmarkMonitorAbsent
         exp_alerts:
           - exp_labels: {severity: warning}
             exp_annotations:
-              summary: "There are no metrics of 'shelfmark check', so the alerts about its findings cannot fire"
-              description: "Run 'shelfmark check --metrics' from a timer, and let Prometheus collect its file."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkcheckmetricsabsent"
+              summary: "Prometheus has no metrics from 'shelfmark monitor', so the alerts about topics cannot fire"
+              description: "Start 'shelfmark monitor', and let Prometheus scrape it. It listens only on loopback unless you give it --listen."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkmonitorabsent"
   - name: metrics that are there, but for a restart
     interval: 1m
     input_series:
       - series: shelfmark_ready{broker="1"}
-        values: 1x10 stale _x5 1x180
-      - series: shelfmark_check_completed_timestamp_seconds
-        values: 0+60x190
+        values: 1x10 stale _x5 1x20
+      - series: shelfmark_monitor_start_timestamp_seconds
+        values: 0x10 stale _x5 1020x20
     alert_rule_test:
       - {eval_time: 16m, alertname: ShelfmarkBrokerMetricsAbsent, exp_alerts: []}
-      - {eval_time: 181m, alertname: ShelfmarkBrokerMetricsAbsent, exp_alerts: []}
-      - {eval_time: 181m, alertname: ShelfmarkCheckMetricsAbsent, exp_alerts: []}
+      - {eval_time: 30m, alertname: ShelfmarkBrokerMetricsAbsent, exp_alerts: []}
+      - {eval_time: 16m, alertname: ShelfmarkMonitorAbsent, exp_alerts: []}
   - name: a broker that is not ready for more than two minutes
     interval: 1m
     input_series:
@@ -154,49 +154,6 @@ tests:
               summary: "Broker 1 has not finished an upload of orders-7 for ten minutes"
               description: "'shelfmark explain orders' says why. If the upload hangs, restart the broker or move the leader."
               runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkuploadstalled"
-  - name: leaked objects, but not an unfinished upload
-    interval: 1m
-    input_series:
-      - series: shelfmark_findings{cluster="c",kind="ORPHAN"}
-        values: _x5 3x5
-      - series: shelfmark_findings{cluster="c",kind="INCOMPLETE_ROW"}
-        values: 1x10
-    alert_rule_test:
-      - {eval_time: 4m, alertname: ShelfmarkCheckFoundLeak, exp_alerts: []}
-      - eval_time: 7m
-        alertname: ShelfmarkCheckFoundLeak
-        exp_alerts:
-          - exp_labels: {severity: warning, cluster: c, kind: ORPHAN}
-            exp_annotations:
-              summary: "Cluster c: the bucket has objects that Kafka will never delete (ORPHAN)"
-              description: "You pay for these objects. 'shelfmark check --only ORPHAN' with the bucket names them, and the next step."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#orphan"
-  - name: what the check found, and a check that no longer runs
-    interval: 1h
-    input_series:
-      - series: shelfmark_findings{cluster="c",kind="PURGE_BACKLOG"}
-        values: _x20 3x28
-      - series: shelfmark_check_completed_timestamp_seconds
-        values: 0+3600x20 72000x28
-    alert_rule_test:
-      - {eval_time: 19h, alertname: ShelfmarkPurgeBehind, exp_alerts: []}
-      - {eval_time: 20h, alertname: ShelfmarkCheckStale, exp_alerts: []}
-      - eval_time: 26h
-        alertname: ShelfmarkPurgeBehind
-        exp_alerts:
-          - exp_labels: {severity: warning, cluster: c, kind: PURGE_BACKLOG}
-            exp_annotations:
-              summary: "Cluster c: rows of deleted segments are not purged"
-              description: "Do brokers run, and do their logs tell of failed purges? On DynamoDB: is the table's time to live on?"
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#purge_backlog"
-      - eval_time: 26h
-        alertname: ShelfmarkCheckStale
-        exp_alerts:
-          - exp_labels: {severity: warning}
-            exp_annotations:
-              summary: "A scheduled check of tiered storage is overdue"
-              description: "'shelfmark check --metrics' fails or does not run: its output says why."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkcheckstale"
   - name: a journal that cannot be written, and one that can again at its next try
     interval: 1m
     input_series:
@@ -230,89 +187,251 @@ tests:
               summary: "Broker 1 has quarantined 3 partitions"
               description: "Their tiered data cannot be read, and their uploads wait. 'shelfmark state' names them, and 'shelfmark repair' opens them."
               runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkpartitionsquarantined"
-  - name: a loss and an error, beside findings that can wait
+  - name: each outcome fires its own alert, and no other
     interval: 1m
     input_series:
-      - series: shelfmark_findings{cluster="c",kind="ORPHAN",severity="warning"}
-        values: 7x4
-      - series: shelfmark_findings{cluster="c",kind="DAMAGED_SEGMENT",severity="warning"}
-        values: 1x4
-      - series: shelfmark_findings{cluster="c",kind="ONLY_LOCAL",severity="loss"}
-        values: _ _ 1x2
-      - series: shelfmark_findings{cluster="c",kind="SAFEGUARD_OFF",severity="error",scope="quick"}
-        values: _ _ 1x2
-      - series: shelfmark_findings{cluster="c",kind="SAFEGUARD_OFF",severity="error",scope="full"}
-        values: _ _ 1x2
+      - series: shelfmark_findings{cluster="c",topic="orders",kind="UNREADABLE_TOPIC",severity="loss"}
+        values: _ 1x20
+      - series: shelfmark_findings{cluster="c",topic="orders",kind="EXPIRED_TOO_EARLY",severity="loss"}
+        values: _ 1x20
+      - series: shelfmark_findings{cluster="c",topic="orders",kind="UPLOADS_BEHIND",severity="warning"}
+        values: _ 1x20
+      - series: shelfmark_findings{cluster="c",topic="orders",kind="STALLED_DELETION",severity="error"}
+        values: _ 1x20
+      - series: shelfmark_findings{cluster="c",topic="orders",kind="OVERDUE_RETENTION",severity="warning"}
+        values: _ 1x20
+      - series: shelfmark_findings{cluster="c",topic="payments",kind="READ_TIMEOUT",severity="error"}
+        values: _x4 1x16
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: ShelfmarkTopicUnreadable
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: c, topic: orders, kind: UNREADABLE_TOPIC}
+            exp_annotations:
+              summary: "Topic orders in cluster c: consumers cannot read its tiered records"
+              description: "The leader has failed to read the oldest tiered record, or has not done so in time. The leader's log has the storage's error."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#unreadable_topic"
+      - eval_time: 2m
+        alertname: ShelfmarkTopicLosesRecords
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: c, topic: orders, kind: EXPIRED_TOO_EARLY}
+            exp_annotations:
+              summary: "Topic orders in cluster c: Kafka is giving up records that retention.bytes should keep"
+              description: "Set retention.bytes=-1 on the topic now, and only then make deletions work again."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#expired_too_early"
+      - eval_time: 2m
+        alertname: ShelfmarkTopicUploadsBehind
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, topic: orders, kind: UPLOADS_BEHIND}
+            exp_annotations:
+              summary: "Topic orders in cluster c: uploads do not keep up"
+              description: "Unless tiering was just turned on for a large topic, raise the leader's copy quota or its number of copy threads."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#uploads_behind"
+      - eval_time: 2m
+        alertname: ShelfmarkTopicDeletionsFail
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: c, topic: orders, kind: STALLED_DELETION}
+            exp_annotations:
+              summary: "Topic orders in cluster c: expired segments cannot be deleted"
+              description: "With Kafka's own manager, first set retention.bytes=-1. Then look for the storage's error in the leader's log."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#stalled_deletion"
+      - eval_time: 2m
+        alertname: ShelfmarkTopicRetentionOverdue
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, topic: orders, kind: OVERDUE_RETENTION}
+            exp_annotations:
+              summary: "Topic orders in cluster c: records are kept for longer than its retention allows"
+              description: "'shelfmark explain orders' says what holds them back, such as a record with a timestamp in the future."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#overdue_retention"
+      - eval_time: 6m
+        alertname: ShelfmarkTopicUnreadable
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: c, topic: orders, kind: UNREADABLE_TOPIC}
+            exp_annotations:
+              summary: "Topic orders in cluster c: consumers cannot read its tiered records"
+              description: "The leader has failed to read the oldest tiered record, or has not done so in time. The leader's log has the storage's error."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#unreadable_topic"
+          - exp_labels: {severity: critical, cluster: c, topic: payments, kind: READ_TIMEOUT}
+            exp_annotations:
+              summary: "Topic payments in cluster c: consumers cannot read its tiered records"
+              description: "The leader has failed to read the oldest tiered record, or has not done so in time. The leader's log has the storage's error."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#read_timeout"
+      - {eval_time: 20m, alertname: ShelfmarkCheckFoundLoss, exp_alerts: []}
+      - {eval_time: 20m, alertname: ShelfmarkCheckFoundError, exp_alerts: []}
+  - name: a second topic stalls, and the first is cured
+    interval: 1m
+    input_series:
+      - series: shelfmark_findings{cluster="c",topic="orders",kind="STALLED_UPLOAD",severity="error"}
+        values: 1x7 stale
+      - series: shelfmark_findings{cluster="c",topic="payments",kind="STALLED_UPLOAD",severity="error"}
+        values: _x4 1x10
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: ShelfmarkTopicNotUploaded
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: c, topic: orders, kind: STALLED_UPLOAD}
+            exp_annotations:
+              summary: "Topic orders in cluster c: uploads have stopped, so the brokers' disks fill up"
+              description: "The monitor's log names the broker or the transaction, and 'shelfmark explain orders' has the details."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#stalled_upload"
+      - eval_time: 9m
+        alertname: ShelfmarkTopicNotUploaded
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: c, topic: payments, kind: STALLED_UPLOAD}
+            exp_annotations:
+              summary: "Topic payments in cluster c: uploads have stopped, so the brokers' disks fill up"
+              description: "The monitor's log names the broker or the transaction, and 'shelfmark explain payments' has the details."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#stalled_upload"
+      - {eval_time: 12m, alertname: ShelfmarkCheckFoundError, exp_alerts: []}
+  - name: losses and errors of any kind, beside findings that can wait and an error that only one round sees
+    interval: 1m
+    input_series:
+      - series: shelfmark_findings{cluster="c",topic="orders",kind="DAMAGED_SEGMENT",severity="warning"}
+        values: 1x10
+      - series: shelfmark_findings{cluster="c",topic="orders",kind="GAP",severity="loss"}
+        values: _ _ 1x10
+      - series: shelfmark_findings{cluster="c",topic="orders",kind="SEGMENT_NOT_DECRYPTED",severity="loss"}
+        values: _ _ 1x10
+      - series: shelfmark_findings{cluster="c",topic="",kind="BROKER_NOT_TIERING",severity="error"}
+        values: _ _ 1x10
+      - series: shelfmark_findings{cluster="c",topic="orders",kind="QUARANTINED",severity="error"}
+        values: _ _ 1x4 stale
     alert_rule_test:
       - {eval_time: 1m, alertname: ShelfmarkCheckFoundLoss, exp_alerts: []}
-      - {eval_time: 1m, alertname: ShelfmarkCheckFoundError, exp_alerts: []}
-      - eval_time: 2m
+      - eval_time: 3m
         alertname: ShelfmarkCheckFoundLoss
         exp_alerts:
-          - exp_labels: {severity: critical, cluster: c, kind: ONLY_LOCAL}
+          - exp_labels: {severity: critical, cluster: c, topic: orders, kind: GAP}
             exp_annotations:
-              summary: "Cluster c: records cannot be read, or are about to be lost (ONLY_LOCAL)"
-              description: "'shelfmark check --only ONLY_LOCAL' with the same brokers and bucket names the offsets and the next step. Do not wait: retention may delete the last copy."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#only_local"
-      - eval_time: 2m
+              summary: "Topic orders in cluster c: some tiered offsets are in no segment (GAP)"
+              description: "The monitor's log has an example. 'shelfmark check --only GAP' with the same brokers and bucket names the offsets and the next step. Do not wait: retention may delete the last copy."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#gap"
+          - exp_labels: {severity: critical, cluster: c, topic: orders, kind: SEGMENT_NOT_DECRYPTED}
+            exp_annotations:
+              summary: "Topic orders in cluster c: some tiered records cannot be read (SEGMENT_NOT_DECRYPTED)"
+              description: "The monitor's log has an example. 'shelfmark check --only SEGMENT_NOT_DECRYPTED' with the same brokers and bucket names the offsets and the next step. Do not wait: retention may delete the last copy."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#segment_not_decrypted"
+      - {eval_time: 7m, alertname: ShelfmarkCheckFoundError, exp_alerts: []}
+      - eval_time: 8m
         alertname: ShelfmarkCheckFoundError
         exp_alerts:
-          - exp_labels: {severity: critical, cluster: c, kind: SAFEGUARD_OFF}
+          - exp_labels: {severity: critical, cluster: c, kind: BROKER_NOT_TIERING}
             exp_annotations:
-              summary: "Cluster c: tiered storage does not work as it should (SAFEGUARD_OFF)"
-              description: "'shelfmark check --only SAFEGUARD_OFF' with the same brokers and bucket names the broker or partition, and the next step."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#safeguard_off"
-  - name: a safeguard that stays off, and a partition that has no leader during one check
+              summary: "Cluster c: a broker tiers nothing (BROKER_NOT_TIERING)"
+              description: "The monitor's log has an example. 'shelfmark check --only BROKER_NOT_TIERING' with the same brokers and bucket names the broker or partition, and the next step."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#broker_not_tiering"
+  - name: a safeguard that stays off, and a partition that has no leader for two rounds
     interval: 1m
     input_series:
-      - series: shelfmark_findings{cluster="c",kind="SAFEGUARD_OFF",severity="warning",scope="quick"}
-        values: 1x12
-      - series: shelfmark_findings{cluster="c",kind="NOT_EXAMINED",severity="warning",scope="quick"}
-        values: _x6 1x5 stale
+      - series: shelfmark_findings{cluster="c",topic="",kind="SAFEGUARD_OFF",severity="warning"}
+        values: 1x20
+      - series: shelfmark_findings{cluster="c",topic="",kind="NOT_EXAMINED",severity="warning"}
+        values: _x6 1x9 stale
     alert_rule_test:
-      - eval_time: 11m
+      - eval_time: 15m
         alertname: ShelfmarkCheckFoundRisk
         exp_alerts:
           - exp_labels: {severity: warning, cluster: c, kind: SAFEGUARD_OFF}
             exp_annotations:
-              summary: "Cluster c: a safeguard is off, or the check cannot see everything (SAFEGUARD_OFF)"
-              description: "'shelfmark check --only SAFEGUARD_OFF' with the same brokers and bucket names the cause and the next step."
+              summary: "Cluster c: a safeguard is off (SAFEGUARD_OFF)"
+              description: "The monitor's log has an example. 'shelfmark check --only SAFEGUARD_OFF' with the same brokers and bucket names the cause and the next step."
               runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#safeguard_off"
-  - name: quick checks that stop after a day, and a full check that ran only once
-    interval: 5m
+  - name: leaked objects and overdue purges, but not an unfinished upload
+    interval: 1m
     input_series:
-      - series: shelfmark_check_completed_timestamp_seconds{scope="quick"}
-        values: 0+300x288 86400x40
-      - series: shelfmark_check_completed_timestamp_seconds{scope="full"}
-        values: 0x330
+      - series: shelfmark_findings{cluster="c",topic="orders",kind="ORPHAN",severity="warning"}
+        values: 3x20
+      - series: shelfmark_findings{cluster="c",topic="orders",kind="INCOMPLETE_ROW",severity="warning"}
+        values: 1x20
+      - series: shelfmark_findings{cluster="c",topic="orders",kind="PURGE_BACKLOG",severity="warning"}
+        values: 1x20
+      - series: shelfmark_findings{cluster="c",topic="payments",kind="PURGE_BACKLOG",severity="warning"}
+        values: 1x20
     alert_rule_test:
-      - {eval_time: 24h25m, alertname: ShelfmarkCheckStale, exp_alerts: []}
-      - eval_time: 24h35m
-        alertname: ShelfmarkCheckStale
+      - {eval_time: 14m, alertname: ShelfmarkCheckFoundLeak, exp_alerts: []}
+      - eval_time: 15m
+        alertname: ShelfmarkCheckFoundLeak
         exp_alerts:
-          - exp_labels: {severity: warning, scope: quick}
-            exp_annotations: &overdue
-              summary: "A scheduled check of tiered storage is overdue"
-              description: "'shelfmark check --metrics' fails or does not run: its output says why."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkcheckstale"
-      - eval_time: 26h5m
-        alertname: ShelfmarkCheckStale
-        exp_alerts:
-          - {exp_labels: {severity: warning, scope: quick}, exp_annotations: *overdue}
-          - {exp_labels: {severity: warning, scope: full}, exp_annotations: *overdue}
-      - {eval_time: 27h, alertname: ShelfmarkFullCheckAbsent, exp_alerts: []}
-  - name: quick checks without a full one
-    interval: 5m
-    input_series:
-      - series: shelfmark_check_completed_timestamp_seconds{scope="quick"}
-        values: 0+300x330
-    alert_rule_test:
-      - {eval_time: 25h, alertname: ShelfmarkFullCheckAbsent, exp_alerts: []}
-      - eval_time: 27h
-        alertname: ShelfmarkFullCheckAbsent
-        exp_alerts:
-          - exp_labels: {severity: warning}
+          - exp_labels: {severity: warning, cluster: c, topic: orders, kind: ORPHAN}
             exp_annotations:
-              summary: "Only the quick check runs, so gaps and lost objects may go unnoticed"
-              description: "Also run 'shelfmark check --metrics' without --quick, once a day."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkfullcheckabsent"
+              summary: "Topic orders in cluster c: the bucket has objects that Kafka will never delete (ORPHAN)"
+              description: "You pay for these objects. 'shelfmark check --only ORPHAN' with the bucket names them, and the next step."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#orphan"
+      - eval_time: 15m
+        alertname: ShelfmarkPurgeBehind
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, kind: PURGE_BACKLOG}
+            exp_annotations:
+              summary: "Cluster c: rows of deleted segments are not purged"
+              description: "Do brokers run, and do their logs tell of failed purges? On DynamoDB: is the table's time to live on?"
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#purge_backlog"
+  - name: rounds that stop, a monitor that keeps crashing, and one that was replaced
+    interval: 1m
+    input_series:
+      - series: shelfmark_monitor_last_success_timestamp_seconds{instance="stuck",scope="round"}
+        values: 0+60x10 600x40
+      - series: shelfmark_monitor_last_success_timestamp_seconds{instance="crashing",scope="round"}
+        values: 0 stale _x3 0 stale _x3 0 stale _x3 0 stale _x3 0 stale _x3 0 stale _x3 0 stale _x3 0 stale _x3 0 stale _x3 0 stale _x3
+      - series: shelfmark_monitor_last_success_timestamp_seconds{instance="replaced",scope="round"}
+        values: 0+60x10 stale
+      - series: shelfmark_monitor_last_success_timestamp_seconds{instance="new",scope="round"}
+        values: _x11 0 0 780+60x40
+    alert_rule_test:
+      - {eval_time: 25m, alertname: ShelfmarkMonitorFails, exp_alerts: []}
+      - eval_time: 27m
+        alertname: ShelfmarkMonitorFails
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: crashing, scope: round}
+            exp_annotations:
+              summary: "The monitor at crashing completes no rounds, so new problems go unnoticed"
+              description: "The monitor's log says whether the database or the brokers do not answer."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkmonitorfails"
+      - eval_time: 37m
+        alertname: ShelfmarkMonitorFails
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: crashing, scope: round}
+            exp_annotations:
+              summary: "The monitor at crashing completes no rounds, so new problems go unnoticed"
+              description: "The monitor's log says whether the database or the brokers do not answer."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkmonitorfails"
+          - exp_labels: {severity: warning, instance: stuck, scope: round}
+            exp_annotations:
+              summary: "The monitor at stuck completes no rounds, so new problems go unnoticed"
+              description: "The monitor's log says whether the database or the brokers do not answer."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkmonitorfails"
+  - name: a full check that fails, one that hangs, and a first one that takes hours
+    interval: 5m
+    input_series:
+      - series: shelfmark_monitor_success{instance="failing",scope="full"}
+        values: 1x300 0x30
+      - series: shelfmark_monitor_last_success_timestamp_seconds{instance="hanging",scope="full"}
+        values: 0x330
+      - series: shelfmark_monitor_start_timestamp_seconds{instance="hanging"}
+        values: 0x330
+      - series: shelfmark_monitor_last_success_timestamp_seconds{instance="new",scope="full"}
+        values: _x240 0x90
+      - series: shelfmark_monitor_start_timestamp_seconds{instance="new"}
+        values: _x240 72000x90
+    alert_rule_test:
+      - {eval_time: 25h20m, alertname: ShelfmarkFullCheckFails, exp_alerts: []}
+      - eval_time: 26h
+        alertname: ShelfmarkFullCheckFails
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: failing, scope: full}
+            exp_annotations:
+              summary: "The monitor at failing completes no full check, so gaps and lost objects may go unnoticed"
+              description: "The monitor's log says why. Often the credentials for the bucket have expired."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkfullcheckfails"
+      - eval_time: 27h
+        alertname: ShelfmarkFullCheckFails
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: failing, scope: full}
+            exp_annotations:
+              summary: "The monitor at failing completes no full check, so gaps and lost objects may go unnoticed"
+              description: "The monitor's log says why. Often the credentials for the bucket have expired."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkfullcheckfails"
+          - exp_labels: {severity: warning, instance: hanging, scope: full}
+            exp_annotations:
+              summary: "The monitor at hanging completes no full check, so gaps and lost objects may go unnoticed"
+              description: "The monitor's log says why. Often the credentials for the bucket have expired."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkfullcheckfails"

@@ -8,11 +8,9 @@ import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -71,14 +69,6 @@ public final class CheckCommand extends ToolCommand {
                     + " ${COMPLETION-CANDIDATES}.")
     private Set<FindingType> only = EnumSet.noneOf(FindingType.class);
 
-    @Option(
-            names = "--metrics",
-            paramLabel = "FILE",
-            description = "Also write the number and age of the findings of each kind to FILE, for node exporter's"
-                    + " textfile collector. The name must end in .prom. The file is only replaced if the check"
-                    + " runs to completion. A quick check and a full one each need their own file.")
-    private @Nullable Path metricsFile;
-
     @Override
     protected boolean onlyReads() {
         return true;
@@ -91,9 +81,6 @@ public final class CheckCommand extends ToolCommand {
         if (quick) {
             limitToQuickCheck();
         }
-        boolean partial = !only.isEmpty() || options.selection.filter().isPartial();
-        Optional<CheckMetrics> metrics =
-                Optional.ofNullable(metricsFile).map(file -> new CheckMetrics(file, quick, partial));
         useMetadataTopicIfNoStore(options.brokers);
         try (CheckSession session = new CheckSession(options, target(), context(), out(), progress());
                 DataCheck data = readData.start(plugin, context(), progress())) {
@@ -102,11 +89,11 @@ public final class CheckCommand extends ToolCommand {
             FindingsTable table = session.newTable();
             try (table) {
                 for (ConsistencyChecker checker : checkers) {
-                    summaries.add(check(checker, data, findings -> show(findings, table, metrics)));
+                    summaries.add(check(checker, data, findings -> show(findings, table)));
                 }
                 table.complete(summaries);
             }
-            metrics.ifPresent(file -> file.write(context().now()));
+
             if (data != null) {
                 err().println(data.summary());
             }
@@ -142,7 +129,7 @@ public final class CheckCommand extends ToolCommand {
         return state == ClusterState.RESTORING ? CatalogueMode.PAUSED : CatalogueMode.IN_USE;
     }
 
-    private void show(List<Finding> findings, FindingsTable table, Optional<CheckMetrics> metrics) {
+    private void show(List<Finding> findings, FindingsTable table) {
         if (findings.isEmpty()) {
             return;
         }
@@ -152,7 +139,6 @@ public final class CheckCommand extends ToolCommand {
                         only.isEmpty() || only.contains(finding.kind()) || finding.kind() == FindingType.NOT_EXAMINED)
                 .toList();
         table.add(shown, finding -> Outcome.FOUND);
-        metrics.ifPresent(file -> shown.forEach(file::add));
     }
 
     /**

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.AuditFixture;
@@ -18,9 +17,7 @@ import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -309,61 +306,5 @@ final class CheckCommandTest {
         assertThat(shell.runConfigured("state").exits(0).err())
                 .contains("paused in a process of broker 3")
                 .doesNotContain("long ago");
-    }
-
-    @Test
-    void metricsForNodeExporter(@TempDir Path collected) throws IOException {
-        SegmentRecord dangling = AuditFixture.segment(COPY_SEGMENT_STARTED, 600, 699, Map.of(4, 600L), MONTH);
-        healthy()
-                .put(
-                        dangling,
-                        AuditFixture.segment(COPY_SEGMENT_STARTED, 700, 799, Map.of(4, 700L), MONTH.plusDays(1)));
-        healthy().put(AuditFixture.finished(4, 600, 699), AuditFixture.finished(4, 750, 849));
-        Path file = collected.resolve("shelfmark.prom");
-        check("--metrics", file.toString()).exits(1);
-        String cluster = "{cluster=\"" + Shell.CLUSTER + "\",kind=";
-        long since = dangling.eventTimestampMs() / 1000 - Duration.ofDays(1).toSeconds();
-        assertThat(file)
-                .content()
-                .contains(
-                        "# TYPE shelfmark_findings gauge\n",
-                        "shelfmark_check_completed_timestamp_seconds{scope=\"full\"} " + Shell.NOW.getEpochSecond()
-                                + "\n",
-                        "shelfmark_check_findings{scope=\"full\"} 3\n",
-                        "shelfmark_findings" + cluster + "\"INCOMPLETE_ROW\",severity=\"warning\",scope=\"full\"} 2\n",
-                        "shelfmark_oldest_finding_timestamp_seconds" + cluster
-                                + "\"INCOMPLETE_ROW\",severity=\"warning\",scope=\"full\"} " + since + "\n");
-        assertThat(collected).isDirectoryContaining("glob:**/shelfmark.prom");
-        assertThat(collected.toFile().list()).hasSize(1);
-        assertThat(Files.getPosixFilePermissions(file)).contains(PosixFilePermission.OTHERS_READ);
-
-        Path ofOrphans = collected.resolve("orphans.prom");
-        check("--metrics", ofOrphans.toString(), "--only", "ORPHAN").exits(0);
-        assertThat(ofOrphans)
-                .content()
-                .contains("shelfmark_check_findings{scope=\"full\"} 0\n")
-                .doesNotContain("shelfmark_findings" + cluster);
-    }
-
-    @Test
-    void aFailedCheckLeavesTheMetricsOfTheLastOne(@TempDir Path collected) throws IOException {
-        healthy();
-        Path file = Files.writeString(collected.resolve("shelfmark.prom"), "before\n");
-        shell.fail(new StoreException.Unavailable("nobody answers at here:1; is it up?", null));
-        check("--metrics", file.toString()).exits(3);
-        assertThat(file).hasContent("before\n");
-        assertThat(collected.toFile().list()).hasSize(1);
-    }
-
-    @Test
-    void metricsThatNodeExporterWouldIgnoreAreRefused(@TempDir Path collected) {
-        assertThat(check("--metrics", collected.resolve("shelfmark.txt").toString())
-                        .exits(2)
-                        .err())
-                .contains("must end in .prom");
-        Result nowhere = check(
-                        "--metrics", collected.resolve("no/shelfmark.prom").toString())
-                .exits(2);
-        assertThat(nowhere.err()).contains("there is no directory");
     }
 }

@@ -91,14 +91,12 @@ final class CheckWithoutStoreTest extends TieredCluster {
         for (int seconds = 700; seconds > 0; seconds--) {
             failUpload(200, Duration.ofSeconds(seconds));
         }
-        Path metrics = directory.resolve("check.prom");
 
-        Result result = checkTopic(" --wide --metrics " + metrics).exits(1);
+        Result result = checkTopic(" --wide").exits(1);
 
-        assertThat(Files.readAllLines(metrics))
-                .filteredOn(line -> line.startsWith("shelfmark_findings"))
-                .map(line -> line.replaceAll(".*kind=.(\\w+).*} ", "$1 "))
-                .containsExactly("ORPHAN 1", "STALLED_UPLOAD 1");
+        assertThat(result.err().lines().filter(line -> line.matches("\\d+ x .*")))
+                .map(line -> line.replaceFirst(":.*", ""))
+                .containsExactly("1 x STALLED_UPLOAD", "1 x ORPHAN");
         assertThat(result.terminal())
                 .contains("has failed at least 10 times", "your storage's own tools")
                 .doesNotContain(FindingCause.ORPHAN.command());

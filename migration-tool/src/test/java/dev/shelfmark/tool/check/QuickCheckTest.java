@@ -16,7 +16,6 @@ import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -193,54 +192,6 @@ final class QuickCheckTest {
         shell.brokers.logRanges.put(new TopicPartition("other", 0), new LogRange(0, 0, 0));
 
         assertThat(bothFind(FindingCause.DELETED_TOPIC).err()).contains("100 x LEFTOVER_SEGMENT");
-    }
-
-    @Test
-    void aQuickCheckNeverClearsWhatAFullOneHasFound() throws IOException {
-        tier(0, 49);
-        tier(51, 99);
-        Path full = directory.resolve("shelfmark.prom");
-        Path quick = directory.resolve("shelfmark-quick.prom");
-
-        check("--metrics", full.toString()).exits(1);
-        check("--quick", "--metrics", quick.toString()).exits(0);
-        check("--quick", "--metrics", quick.toString()).exits(0);
-        check("--quick", "--metrics", full.toString()).exits(2);
-        check("--metrics", quick.toString()).exits(2);
-
-        assertThat(full).content().contains("kind=\"GAP\",severity=\"loss\",scope=\"full\"} 1\n");
-        assertThat(Files.readAllLines(quick))
-                .filteredOn(line -> !line.startsWith("#"))
-                .containsExactly(
-                        "shelfmark_check_completed_timestamp_seconds{scope=\"quick\"} " + Shell.NOW.getEpochSecond(),
-                        "shelfmark_check_findings{scope=\"quick\"} 0");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"--only=STALLED_UPLOAD", "--topic=orders", "--partition=0"})
-    void aPartialCheckNeverClearsWhatAWholeOneHasFound(String selection) {
-        tier(0, 49);
-        tier(51, 99);
-        Path whole = directory.resolve("whole.prom");
-        Path own = directory.resolve("own.prom");
-        check("--metrics", whole.toString()).exits(1);
-
-        check(selection, "--metrics", whole.toString()).exits(2);
-
-        assertThat(whole).content().contains("kind=\"GAP\"");
-        int first = check(selection, "--metrics", own.toString()).exit();
-        assertThat(check(selection, "--metrics", own.toString()).exit())
-                .isEqualTo(first)
-                .isLessThan(2);
-    }
-
-    @Test
-    void aFileWithoutTheLabelIsThatOfAFullCheck() throws IOException {
-        tier(0, 99);
-        Path file = Files.writeString(directory.resolve("a.prom"), "shelfmark_check_completed_timestamp_seconds 1\n");
-
-        check("--quick", "--metrics", file.toString()).exits(2);
-        check("--metrics", file.toString()).exits(0);
     }
 
     @ParameterizedTest

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
-import dev.shelfmark.tool.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,11 +75,10 @@ final class ReleasedFindingsTest extends TieredCluster {
     }
 
     @Test
-    void jsonMetricsAndFiltersAreAsReleased() throws IOException {
+    void jsonAndFiltersAreAsReleased() throws IOException {
         abandonUpload();
-        Path metrics = directory.resolve("check.prom");
 
-        String json = offline("check --output json --only INCOMPLETE_ROW --metrics " + metrics + BROKERS)
+        String json = offline("check --output json --only INCOMPLETE_ROW" + BROKERS)
                 .exits(1)
                 .out();
 
@@ -93,10 +91,6 @@ final class ReleasedFindingsTest extends TieredCluster {
         assertThat(row.get("kind").asText()).isEqualTo("INCOMPLETE_ROW");
         assertThat(row.get("cause").asText()).isEqualTo("DANGLING_COPY");
         assertThat(offline("check --columns cause" + BROKERS).out()).contains("DANGLING_COPY");
-        assertThat(metrics)
-                .content()
-                .contains("shelfmark_findings{cluster=\"" + Shell.CLUSTER
-                        + "\",kind=\"INCOMPLETE_ROW\",severity=\"warning\",scope=\"full\"} 1");
     }
 
     @Test

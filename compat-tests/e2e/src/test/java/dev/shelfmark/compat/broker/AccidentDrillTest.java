@@ -12,26 +12,26 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Follows each of the {@link Accidents} all the way to the person on call, and back: the alert fires in a real Prometheus,
- * the commands agree on the topic and the cause, and the advised cure ends the alert. Meanwhile a busy, healthy cluster must
+ * Follows each of the {@link Accidents} all the way to the person on call, and back: {@code shelfmark monitor} makes
+ * an alert fire in a real Prometheus, the commands agree on the topic and the cause, and the advised cure ends the alert. Meanwhile a busy, healthy cluster must
  * fire nothing.
  */
 @Tag("long")
@@ -43,28 +43,53 @@ final class AccidentDrillTest {
     /** A run takes minutes, so it goes on after a mistake and reports them all. */
     private final SoftAssertions softly = new SoftAssertions();
 
-    @ParameterizedTest
-    @EnumSource(Manager.class)
-    void everyAccidentFiresAnAlertThatItsCureEnds(Manager manager, @TempDir Path directory) throws Exception {
+    AccidentDrillTest() {
         SkippedBackEnds.abortIfNamed("postgres");
         Prometheus.abortIfMissing();
-        PgBouncer.abortIfMissing();
+    }
+
+    @ParameterizedTest
+    @EnumSource(Manager.class)
+    void accidentsOfTopicsFireAlertsAndAHealthyClusterFiresNone(Manager manager, @TempDir Path directory)
+            throws Exception {
         try (WatchedCluster healthy = new WatchedCluster(manager, directory.resolve("healthy"));
                 WatchedCluster watched = new WatchedCluster(manager, directory.resolve("accidents"));
                 HealthyLoad load = new HealthyLoad(healthy)) {
-            if (manager == Manager.KAFKA) {
-                drill(watched, Accidents.OF_TOPICS);
-            } else {
-                drill(
-                        watched,
-                        Stream.concat(Accidents.OF_TOPICS.stream(), Accidents.OF_THE_PLUGIN.stream())
-                                .toList());
-                for (Accident accident : Accidents.ONE_AT_A_TIME) {
-                    drill(watched, List.of(accident));
-                }
-                drill(watched, Accidents.WITH_A_RESTART);
-            }
+            Accident bySize = manager == Manager.KAFKA ? Accidents.LOSS_BY_SIZE : Accidents.REFUSED_DELETIONS_BY_SIZE;
+            drill(
+                    watched,
+                    Stream.concat(Accidents.OF_TOPICS.stream(), Stream.of(bySize))
+                            .toList());
+            drill(watched, List.of(Accidents.COPY_QUOTA));
             load.assertQuiet(softly);
+        }
+        softly.assertAll();
+    }
+
+    @Test
+    void aBrokerThatUploadsElsewhereHidesNoOtherAccident(@TempDir Path directory) throws Exception {
+        try (WatchedCluster watched = new WatchedCluster(Manager.SHELFMARK, 2, directory)) {
+            drill(watched, Accidents.OF_TWO_BROKERS);
+        }
+        softly.assertAll();
+    }
+
+    @Test
+    void safeguardsThatAreOffFireAlerts(@TempDir Path directory) throws Exception {
+        PgBouncer.abortIfMissing();
+        try (WatchedCluster watched = new WatchedCluster(Manager.SHELFMARK, directory)) {
+            drill(watched, Accidents.OF_THE_PLUGIN);
+            drill(watched, Accidents.WITH_A_RESTART);
+        }
+        softly.assertAll();
+    }
+
+    @Test
+    void outagesFireAlertsAndTheMonitorOutlivesThem(@TempDir Path directory) throws Exception {
+        try (WatchedCluster watched = new WatchedCluster(Manager.SHELFMARK, directory)) {
+            for (Accident accident : Accidents.ONE_AT_A_TIME) {
+                drill(watched, List.of(accident));
+            }
         }
         softly.assertAll();
     }
@@ -75,15 +100,12 @@ final class AccidentDrillTest {
                 topics.put(accident, watched.cluster().create(TopicSpec.named(accident.name(), 1))));
         topics.values().forEach(Accidents::write);
         topics.values().forEach(topic -> topic.awaitTiered(0));
-
         for (Map.Entry<Accident, TieredTopic> each : topics.entrySet()) {
             each.getKey().cause().on(watched, each.getValue());
         }
-        Checks checks =
-                eventually(watched, now -> accidents.forEach(accident -> assertNoticed(accident, now, watched)));
-        softly.assertThat(Stream.concat(checks.quick().stream(), checks.full().stream()))
-                .as("the findings that no accident explains")
-                .allMatch(finding -> accidents.stream().anyMatch(accident -> explains(accident, finding)));
+
+        eventually(watched, () -> assertAlerts(accidents, watched));
+        eventually(watched, () -> assertFoundByHand(accidents, watched.checkAll()));
         List<JsonNode> assessed = watched.hasCatalogue() ? List.of() : watched.assess();
         for (Accident accident : accidents) {
             assertDocumented(accident);
@@ -92,60 +114,96 @@ final class AccidentDrillTest {
 
         for (Map.Entry<Accident, TieredTopic> each : topics.entrySet()) {
             each.getKey().cure().on(watched, each.getValue());
+            if (each.getKey().equals(accidents.get(0)) && !each.getKey().befallsCluster()) {
+                eventually(watched, () -> assertOnlyTheFirstHasEnded(accidents, watched.prometheus()));
+            }
         }
-        eventually(watched, now -> {
-            assertThat(now).as("after the cure").isEqualTo(new Checks(List.of(), List.of(), ""));
-            assertThat(watched.prometheus().firing()).as("after the cure").isEmpty();
-        });
+        eventually(watched, () -> assertAllIsWell(watched));
     }
 
-    /** Runs the checks until an assertion holds, and returns their last result. */
-    private Checks eventually(WatchedCluster watched, Consumer<Checks> assertion) {
-        AtomicReference<Checks> last = new AtomicReference<>();
+    /** Waits until an assertion holds, and notes a failure if it never does. */
+    private void eventually(WatchedCluster watched, ThrowingRunnable assertion) {
         try {
             Awaitility.await()
                     .atMost(LIMIT)
                     .pollInterval(Duration.ofSeconds(2))
                     .pollInSameThread()
-                    .untilAsserted(() -> {
-                        last.set(watched.checkAll());
-                        assertion.accept(last.get());
-                    });
+                    .untilAsserted(assertion);
         } catch (ConditionTimeoutException e) {
             softly.fail(e.getMessage());
+            System.out.println("failed: " + e.getMessage());
         }
-        System.out.println("firing: " + watched.prometheus().firing() + "\n" + last.get());
-        return Objects.requireNonNull(last.get());
+        System.out.println(Instant.now() + " firing: " + watched.prometheus().firing());
     }
 
-    private static void assertNoticed(Accident accident, Checks checks, WatchedCluster watched) {
-        if (accident.reach() == Reach.NONE) {
-            assertThat(checks.failure()).as(accident.name()).contains(accident.words());
-        } else {
-            assertThat(checks.full())
-                    .as("%s in the full check", accident.name())
-                    .anyMatch(accident::isReportedBy);
+    private static void assertAlerts(List<Accident> accidents, WatchedCluster watched) {
+        Prometheus prometheus = watched.prometheus();
+        assertThat(prometheus.firing())
+                .containsAll(accidents.stream().map(Accident::signal).toList());
+        for (Accident accident : accidents) {
+            String event = accident.reach() == Reach.NONE
+                    ? "failed: "
+                    : "found " + accident.kind() + " in " + accident.signal().topic();
+            // The log has one example of each kind, and several accidents of a cluster may share a kind.
+            String words = accident.reach() == Reach.CLUSTER ? "" : accident.words();
+            assertThat(watched.monitor().log().lines())
+                    .as("%s in the monitor's log", accident.name())
+                    .anyMatch(line -> line.contains(event) && line.contains(words));
         }
-        if (accident.reach() == Reach.ALL || accident.reach() == Reach.CLUSTER) {
-            assertThat(checks.quick())
-                    .as("%s in the quick check", accident.name())
-                    .anyMatch(accident::isReportedBy);
-        }
-        assertThat(watched.prometheus().firing()).as(accident.name()).contains(accident.alert());
+        assertThat(prometheus.findings())
+                .as("the monitor's findings that no accident explains")
+                .allMatch(finding ->
+                        accidents.stream().anyMatch(accident -> accident.explains(finding.kind(), finding.topic())));
     }
 
-    private static boolean explains(Accident accident, JsonNode finding) {
-        return accident.isReportedBy(finding)
-                || (accident.concerns(finding)
-                        && accident.consequences().contains(finding.path("kind").asText()));
+    private static void assertFoundByHand(List<Accident> accidents, Checks checks) {
+        for (Accident accident : accidents) {
+            if (accident.reach() == Reach.NONE) {
+                assertThat(checks.failure()).as(accident.name()).contains(accident.words());
+            } else if (accident.reach() != Reach.MONITOR) {
+                assertThat(checks.full())
+                        .as("%s in the full check", accident.name())
+                        .anyMatch(accident::isReportedBy);
+            }
+            if (accident.reach() == Reach.ALL || accident.reach() == Reach.CLUSTER) {
+                assertThat(checks.quick())
+                        .as("%s in the quick check", accident.name())
+                        .anyMatch(accident::isReportedBy);
+            }
+        }
+        assertThat(Stream.concat(checks.quick().stream(), checks.full().stream()))
+                .as("the findings that no accident explains")
+                .allMatch(finding -> accidents.stream()
+                        .anyMatch(accident -> accident.explains(
+                                finding.path("kind").asText(),
+                                finding.path("topic").asText())));
+    }
+
+    /** Each topic has its own alert, even if another topic suffers from the same kind of accident. */
+    private static void assertOnlyTheFirstHasEnded(List<Accident> accidents, Prometheus prometheus) {
+        List<Prometheus.Signal> signals =
+                accidents.stream().map(Accident::signal).toList();
+        assertThat(prometheus.firing().stream().filter(signals::contains).distinct())
+                .as("after the first cure")
+                .containsExactlyInAnyOrderElementsOf(signals.subList(1, signals.size()));
+    }
+
+    private static void assertAllIsWell(WatchedCluster watched) {
+        Prometheus prometheus = watched.prometheus();
+        assertThat(prometheus.firing()).as("the alerts after the cure").isEmpty();
+        assertThat(prometheus.findings()).as("the findings after the cure").isEmpty();
+        assertThat(prometheus.query("shelfmark_monitor_success == 1"))
+                .as("the round and the full check")
+                .hasSize(2);
+        assertThat(watched.checkAll()).as("after the cure").isEqualTo(new Checks(List.of(), List.of(), ""));
     }
 
     private static void assertAgreement(Accident accident, WatchedCluster watched, List<JsonNode> assessed) {
         Predicate<JsonNode> hasKind = row -> row.path("kind").asText().equals(accident.kind());
         List<Boolean> bucketChoices = switch (accident.reach()) {
-            case ALL, NOT_QUICK -> List.of(false, true);
+            case ALL, NOT_QUICK, PROBE -> List.of(false, true);
             case BUCKET -> List.of(true);
-            case CLUSTER, NONE -> List.of();
+            case MONITOR, CLUSTER, CLUSTERS_BUCKET, NONE -> List.of();
         };
         for (boolean withBucket : bucketChoices) {
             assertThat(watched.explain(accident.name(), withBucket))
@@ -153,7 +211,7 @@ final class AccidentDrillTest {
                     .anyMatch(hasKind.and(
                             statement -> statement.path("text").asText().contains(accident.words())));
         }
-        if (!watched.hasCatalogue()) {
+        if (!watched.hasCatalogue() && !bucketChoices.isEmpty() && accident.reach() != Reach.PROBE) {
             assertThat(assessed)
                     .as("%s in assess", accident.name())
                     .anyMatch(hasKind.and(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.compat.broker.Accident.Reach;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
+import dev.shelfmark.compat.remote.FileSystemRemoteStorageManager;
 import dev.shelfmark.compat.remote.StorageControl;
 import dev.shelfmark.compat.remote.StoragePoint;
 import dev.shelfmark.kafka.KafkaMapping;
@@ -25,12 +26,15 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteLogMetadataSerde;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
@@ -40,11 +44,24 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 /** The drill's table. Each cure is the step that the finding or docs/guides/monitoring.md advises. */
 final class Accidents {
 
-    private static final String UPLOADS = "ShelfmarkCheckFoundError STALLED_UPLOAD";
-    private static final String DELETIONS = "ShelfmarkCheckFoundError STALLED_DELETION";
+    private static final String UPLOADS = "ShelfmarkTopicNotUploaded STALLED_UPLOAD";
+    private static final String DELETIONS = "ShelfmarkTopicDeletionsFail STALLED_DELETION";
     private static final String SAFEGUARD = "ShelfmarkCheckFoundError SAFEGUARD_OFF";
     private static final String RISK = "ShelfmarkCheckFoundRisk SAFEGUARD_OFF";
     private static final String QUARANTINE = "ShelfmarkCheckFoundError QUARANTINED";
+
+    /** What any topic may suffer while its broker cannot use the catalogue. */
+    private static final Set<String> OF_AN_OUTAGE = Set.of("UNREADABLE_TOPIC", "STALLED_UPLOAD", "NOT_EXAMINED");
+
+    private static final Accident.Step LIMIT_SIZE = (watched, topic) -> topic.configure("retention.bytes", "30000");
+
+    private static final Accident LOST_OBJECT = new Accident(
+            "lost-object",
+            Reach.BUCKET,
+            "ShelfmarkCheckFoundLoss MISSING_OBJECT",
+            "missing",
+            (watched, topic) -> Files.move(middleLog(topic), copyOfObject(topic)),
+            (watched, topic) -> Files.move(copyOfObject(topic), middleLog(topic)));
 
     /** These can happen with either manager, and side by side. */
     static final List<Accident> OF_TOPICS = List.of(
@@ -58,7 +75,21 @@ final class Accidents {
                         write(topic);
                     },
                     (watched, topic) -> storage(topic).release(StoragePoint.BEFORE_COPY)),
-            refusedDeletions("by-size", (watched, topic) -> topic.configure("retention.bytes", "30000")),
+            new Accident(
+                    "refused-reads",
+                    Reach.PROBE,
+                    "ShelfmarkTopicUnreadable UNREADABLE_TOPIC",
+                    "fails to read",
+                    (watched, topic) -> storage(topic).failAt(StoragePoint.BEFORE_READ),
+                    (watched, topic) -> storage(topic).release(StoragePoint.BEFORE_READ)),
+            new Accident(
+                    "record-from-the-future",
+                    Reach.ALL,
+                    "ShelfmarkTopicRetentionOverdue OVERDUE_RETENTION",
+                    "is dated",
+                    Accidents::holdBackRetention,
+                    (watched, topic) ->
+                            deleteRecordsBefore(topic, topic.offsets(0).localStart())),
             refusedDeletions("by-time", (watched, topic) -> topic.configure("retention.ms", "1000")),
             refusedDeletions("after-delete-records", (watched, topic) -> deleteRecordsBefore(topic, 200)),
             hangingTransaction("hanging-transaction", (watched, topic) -> {}),
@@ -66,13 +97,7 @@ final class Accidents {
                 topic.configure("local.retention.bytes", "-2");
                 topic.configure("remote.copy.lag.ms", "1000");
             }),
-            new Accident(
-                    "lost-object",
-                    Reach.BUCKET,
-                    "ShelfmarkCheckFoundLoss MISSING_OBJECT",
-                    "missing",
-                    (watched, topic) -> Files.move(middleLog(topic), copyOfObject(topic)),
-                    (watched, topic) -> Files.move(copyOfObject(topic), middleLog(topic))),
+            LOST_OBJECT,
             new Accident(
                     "gap",
                     Reach.NOT_QUICK,
@@ -92,7 +117,55 @@ final class Accidents {
                     },
                     Accidents::removeLeftovers));
 
-    /** These need Shelfmark, and can happen beside the accidents of topics. */
+    /** Shelfmark keeps retention from deleting too much while deletions fail. */
+    static final Accident REFUSED_DELETIONS_BY_SIZE = refusedDeletions("by-size", LIMIT_SIZE);
+
+    /** With Kafka's own manager, the same accident loses records. */
+    static final Accident LOSS_BY_SIZE = new Accident(
+            "refused-deletions-by-size",
+            Reach.ALL,
+            "ShelfmarkTopicLosesRecords EXPIRED_TOO_EARLY",
+            "that retention.bytes should keep",
+            Set.of("STALLED_DELETION"),
+            REFUSED_DELETIONS_BY_SIZE.cause(),
+            REFUSED_DELETIONS_BY_SIZE.cure());
+
+    /** The quota lets an occasional upload through. It holds back all topics of the broker, so it happens alone. */
+    static final Accident COPY_QUOTA = new Accident(
+            "copy-quota",
+            Reach.MONITOR,
+            "ShelfmarkTopicUploadsBehind UPLOADS_BEHIND",
+            "not catching up",
+            Set.of("STALLED_UPLOAD"),
+            (watched, topic) -> {
+                setCopyQuota(watched, 1);
+                try (Ledger ledger = new Ledger(topic, 0)) {
+                    ledger.write(3_000);
+                }
+            },
+            (watched, topic) -> setCopyQuota(watched, Long.MAX_VALUE));
+
+    /** These need two brokers. The second must be reported as usual, although the bucket lacks the first one's uploads. */
+    static final List<Accident> OF_TWO_BROKERS = List.of(
+            new Accident(
+                    "wrong-prefix",
+                    Reach.CLUSTERS_BUCKET,
+                    "ShelfmarkCheckFoundError UPLOADS_NOT_IN_BUCKET",
+                    "broker 2",
+                    Set.of("MISSING_OBJECT"),
+                    Accidents::uploadElsewhere,
+                    (watched, topic) -> {
+                        Path elsewhere = wrongPrefix(watched);
+                        for (String folder : FileTrees.names(elsewhere)) {
+                            FileTrees.copy(
+                                    elsewhere.resolve(folder),
+                                    watched.cluster().remoteTier().resolve(folder));
+                        }
+                        restartSecondBroker(watched, watched.cluster().remoteTier());
+                    }),
+            LOST_OBJECT);
+
+    /** These need Shelfmark, and can happen side by side. */
     static final List<Accident> OF_THE_PLUGIN = List.of(
             // A broker writes its checkpoint when it has news for the others, such as the following quarantine.
             unwritable("checkpoint", "shelfmark-catalogue-checkpoint"),
@@ -101,7 +174,7 @@ final class Accidents {
                     Reach.ALL,
                     QUARANTINE,
                     "incomplete",
-                    Set.of("OUTDATED_ROWS"),
+                    Set.of("OUTDATED_ROWS", "UNREADABLE_TOPIC"),
                     (watched, topic) -> {
                         sql(
                                 watched,
@@ -149,13 +222,15 @@ final class Accidents {
                     Reach.NONE,
                     "ShelfmarkNotReady",
                     JdbcCatalogue.DATABASE,
+                    OF_AN_OUTAGE,
                     (watched, topic) -> watched.catalogue().stop(),
                     (watched, topic) -> watched.catalogue().resume()),
             new Accident(
                     "database-read-only",
-                    Reach.NONE,
-                    "ShelfmarkNotReady",
+                    Reach.CLUSTER,
+                    "ShelfmarkCheckFoundError BROKER_NOT_TIERING",
                     "read-only",
+                    OF_AN_OUTAGE,
                     (watched, topic) -> {
                         setInDatabase(watched, "default_transaction_read_only", "on");
                         write(topic);
@@ -181,7 +256,7 @@ final class Accidents {
                     Reach.ALL,
                     QUARANTINE,
                     "cannot replay",
-                    Set.of("OUTDATED_ROWS", "GAP"),
+                    Set.of("OUTDATED_ROWS", "GAP", "UNREADABLE_TOPIC"),
                     Accidents::restoreOldBackup,
                     (watched, topic) -> {
                         String pause =
@@ -214,6 +289,52 @@ final class Accidents {
                     }));
 
     private Accidents() {}
+
+    /** Writes one record that is dated a year ahead, so that the segments after it outlive the retention. */
+    private static void holdBackRetention(WatchedCluster watched, TieredTopic topic) {
+        topic.configure("message.timestamp.after.max.ms", Long.toString(Long.MAX_VALUE));
+        // The broker learns of the new setting a moment after the controller has confirmed it.
+        write(topic);
+        try (Ledger ledger = new Ledger(topic, 0)) {
+            ledger.write(1, System.currentTimeMillis() + Duration.ofDays(365).toMillis());
+        }
+        write(topic);
+        topic.awaitTiered(0);
+        topic.configure("retention.ms", "1000");
+    }
+
+    private static void setCopyQuota(WatchedCluster watched, long bytesPerSecond) {
+        ConfigEntry quota =
+                new ConfigEntry("remote.log.manager.copy.max.bytes.per.second", Long.toString(bytesPerSecond));
+        Kafka.answer(
+                watched.cluster()
+                        .admin()
+                        .incrementalAlterConfigs(Map.of(
+                                new ConfigResource(ConfigResource.Type.BROKER, ""),
+                                List.of(new AlterConfigOp(quota, AlterConfigOp.OpType.SET))))
+                        .all(),
+                "setting the copy quota");
+    }
+
+    /** Broker 1 goes on uploading to the right place, which shows that the bucket is not an old copy. */
+    private static void uploadElsewhere(WatchedCluster watched, TieredTopic ofFirstBroker) throws IOException {
+        restartSecondBroker(watched, Files.createDirectory(wrongPrefix(watched)));
+        for (TieredTopic topic :
+                List.of(watched.cluster().create(TopicSpec.named("of-second-broker", 2)), ofFirstBroker)) {
+            write(topic);
+            topic.awaitTiered(0);
+        }
+    }
+
+    private static Path wrongPrefix(WatchedCluster watched) {
+        return watched.cluster().directory().resolve("wrong-prefix");
+    }
+
+    private static void restartSecondBroker(WatchedCluster watched, Path remoteTier) {
+        Broker second = watched.cluster().broker(2);
+        second.configure("rsm.config." + FileSystemRemoteStorageManager.DIRECTORY, remoteTier.toString());
+        watched.cluster().restart(second);
+    }
 
     /** Kafka reads this file only when it loads a log, whereas the plugin reads it when tiering is turned on. */
     private static void tierALogWithAnUnknownFile(WatchedCluster watched, TieredTopic topic) throws IOException {
@@ -254,7 +375,7 @@ final class Accidents {
     private static Accident hangingTransaction(String name, Accident.Step configure) {
         return new Accident(
                 name,
-                Reach.ALL,
+                Reach.MONITOR,
                 UPLOADS,
                 "a transaction is open",
                 (watched, topic) -> {
@@ -292,7 +413,7 @@ final class Accidents {
         return topic.cluster().broker(1).storage().of(topic.name());
     }
 
-    private static void deleteRecordsBefore(TieredTopic topic, long offset) {
+    static void deleteRecordsBefore(TieredTopic topic, long offset) {
         Kafka.answer(
                 topic.cluster()
                         .admin()

@@ -1,5 +1,6 @@
 package dev.shelfmark.compat.broker;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -12,32 +13,38 @@ import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 
 /**
- * Keeps a cluster busy with all that resembles an accident, and checks it again and again: uploads, retention, open
- * transactions, uploads that are delayed for longer than {@code --stalled-after}, and topics that come and go.
+ * Keeps a cluster busy with all that resembles an accident: uploads, retention, open transactions, uploads that are delayed
+ * for longer than {@code --stalled-after}, a mirror's old timestamps, deleted records, a retention that is lowered, and
+ * topics that come and go.
  */
 final class HealthyLoad implements AutoCloseable {
 
     private final WatchedCluster watched;
-    private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(3);
+    private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(4);
     private final List<Future<?>> loops = new ArrayList<>();
+    private final List<TieredTopic> steady;
     private final List<Ledger> ledgers;
     private final List<WatchedCluster.Checks> checks = new CopyOnWriteArrayList<>();
     private int topics;
 
     HealthyLoad(WatchedCluster watched) {
         this.watched = watched;
-        this.ledgers = Stream.of(
+        this.steady = Stream.of(
                         TopicSpec.named("transactional", 1).with("retention.ms", "30000"),
                         TopicSpec.named("limited", 1).with("retention.bytes", "40000"),
                         TopicSpec.named("delayed", 1)
                                 .with("local.retention.bytes", "-2")
                                 .with("retention.ms", "60000")
-                                .with("remote.copy.lag.ms", "40000"))
-                .map(spec -> new Ledger(watched.cluster().create(spec), 0))
+                                .with("remote.copy.lag.ms", "40000"),
+                        TopicSpec.named("mirrored", 1).with("segment.ms", "60000"),
+                        TopicSpec.named("trimmed", 1).with("retention.bytes", "60000"))
+                .map(watched.cluster()::create)
                 .toList();
+        this.ledgers = steady.stream().map(topic -> new Ledger(topic, 0)).toList();
         repeat(this::write, 1);
         repeat(this::createAndDelete, 15);
-        repeat(() -> checks.add(watched.checkAll()), 5);
+        repeat(this::mirrorAndTrim, 20);
+        repeat(() -> checks.add(watched.checkAll()), 20);
     }
 
     private void repeat(Runnable step, long pauseSeconds) {
@@ -50,12 +57,22 @@ final class HealthyLoad implements AutoCloseable {
         ledgers.get(2).write(40);
     }
 
+    private void mirrorAndTrim() {
+        ledgers.get(3)
+                .write(400, System.currentTimeMillis() - Duration.ofHours(1).toMillis());
+        TieredTopic trimmed = steady.get(4);
+        ledgers.get(4).write(400);
+        Accidents.deleteRecordsBefore(trimmed, ledgers.get(4).size() - 200L);
+    }
+
     private void createAndDelete() {
         TieredTopic topic = watched.cluster().create(TopicSpec.named("passing-" + topics++, 1));
         try (Ledger ledger = new Ledger(topic, 0)) {
             ledger.write(150);
         }
         topic.awaitTiered(0);
+        topic.configure("retention.ms", "1");
+        topic.await(0, "an expired segment", offsets -> offsets.start() > 0);
         topic.delete();
     }
 
@@ -66,6 +83,11 @@ final class HealthyLoad implements AutoCloseable {
                 .as("the checks of the healthy cluster")
                 .isNotEmpty()
                 .containsOnly(new WatchedCluster.Checks(List.of(), List.of(), ""));
+        softly.assertThat(watched.prometheus().query("shelfmark_topic_readable{topic=\"mirrored\"} == 1"))
+                .as(
+                        "that the monitor has looked at the healthy cluster:%n%s",
+                        watched.monitor().log())
+                .hasSize(1);
         softly.assertThat(watched.prometheus().fired())
                 .as("the alerts of the healthy cluster")
                 .isEmpty();

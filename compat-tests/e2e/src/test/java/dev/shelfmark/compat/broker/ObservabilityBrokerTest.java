@@ -2,20 +2,17 @@ package dev.shelfmark.compat.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.sun.net.httpserver.HttpServer;
 import com.sun.tools.attach.VirtualMachine;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
 import dev.shelfmark.servers.Ports;
-import dev.shelfmark.store.SegmentState;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,10 +22,7 @@ import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Tag;
@@ -36,8 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests the released alerts and dashboard with a real Prometheus, broker and JMX exporter. Each alert must fire, and
- * each query must return data.
+ * Tests the released alerts and dashboard with a real Prometheus, broker and JMX exporter. Each alert about brokers must
+ * fire, and each query must return data. {@link AccidentDrillTest} fires the alerts about topics.
  */
 @Tag("long")
 final class ObservabilityBrokerTest {
@@ -50,26 +44,23 @@ final class ObservabilityBrokerTest {
     /** Counted only after a deadlock within the store, which a test cannot provoke. */
     private static final String AFTER_A_DEADLOCK = "shelfmark_store_retries_total";
 
-    /** The tests of the rules in {@code observability/tests} fire these, which do not depend on a broker's metrics. */
-    private static final Set<String> FIRED_ELSEWHERE = Set.of("ShelfmarkFullCheckAbsent", "ShelfmarkCheckFoundRisk");
-
-    private static final long LONG_AGO =
-            System.currentTimeMillis() - Duration.ofDays(30).toMillis();
+    /** The dashboard's row that shows the monitor's metrics. */
+    private static final String OF_MONITOR = "Topics";
 
     @TempDir
     private Path directory;
 
     @Test
-    void everyAlertFiresAndEveryDashboardQueryReturnsData() throws Exception {
+    void everyAlertAboutBrokersFiresAndEveryDashboardQueryReturnsData() throws Exception {
         SkippedBackEnds.abortIfNamed("postgres");
         Prometheus.abortIfMissing();
-        Set<String> alerts = ALERT.matcher(Files.readString(RULES))
+        String rules = Files.readString(RULES);
+        Set<String> alerts = ALERT.matcher(rules.substring(rules.indexOf("  - name: shelfmark\n")))
                 .results()
                 .map((MatchResult found) -> found.group(1))
-                .filter(Predicate.not(FIRED_ELSEWHERE::contains))
                 .collect(Collectors.toCollection(TreeSet::new));
         int exporter = Ports.free();
-        HttpServer checked = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        int monitorPort = Ports.free();
         JdbcCatalogue catalogue = JdbcCatalogue.start();
         try (SingleBroker single = new SingleBroker(
                         () -> catalogue,
@@ -77,12 +68,11 @@ final class ObservabilityBrokerTest {
                                 "rlmm.config.cache.leader.max.staleness.ms", "200",
                                 "rlmm.config.cache.outage.max.staleness.ms", "15000",
                                 "rlmm.config.write.timeout.ms", "15000"));
-                Prometheus prometheus = Prometheus.start(
-                        directory, RULES, List.of(exporter, checked.getAddress().getPort()))) {
+                Prometheus prometheus = Prometheus.start(directory, RULES, List.of(exporter, monitorPort))) {
             eventually(
-                    "a broker without the exporter, and no check",
+                    "a broker without the exporter, and no monitor",
                     () -> assertThat(prometheus.fired())
-                            .containsExactlyInAnyOrder("ShelfmarkBrokerMetricsAbsent", "ShelfmarkCheckMetricsAbsent"));
+                            .containsExactlyInAnyOrder("ShelfmarkBrokerMetricsAbsent", "ShelfmarkMonitorAbsent"));
             attach(single.broker(), exporter);
             eventually(
                     "a broker that is not registered",
@@ -91,19 +81,53 @@ final class ObservabilityBrokerTest {
             damageAPartition(single, catalogue);
             eventually(
                     "the quarantine", () -> assertThat(prometheus.fired()).contains("ShelfmarkPartitionsQuarantined"));
-            serve(checked, check(single));
+            watchWithMonitor(single, prometheus, monitorPort);
             breakJournal(single.broker());
             provoke(single, prometheus);
             eventually("every alert", () -> assertThat(prometheus.fired()).containsAll(alerts));
-            for (String query : new ObjectMapper()
-                    .readTree(FOLDER.resolve("grafana-dashboard.json").toFile())
-                    .findValuesAsText("expr")) {
+            for (String query : queries(row -> !row.equals(OF_MONITOR))) {
                 assertThat(prometheus.query(query.replace("$__rate_interval", "1m")))
                         .as(query)
                         .hasSizeGreaterThanOrEqualTo(query.contains(AFTER_A_DEADLOCK) ? 0 : 1);
             }
-        } finally {
-            checked.stop(0);
+        }
+    }
+
+    /** Returns the dashboard's queries in the rows with a matching title. */
+    private static List<String> queries(Predicate<String> ofRow) throws IOException {
+        List<String> queries = new ArrayList<>();
+        String row = "";
+        for (JsonNode panel : new ObjectMapper()
+                .readTree(FOLDER.resolve("grafana-dashboard.json").toFile())
+                .path("panels")) {
+            if (panel.path("type").asText().equals("row")) {
+                row = panel.path("title").asText();
+            } else if (ofRow.test(row)) {
+                queries.addAll(panel.findValuesAsText("expr"));
+            }
+        }
+        assertThat(queries).isNotEmpty();
+        return queries;
+    }
+
+    /** Runs the monitor until its panels have data. The cluster has a damaged topic by now, and gets a healthy one. */
+    private void watchWithMonitor(SingleBroker single, Prometheus prometheus, int port) throws IOException {
+        TieredTopic healthy = single.cluster().create(TopicSpec.named("healthy", 1));
+        Accidents.write(healthy);
+        healthy.awaitTiered(0);
+        Path config = directory.resolve("auditor.properties");
+        FileTrees.writeProperties(config, single.catalogue().auditorSettings());
+        try (RunningMonitor monitor = new RunningMonitor(
+                port,
+                " --config " + config + " --bootstrap-server "
+                        + single.cluster().bootstrapServers())) {
+            for (String query : queries(OF_MONITOR::equals)) {
+                eventually(
+                        query,
+                        () -> assertThat(prometheus.query(query))
+                                .as(monitor.log())
+                                .isNotEmpty());
+            }
         }
     }
 
@@ -153,35 +177,6 @@ final class ObservabilityBrokerTest {
         }
     }
 
-    /** Serves the check's metrics as node exporter would, hours after the check ended. */
-    private static void serve(HttpServer server, String written) {
-        byte[] late = written.replaceFirst(
-                        "(?m)^(shelfmark_check_completed_timestamp_seconds\\S*) .*", "$1 " + LONG_AGO / 1000)
-                .getBytes(StandardCharsets.UTF_8);
-        server.createContext("/metrics", exchange -> {
-            try (exchange) {
-                exchange.getResponseHeaders().add("Content-Type", "text/plain; version=0.0.4");
-                exchange.sendResponseHeaders(200, late.length);
-                exchange.getResponseBody().write(late);
-            }
-        });
-        server.start();
-    }
-
-    private static void writeGap(SingleBroker single) {
-        TopicIdPartition gapped = new TopicIdPartition(Uuid.randomUuid(), new TopicPartition("gapped", 0));
-        for (long start : List.of(0L, 20L)) {
-            UUID id = UUID.randomUUID();
-            single.catalogue()
-                    .write(
-                            single.cluster().clusterId(),
-                            gapped,
-                            List.of(
-                                    Events.added(id, start, start + 9, LONG_AGO),
-                                    Events.updated(id, SegmentState.COPY_SEGMENT_FINISHED, LONG_AGO)));
-        }
-    }
-
     /** Nothing can be appended to a directory, and no file replaces it. */
     private static void breakJournal(Broker broker) throws IOException {
         Files.delete(broker.journal());
@@ -200,46 +195,5 @@ final class ObservabilityBrokerTest {
                     """);
             ledger.write(100);
         }
-    }
-
-    /** The check's metrics for a catalogue with an unfinished upload, an overdue purge, a gap and a quarantine. */
-    private String check(SingleBroker single) throws IOException {
-        String cluster = single.cluster().clusterId();
-        TopicIdPartition elsewhere = new TopicIdPartition(Uuid.randomUuid(), new TopicPartition("elsewhere", 0));
-        UUID deleted = UUID.randomUUID();
-        single.catalogue()
-                .write(
-                        cluster,
-                        elsewhere,
-                        List.of(
-                                Events.added(deleted, 10, 19, LONG_AGO),
-                                Events.updated(deleted, SegmentState.DELETE_SEGMENT_STARTED, LONG_AGO),
-                                Events.updated(deleted, SegmentState.DELETE_SEGMENT_FINISHED, LONG_AGO),
-                                Events.added(UUID.randomUUID(), 0, 9, LONG_AGO)));
-        writeGap(single);
-        Path file = directory.resolve("shelfmark.prom");
-        ShelfmarkCommand command = ShelfmarkCommand.in(
-                directory,
-                single.catalogue().auditorSettings(),
-                single.cluster().bootstrapServers());
-        command.ask("check", "--metrics", file.toString()).exits(1);
-        String written = Files.readString(file);
-        assertThat(written)
-                .contains("shelfmark_findings{cluster=\"" + cluster
-                        + "\",kind=\"STALLED_UPLOAD\",severity=\"error\",scope=\"full\"} 1\n")
-                .contains("shelfmark_oldest_finding_timestamp_seconds{cluster=\"" + cluster
-                        + "\",kind=\"STALLED_UPLOAD\",severity=\"error\",scope=\"full\"} " + LONG_AGO / 1000 + "\n");
-        return withLeftovers(written, command);
-    }
-
-    /** Adds the finding that only a check with brokers has: they know neither of the made-up topics, whose segments have leaked. */
-    private String withLeftovers(String metrics, ShelfmarkCommand command) throws IOException {
-        Path file = directory.resolve("with-brokers.prom");
-        command.run("check", "--metrics", file.toString()).exits(1);
-        Predicate<String> isLeftover = line -> line.contains("kind=\"LEFTOVER_SEGMENT\"");
-        return Stream.concat(
-                        metrics.lines().filter(isLeftover.negate()),
-                        Files.readAllLines(file).stream().filter(isLeftover))
-                .collect(Collectors.joining("\n", "", "\n"));
     }
 }

@@ -66,7 +66,8 @@ final class Prometheus implements AutoCloseable {
                             // Failures of writes are a write's timeout apart, which is not shortened as much.
                             .replace("[3m]", "[30s]")
                             .replaceAll("(\\[|for: |offset )([0-9]+)[mh]\\b", "$1$2s")
-                            .replace("_seconds > 600", "_seconds > 10"));
+                            .replace("_seconds > 600", "_seconds > 10")
+                            .replace(") > 600", ") > 60"));
             Path config = Files.writeString(directory.resolve("prometheus.yml"), """
                     global: {scrape_interval: 1s, evaluation_interval: 1s}
                     rule_files: [rules.yml]
@@ -97,15 +98,32 @@ final class Prometheus implements AutoCloseable {
                 ask("series?match[]=", "ALERTS{alertstate=\"firing\"}").findValuesAsText("alertname"));
     }
 
-    /** The alerts that are firing now, each followed by the kind of finding if it has one. */
-    Set<String> firing() {
-        Set<String> alerts = new TreeSet<>();
-        for (JsonNode labels : query("ALERTS{alertstate=\"firing\"}").findValues("metric")) {
-            alerts.add((labels.path("alertname").asText() + " "
-                            + labels.path("kind").asText())
-                    .strip());
+    /** An alert or a finding. The kind and the topic are empty if it has no such label, and the name is for a finding. */
+    record Signal(String name, String kind, String topic) {
+
+        @Override
+        public String toString() {
+            return String.join(" ", name, kind, topic).strip();
         }
-        return alerts;
+    }
+
+    /** The alerts that are firing now. */
+    List<Signal> firing() {
+        return signals("ALERTS{alertstate=\"firing\"}");
+    }
+
+    /** The monitor's open findings. */
+    List<Signal> findings() {
+        return signals("shelfmark_findings");
+    }
+
+    private List<Signal> signals(String query) {
+        return query(query).findValues("metric").stream()
+                .map(labels -> new Signal(
+                        labels.path("alertname").asText(),
+                        labels.path("kind").asText(),
+                        labels.path("topic").asText()))
+                .toList();
     }
 
     /** Runs a query and returns one element for each series. */

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.sun.net.httpserver.HttpServer;
 import dev.shelfmark.compat.broker.ShelfmarkCommand.Result;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.servers.LocalPostgres;
@@ -12,9 +11,6 @@ import dev.shelfmark.servers.PgBouncer;
 import dev.shelfmark.servers.Ports;
 import java.io.IOException;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -27,7 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A broker that is monitored as docs/guides/monitoring.md says, with much shorter times. */
+/** A cluster that is monitored as docs/guides/monitoring.md says, with much shorter times. */
 final class WatchedCluster implements AutoCloseable {
 
     /** The metadata manager of the broker. */
@@ -40,7 +36,7 @@ final class WatchedCluster implements AutoCloseable {
     private static final Path OBSERVABILITY = Checkout.root().resolve("observability");
     private static final Path EXPORTER =
             Path.of("target/observability/jmx_prometheus_javaagent.jar").toAbsolutePath();
-    private static final String STALLED_AFTER = " --stalled-after 20s";
+    private static final String STALLED_AFTER = RunningMonitor.STALLED_AFTER;
 
     private final Path directory;
     private final Deque<Runnable> closeActions = new ArrayDeque<>();
@@ -49,34 +45,44 @@ final class WatchedCluster implements AutoCloseable {
     private final TestCluster cluster;
     private final Prometheus prometheus;
 
+    private final RunningMonitor monitor;
+
     WatchedCluster(Manager manager, Path directory) throws IOException {
+        this(manager, 1, directory);
+    }
+
+    /** Several brokers run without the JMX exporter, because they would all get the same port for it. */
+    WatchedCluster(Manager manager, int brokers, Path directory) throws IOException {
         this.directory = Files.createDirectories(directory);
         this.kafka = new ChangedKafka(directory);
         try {
-            HttpServer textfiles = serveMetricsFiles();
-            List<Integer> targets =
-                    new ArrayList<>(List.of(textfiles.getAddress().getPort()));
+            List<Integer> targets = new ArrayList<>(List.of(Ports.free()));
             String rules = Files.readString(OBSERVABILITY.resolve("prometheus-alerts.yml"))
                     // Once shortened, these rules would fire before the first scrape of a busy machine.
                     .replaceAll("(expr: absent.*\\n +for:) \\w+", "$1 60m");
+            TestCluster.Builder builder = TestCluster.builder().brokers(brokers);
+            if (manager == Manager.SHELFMARK && brokers == 1) {
+                targets.add(Ports.free());
+                builder.jvmOption("-javaagent:" + EXPORTER + "=127.0.0.1:" + targets.get(1) + ":"
+                        + OBSERVABILITY.resolve("jmx-exporter.yml"));
+            } else {
+                // The guide tells such clusters to remove this group.
+                rules = rules.substring(0, rules.indexOf("  - name: shelfmark\n"));
+            }
             if (manager == Manager.SHELFMARK) {
                 catalogue = JdbcCatalogue.start();
                 closeActions.push(catalogue::close);
-                targets.add(Ports.free());
-                cluster = startWithPlugin(catalogue, targets.get(1));
+                cluster = startWithPlugin(builder, catalogue);
             } else {
                 catalogue = null;
-                cluster = TestCluster.builder().start();
-                // The guide tells such clusters to remove this rule.
-                rules = rules.replaceFirst("(?s) +- alert: ShelfmarkBrokerMetricsAbsent.*?(?= {6}- alert:)", "");
+                cluster = builder.start();
             }
             closeActions.push(cluster::close);
-            try (Ledger first = new Ledger(cluster.create(TopicSpec.named("untouched", 1)), 0)) {
-                first.write(200);
-            }
-            TwoBrokers.eventually(
-                    "the first check", () -> assertThat(cluster.remoteTier()).exists());
-            checkAll();
+            TieredTopic untouched = cluster.create(TopicSpec.named("untouched", 1));
+            Accidents.write(untouched);
+            untouched.awaitTiered(0);
+            monitor = new RunningMonitor(targets.get(0), config() + brokersAndBucket());
+            closeActions.push(monitor::close);
             prometheus =
                     Prometheus.start(directory, Files.writeString(directory.resolve("shipped.yml"), rules), targets);
             closeActions.push(prometheus::close);
@@ -86,35 +92,14 @@ final class WatchedCluster implements AutoCloseable {
         }
     }
 
-    private TestCluster startWithPlugin(JdbcCatalogue store, int exporterPort) {
+    private TestCluster startWithPlugin(TestCluster.Builder builder, JdbcCatalogue store) {
         FileTrees.writeProperties(directory.resolve("auditor.properties"), store.auditorSettings());
         FileTrees.writeProperties(directory.resolve("owner.properties"), store.ownerSettings());
-        return TestCluster.builder()
-                .kafka(kafka.distribution())
+        return builder.kafka(kafka.distribution())
                 .catalogue(store.brokerProperties())
                 .brokerConfig("rlmm.config.cache.outage.max.staleness.ms", "20000")
                 .brokerConfig("rlmm.config.write.timeout.ms", "15000")
-                .jvmOption("-javaagent:" + EXPORTER + "=127.0.0.1:" + exporterPort + ":"
-                        + OBSERVABILITY.resolve("jmx-exporter.yml"))
                 .startAfter(store::register);
-    }
-
-    /** Stands in for node exporter's textfile collector. */
-    private HttpServer serveMetricsFiles() throws IOException {
-        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/metrics", exchange -> {
-            try (exchange) {
-                byte[] both = (Files.readString(directory.resolve("quick.prom"))
-                                + Files.readString(directory.resolve("full.prom")))
-                        .getBytes(StandardCharsets.UTF_8);
-                exchange.getResponseHeaders().add("Content-Type", "text/plain; version=0.0.4");
-                exchange.sendResponseHeaders(200, both.length);
-                exchange.getResponseBody().write(both);
-            }
-        });
-        server.start();
-        closeActions.push(() -> server.stop(0));
-        return server;
     }
 
     TestCluster cluster() {
@@ -147,6 +132,10 @@ final class WatchedCluster implements AutoCloseable {
         return catalogue().address().replace(":" + server.port() + "/", ":" + pooler.port() + "/");
     }
 
+    RunningMonitor monitor() {
+        return monitor;
+    }
+
     Prometheus prometheus() {
         return prometheus;
     }
@@ -166,12 +155,12 @@ final class WatchedCluster implements AutoCloseable {
      */
     record Checks(List<JsonNode> quick, List<JsonNode> full, String failure) {}
 
-    /** Runs the quick and the full check, as the timers would. */
+    /** Runs the quick and the full check, as the person on call would. */
     Checks checkAll() {
         StringWriter errors = new StringWriter();
-        String options = STALLED_AFTER + " --output json --metrics ";
-        Result quick = audit("check --quick" + options + directory.resolve("quick.prom"), errors);
-        Result full = audit("check" + bucket() + options + directory.resolve("full.prom"), errors);
+        String options = STALLED_AFTER + " --output json";
+        Result quick = audit("check --quick" + options, errors);
+        Result full = audit("check" + bucket() + options, errors);
         boolean completed = quick.exit() <= 1
                 && full.exit() <= 1
                 && !quick.output().isBlank()
@@ -202,8 +191,12 @@ final class WatchedCluster implements AutoCloseable {
     }
 
     private Result audit(String command, StringWriter errors) {
-        String config = hasCatalogue() ? " --config " + directory.resolve("auditor.properties") : "";
-        return ShelfmarkCommand.inProcess(Clock.systemUTC(), errors, (command + config + brokers()).split(" ", -1));
+
+        return ShelfmarkCommand.inProcess(Clock.systemUTC(), errors, (command + config() + brokers()).split(" ", -1));
+    }
+
+    private String config() {
+        return hasCatalogue() ? " --config " + directory.resolve("auditor.properties") : "";
     }
 
     /** Runs a command as the owner. Its exit code may well be 1 because of another accident, so the alerts judge the result. */

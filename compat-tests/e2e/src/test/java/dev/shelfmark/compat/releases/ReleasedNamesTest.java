@@ -35,6 +35,13 @@ class ReleasedNamesTest {
     /** Shared by all lines, because building the command takes far longer than parsing one. */
     private static final CommandLine PARSER = collectingErrors(command(Writer.nullWriter()));
 
+    /** {@code shelfmark monitor} replaced these before any release had been published, so they got no period of deprecation. */
+    private static final Set<String> WITHDRAWN = Set.of(
+            "shelfmark check --metrics",
+            "metric shelfmark_check_completed_timestamp_seconds",
+            "metric shelfmark_check_findings",
+            "metric shelfmark_oldest_finding_timestamp_seconds");
+
     @BeforeAll
     static void recordIfAsked() throws IOException {
         Optional<Path> release = Releases.toRecord();
@@ -57,6 +64,7 @@ class ReleasedNamesTest {
     void everyReleasedNameStillExists(Path release) throws IOException {
         Set<String> gone = new TreeSet<>(Files.readAllLines(release.resolve("names.txt")));
         gone.removeAll(names());
+        gone.removeAll(WITHDRAWN);
         // The tests below try these, because the pages do not show a name that only an alias keeps alive.
         gone.removeIf(name -> name.startsWith("shelfmark") || name.startsWith("setting ") || name.startsWith("kind "));
 
@@ -115,7 +123,7 @@ class ReleasedNamesTest {
 
     private static List<String> released(Path release, String kind) throws IOException {
         return Files.readAllLines(release.resolve("names.txt")).stream()
-                .filter(name -> name.startsWith(kind))
+                .filter(name -> name.startsWith(kind) && !WITHDRAWN.contains(name))
                 .map(name -> name.substring(kind.length()))
                 .toList();
     }
