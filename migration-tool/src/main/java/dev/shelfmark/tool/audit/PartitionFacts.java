@@ -3,19 +3,24 @@ package dev.shelfmark.tool.audit;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.check.Finding;
 import dev.shelfmark.tool.check.FindingCause;
+import dev.shelfmark.tool.check.FindingType;
 import dev.shelfmark.tool.check.PartitionRows;
 import dev.shelfmark.tool.support.cluster.UploadProgress;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What the catalogue and the leader know of a partition.
  *
  * @param log null if the brokers were not asked, or do not have the topic
- * @param live the segments that are not deleted, by start offset
+ * @param live the segments that are not deleted, by start offset, without those that are not part of the log
  * @param damaged whether the summary's count of live segments differs from the rows, so that brokers refuse the partition
  */
 record PartitionFacts(
@@ -30,8 +35,15 @@ record PartitionFacts(
         boolean damaged = findings.stream()
                 .map(Finding::cause)
                 .anyMatch(cause -> cause == FindingCause.HEAD_MISMATCH || cause == FindingCause.UNREADABLE_ROW);
+        Set<String> outsideLog = findings.stream()
+                .filter(finding -> finding.kind() == FindingType.OUTSIDE_LOG)
+                .flatMap(finding -> Stream.ofNullable(finding.segmentId()))
+                .collect(Collectors.toSet());
+        List<SegmentRecord> live = rows.live().stream()
+                .filter(segment -> outsideLog.isEmpty() || !outsideLog.contains(TextualId.of(segment.segmentId())))
+                .toList();
         return new PartitionFacts(
-                number, log, rows.summary(), rows.live(), new UploadProgress(rows.summary(), rows.all(), log), damaged);
+                number, log, rows.summary(), live, new UploadProgress(rows.summary(), rows.all(), log), damaged);
     }
 
     /** Returns the live segments in a state, by start offset. */

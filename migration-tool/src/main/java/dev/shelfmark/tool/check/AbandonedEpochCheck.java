@@ -69,6 +69,9 @@ final class AbandonedEpochCheck {
         NavigableMap<Integer, Long> ends = new TreeMap<>();
         Set<Integer> provedEnds = new HashSet<>();
         for (SegmentRecord row : snapshot.rows().in(SegmentState.COPY_SEGMENT_FINISHED)) {
+            if (snapshot.whyAbandoned(row).isPresent()) {
+                continue;
+            }
             for (EpochRange range : row.epochRanges()) {
                 starts.merge(range.epoch(), range.start(), Math::min);
                 ends.merge(range.epoch(), range.end() + 1, Math::max);

@@ -63,7 +63,7 @@ public enum Advice {
                         + " cannot, move consumers past the segment's offsets.";
             case OUTSIDE_LOG ->
                 "If these brokers are a copy of another cluster, the segment belongs to the original,"
-                        + " and the copy needs its own bucket or prefix. Otherwise, restore the newest disks if"
+                        + " and the copy needs its own bucket or prefix. If disks were lost, restore the newest ones if"
                         + " you can. Keep the objects, because they may be the only copy of their records.";
             case ONLY_LOCAL ->
                 "Set the topic's local.retention.ms and local.retention.bytes to -2 immediately, and"

@@ -10,6 +10,7 @@ import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -75,6 +76,8 @@ public final class CheckRun {
     private final Set<String> hiddenTopics = new TreeSet<>();
     private final Set<PartitionKey> reportedAsDamaged = new HashSet<>();
     private @Nullable String whyOffsetsAreUnknown;
+    private final Instant began;
+    private boolean asksForEpochEnds = true;
     private long partitions;
     private long segments;
 
@@ -85,6 +88,7 @@ public final class CheckRun {
         this.sources = checker.sources();
         this.topics = checker.topics();
         this.scope = scope;
+        this.began = checker.now();
         checker.whyBucketIsUnlisted()
                 .ifPresent(why -> omit(Unexamined.OBJECTS, "did not look for missing or orphaned objects: " + why));
         this.reader = new SnapshotReader(checker, scope, outcomes, checker.options().quick);
@@ -233,8 +237,9 @@ public final class CheckRun {
         return latest;
     }
 
-    private Evaluation evaluate(PartitionSnapshot snapshot) {
-        reader.readObjects(snapshot);
+    private Evaluation evaluate(PartitionSnapshot read) {
+        reader.readObjects(read);
+        PartitionSnapshot snapshot = withEpochEnds(read);
         List<Finding> ofSegments = segmentFindings(snapshot);
         if (ofSegments.stream().anyMatch(finding -> needsCurrentLog(finding, snapshot))) {
             ofSegments = segmentFindings(reader.withCurrentLog(snapshot));
@@ -258,6 +263,23 @@ public final class CheckRun {
         }
         findings.sort(Comparator.comparing(Finding::cause));
         return new Evaluation(snapshot, findings);
+    }
+
+    /** Stops asking after the first failure, because each may take as long as the client's timeout. */
+    private PartitionSnapshot withEpochEnds(PartitionSnapshot snapshot) {
+        Brokers brokers = sources.brokers();
+        if (brokers == null || !asksForEpochEnds) {
+            return snapshot;
+        }
+        try {
+            return snapshot.withEpochEnds(AbandonedSegments.epochEnds(snapshot, brokers, began));
+        } catch (CommandException e) {
+            if (!topics.wasDeletedSince(snapshot.key().topicId())) {
+                asksForEpochEnds = false;
+                omit(Unexamined.COVERAGE, AbandonedEpochCheck.whyNotExamined(e));
+            }
+            return snapshot;
+        }
     }
 
     private static List<Finding> segmentFindings(PartitionSnapshot snapshot) {

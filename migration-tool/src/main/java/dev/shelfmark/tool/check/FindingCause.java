@@ -68,6 +68,10 @@ public enum FindingCause {
     ROW_OUTSIDE_LOG(FindingType.OUTSIDE_LOG, Severity.LOSS, Remedy.RETIRE),
     /** Like {@link #ROW_OUTSIDE_LOG}, but the segment has no live row, so only its objects remain. */
     OUTSIDE_LOG(FindingType.OUTSIDE_LOG, Severity.LOSS, Remedy.CLEAN_IF_NAMED),
+    /** Like {@link #ROW_OUTSIDE_LOG} after an unclean election, once new records have taken the segment's offsets. */
+    ABANDONED_ROW(FindingType.OUTSIDE_LOG, Severity.WARNING, Remedy.RETIRE),
+    /** Like {@link #ABANDONED_ROW}, but the segment has no live row, so only its objects remain. */
+    ABANDONED_OBJECTS(FindingType.OUTSIDE_LOG, Severity.WARNING, Remedy.CLEAN_IF_NAMED),
     /** The first or the last tiered offsets are missing. At the next leader change Kafka may drop them permanently. */
     NOT_COVERED(FindingType.GAP, Severity.LOSS, Remedy.BY_HAND),
     ONLY_LOCAL(FindingType.ONLY_LOCAL, Severity.LOSS, Remedy.BY_HAND),

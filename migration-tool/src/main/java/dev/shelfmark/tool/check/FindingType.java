@@ -61,12 +61,11 @@ public enum FindingType {
             "Configure the storage plugin with every key that it has ever used. If those keys work"
                     + " for other segments of the same age, restore the objects."),
     OUTSIDE_LOG(
-            "A segment contains records that are not in the brokers' log. This happens when the"
-                    + " brokers' disks are lost, or restored from an older snapshot.",
-            "If these brokers are a copy of another cluster, the segment belongs to the original,"
-                    + " and the copy needs its own bucket or prefix. Otherwise, restore the newest disks if"
-                    + " you can. If you cannot, retire the row and delete the objects before producers reuse"
-                    + " these offsets."),
+            "A segment contains records that are not in the brokers' log, so it may be their only copy. This happens"
+                    + " after an unclean leader election, or when the brokers' disks are lost or restored from a snapshot.",
+            "If these brokers are a copy of another cluster, the segment belongs to the original, and the copy needs"
+                    + " its own bucket or prefix. If disks were lost, restore the newest ones if you can. Otherwise, save"
+                    + " the objects elsewhere if you need their records, and then retire the row and delete the objects."),
     ONLY_LOCAL(
             "Brokers consider some offsets to be tiered, although no readable segment contains them."
                     + " The records are still on the brokers' disks, but they will not be uploaded again, and"

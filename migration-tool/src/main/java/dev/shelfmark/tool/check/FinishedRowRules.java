@@ -69,18 +69,18 @@ final class FinishedRowRules {
         if (snapshot.isPaused() && snapshot.isBelowLogStart(row)) {
             return Optional.of(expired(snapshot, row));
         }
-        if (snapshot.isInFlight(row)) {
+        if (snapshot.isInFlight(row) && snapshot.whyAbandoned(row).isEmpty()) {
             return Optional.empty();
         }
-        if (snapshot.isLost(row)) {
+        if (snapshot.isLost(row) && snapshot.whyAbandoned(row).isEmpty()) {
             return Optional.of(withoutObjects(snapshot, row, "").withAction(snapshot.retirementOf(row)));
         }
         Optional<String> whyOutside = snapshot.whyOutsideLog(row);
         if (whyOutside.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(snapshot.finding(FindingCause.ROW_OUTSIDE_LOG, row, whyOutside.get())
-                .withAction(snapshot.retirementOf(row)));
+        FindingCause cause = snapshot.isSuperseded(row) ? FindingCause.ABANDONED_ROW : FindingCause.ROW_OUTSIDE_LOG;
+        return Optional.of(snapshot.finding(cause, row, whyOutside.get()).withAction(snapshot.retirementOf(row)));
     }
 
     private static Finding expired(PartitionSnapshot snapshot, SegmentRecord row) {

@@ -123,7 +123,11 @@ public final class OrphanRules {
 
         Optional<String> outsideLog = described.flatMap(snapshot::whyOutsideLog);
         if (outsideLog.isPresent()) {
-            return possibleLastCopy(FindingCause.OUTSIDE_LOG, objects, outsideLog.get());
+            boolean isSuperseded = described.filter(snapshot::isSuperseded).isPresent();
+            return possibleLastCopy(
+                    isSuperseded ? FindingCause.ABANDONED_OBJECTS : FindingCause.OUTSIDE_LOG,
+                    objects,
+                    outsideLog.get());
         }
         Optional<String> unwanted = segment.flatMap(known -> whyUnwanted(known, isDeleted));
         if (unwanted.isPresent()) {

@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  *     partition
  * @param onDisk the leader's local log; null if it was not fetched. A check run fetches it only when a finding may
  *     depend on its size
+ * @param epochEnds the offset after each leader epoch that has ended before some of its segments; empty unless the leader
+ *     was asked about {@link AbandonedSegments}
  * @param objects the segments in the bucket, listed before the rows were read; null if no bucket is configured
  * @param mode whether brokers may be writing to the partition
  */
@@ -41,21 +43,26 @@ record PartitionSnapshot(
         LogRange log,
         @Nullable TieredOffsets tiered,
         @Nullable PartitionLog onDisk,
+        Map<Integer, Long> epochEnds,
         @Nullable Map<UUID, SegmentObjects> objects,
         CatalogueMode mode,
         Instant now,
         CheckOptions options) {
 
     PartitionSnapshot withRows(PartitionRows newRows) {
-        return new PartitionSnapshot(key, topic, newRows, log, tiered, onDisk, objects, mode, now, options);
+        return new PartitionSnapshot(key, topic, newRows, log, tiered, onDisk, epochEnds, objects, mode, now, options);
     }
 
     PartitionSnapshot withLog(LogRange newLog) {
-        return new PartitionSnapshot(key, topic, rows, newLog, tiered, onDisk, objects, mode, now, options);
+        return new PartitionSnapshot(key, topic, rows, newLog, tiered, onDisk, epochEnds, objects, mode, now, options);
     }
 
     PartitionSnapshot withOnDisk(@Nullable PartitionLog local) {
-        return new PartitionSnapshot(key, topic, rows, log, tiered, local, objects, mode, now, options);
+        return new PartitionSnapshot(key, topic, rows, log, tiered, local, epochEnds, objects, mode, now, options);
+    }
+
+    PartitionSnapshot withEpochEnds(Map<Integer, Long> ends) {
+        return new PartitionSnapshot(key, topic, rows, log, tiered, onDisk, ends, objects, mode, now, options);
     }
 
     /**
@@ -110,11 +117,35 @@ record PartitionSnapshot(
             return Optional.of("the segment's last leader epoch is " + lastEpoch + ", but the log begins with epoch "
                     + log.leaderEpoch());
         }
-        if (segment.endOffset() >= log.end()) {
+        Optional<String> abandoned = whyAbandoned(segment);
+        if (abandoned.isPresent()) {
+            return abandoned;
+        }
+        // Brokers still read the first records of the segment in which an election has cut the log.
+        boolean isStillRead = !isPaused() && epochEnds.containsKey(lastEpoch);
+        if (segment.endOffset() >= log.end() && !isStillRead) {
             return Optional.of("the segment ends at offset " + segment.endOffset() + ", but the log ends before offset "
                     + log.end());
         }
         return Optional.empty();
+    }
+
+    /** Returns why none of a segment's records is in the log any more, if its first epoch has ended before them. */
+    Optional<String> whyAbandoned(SegmentRecord segment) {
+        if (epochEnds.isEmpty() || isBelowLogStart(segment)) {
+            return Optional.empty();
+        }
+        return segment.epochRanges().stream()
+                .findFirst()
+                .filter(first -> epochEnds.getOrDefault(first.epoch(), Long.MAX_VALUE) <= first.start())
+                .map(first ->
+                        "the segment is abandoned, because an unclean election or a restore of older disks has ended"
+                                + " leader epoch " + first.epoch() + " before offset " + epochEnds.get(first.epoch()));
+    }
+
+    /** Whether new records have taken the offsets of an abandoned segment, so that it is too late to bring it back. */
+    boolean isSuperseded(SegmentRecord segment) {
+        return whyAbandoned(segment).isPresent() && segment.endOffset() < log.end();
     }
 
     /**

@@ -103,7 +103,7 @@ final class SnapshotReader {
                 key.topicId(),
                 () -> topicNameIn(objects).or(() -> topics.quarantineStatus().topicNameOf(key)));
         return new PartitionSnapshot(
-                key, topic, rows, log, tiered, null, objects, modeOf(key), checker.now(), checker.options());
+                key, topic, rows, log, tiered, null, Map.of(), objects, modeOf(key), checker.now(), checker.options());
     }
 
     /**

@@ -251,7 +251,7 @@ final class CleanCommandTest extends TieredCluster {
         upload(segment(300, 399));
         whole(segment(400, 499));
         SegmentRecord damaged = row(at(isRecent ? Shell.NOW : MONTH_AGO, segment(300, 399)));
-        shell.brokers.onRegistered =
+        shell.brokers.onLogRanges =
                 () -> write(object(orders, upload(damaged), "rsm-manifest"), new byte[0], MONTH_AGO);
 
         assertThat(clean("").exits(1).err()).contains("OUTDATED_ROWS", "no object may be deleted");

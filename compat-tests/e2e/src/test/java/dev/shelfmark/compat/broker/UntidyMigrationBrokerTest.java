@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Tag;
@@ -29,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real broker migrates after Kafka's own manager has done some damage, and the test does what the messages say. */
+/** Real brokers have an untidy history, mostly from Kafka's own manager, and the test does what the messages say. */
 @Tag("long")
 @Timeout(900)
 final class UntidyMigrationBrokerTest {
@@ -50,6 +52,25 @@ final class UntidyMigrationBrokerTest {
     void theOldestKafkaOnDynamoDb() {
         SkippedBackEnds.abortIfNamed("dynamodb");
         migrate(KafkaDistribution.release("3.9.2"), DynamoDbCatalogue::start);
+    }
+
+    /** The topic's replica on broker 2 has only the first third of the records, and wins an unclean election. */
+    @Test
+    void segmentsThatAnUncleanElectionHasAbandonedAreShownAndRemoved() {
+        SkippedBackEnds.abortIfNamed("postgres");
+
+        try (CatalogueServer catalogue = JdbcCatalogue.start();
+                TestCluster cluster = TestCluster.builder()
+                        .brokers(2)
+                        .catalogue(catalogue.brokerProperties())
+                        .startAfter(catalogue::register)) {
+            Site site = new Site(KafkaDistribution.locate(), cluster, catalogue);
+            try {
+                site.electUncleanly();
+            } finally {
+                site.ledgers.values().forEach(Ledger::close);
+            }
+        }
     }
 
     private void migrate(KafkaDistribution kafka, Supplier<CatalogueServer> store) {
@@ -112,6 +133,43 @@ final class UntidyMigrationBrokerTest {
 
             Stream.of(offBefore, offMeanwhile, offAndOn).forEach(this::turnOnAndReadFromTheBucket);
             keepTheForgottenObjects(forgotten);
+        }
+
+        void electUncleanly() {
+            TieredTopic topic = create(TopicSpec.named("elected", 1, 2).with("local.retention.bytes", "-2"));
+            cluster.broker(2).stop();
+            write(topic);
+            write(topic);
+            cluster.broker(1).stop();
+            cluster.awaitDown(cluster.broker(1));
+            cluster.broker(2).start();
+            cluster.awaitUp(cluster.broker(2));
+            Kafka.answer(
+                    cluster.admin()
+                            .electLeaders(ElectionType.UNCLEAN, Set.of(topic.partition(0)))
+                            .all(),
+                    "the election");
+            Ledger ledger = ledgers.get(topic);
+            ledger.lost(RECORDS);
+            topic.await(0, "led again", now -> now.latestTiered() == RECORDS - 1);
+            String check = "check --only OUTSIDE_LOG --output csv";
+            assertThat(shelfmark(check).exits(1).output())
+                    .contains("ROW_OUTSIDE_LOG", "unclean election", "before offset " + RECORDS);
+
+            for (int i = 0; i < 3; i++) {
+                write(topic);
+            }
+            assertThat(shelfmark(check).exits(1).output()).contains("ABANDONED_ROW");
+            assertThat(shelfmark("explain elected").output()).contains("abandoned");
+
+            int objects = topic.remoteSegments(0).size();
+            String clean = "clean --age 0s --plan " + directory.resolve("plan");
+            shelfmark("repair --yes --retire elected").exits(0);
+            shelfmark(clean + " --include OUTSIDE_LOG").exits(0);
+            shelfmark(clean + " --yes").exits(0);
+            assertThat(topic.remoteSegments(0)).hasSizeLessThan(objects - 10);
+            shelfmark(check).exits(0);
+            assertThat(ledger.verify().records()).isEqualTo(4 * RECORDS);
         }
 
         private TieredTopic create(TopicSpec spec) {

@@ -1,0 +1,112 @@
+package dev.shelfmark.tool.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.store.LeaderEpochs;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.MemoryBrokers;
+import dev.shelfmark.tool.support.kafka.PartitionLog;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.TopicIdPartition;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Offsets up to 499 are tiered in epoch 2, and a replica with 250 records wins an unclean election. */
+final class UncleanElectionTest extends TieredCluster {
+    private final SegmentRecord cut;
+    private final SegmentRecord abandoned;
+
+    UncleanElectionTest(@TempDir Path directory) throws IOException {
+        super(directory);
+        shell.registered();
+        whole(segment(0, 199));
+        cut = whole(segment(200, 299));
+        abandoned = row(at(Shell.NOW.minusSeconds(60), upload(segment(300, 499))));
+        shell.brokers.epochEnds.put(2, 250L);
+        localStart(200);
+        latestTiered(249);
+        shell.logEnd(TOPIC, 7, 250);
+    }
+
+    private void tierTheNewRecords() {
+        whole(SegmentRecord.builder(UUID.randomUUID(), 250, 599, LeaderEpochs.of(3, 250))
+                .state(SegmentState.COPY_SEGMENT_FINISHED)
+                .sizeInBytes(4711)
+                .eventTimestampMs(Shell.NOW.toEpochMilli())
+                .build());
+        shell.logEnd(TOPIC, 7, 700);
+        latestTiered(599);
+    }
+
+    @Test
+    void theSegmentIsShownAsAbandonedHoweverFarTheLogHasGrown() {
+        assertThat(causes()).containsExactly("ROW_OUTSIDE_LOG");
+        assertThat(check("").out()).contains("unclean election", "leader epoch 2 before offset 250");
+
+        shell.logEnd(TOPIC, 7, 700);
+        assertThat(causes()).containsExactly("ABANDONED_ROW");
+
+        tierTheNewRecords();
+        assertThat(causes()).containsExactly("ABANDONED_ROW");
+    }
+
+    @Test
+    void theAdvisedCommandsRemoveOnlyTheAbandonedSegment() {
+        repair(" --yes --retire orders").exits(0);
+        tierTheNewRecords();
+
+        assertThat(causes()).containsExactly("ABANDONED_OBJECTS");
+
+        clean("").exits(0);
+        clean(" --yes").exits(0);
+        assertThat(object(orders, abandoned, "log")).exists();
+        clean(" --include OUTSIDE_LOG").exits(0);
+        clean(" --yes").exits(0);
+
+        assertThat(object(orders, abandoned, "log")).doesNotExist();
+        assertThat(state(cut)).isEqualTo(SegmentState.COPY_SEGMENT_FINISHED);
+        check("").exits(0);
+    }
+
+    @Test
+    void aHealthyPartitionCostsNoRequest() {
+        shell.logEnd(TOPIC, 7, 700);
+        latestTiered(499);
+        AtomicInteger requests = new AtomicInteger();
+        shell.brokers.onEpochEnds = requests::incrementAndGet;
+
+        repair("").exits(0);
+
+        assertThat(requests).hasValue(0);
+    }
+
+    @Test
+    void nothingIsDeletedIfTheLeaderDoesNotSayWhereTheEpochHasEnded() {
+        tierTheNewRecords();
+        shell.brokers.onEpochEnds = () -> {
+            throw CommandException.kafka("no answer from the leader", null);
+        };
+
+        assertThat(causes()).containsExactly("NOT_EXAMINED");
+        clean("").exits(1);
+    }
+
+    @Test
+    void explainNamesTheElectionAndLeavesTheSegmentOutOfTheSize() {
+        tierTheNewRecords();
+        TopicIdPartition id =
+                new TopicIdPartition(KafkaMapping.uuid(orders.key().topicId()), 7, TOPIC);
+        shell.brokers.logs.put(
+                id, new PartitionLog(id.topicPartition(), MemoryBrokers.tiered(TOPIC), 1, 0, 200, 700, 700, 1, -1));
+
+        assertThat(shell.runConfigured("explain orders" + BROKERS).out())
+                .containsIgnoringWhitespaces("in 3 segments", "the segment is abandoned, because an unclean election");
+    }
+}
