@@ -137,6 +137,9 @@ public final class ExplainCommand extends ToolCommand {
             // This comes first, because it may take minutes, after which the leaders' answers would be old.
             Optional<List<String>> problemsOfCopy = TopicCopy.of(listing).map(TopicCopy::problems);
             TopicLookup lookup = new TopicLookup(listing, brokers, cluster);
+            if (brokers != null && probe.isLeftToUs() && !probe.isOn(brokers)) {
+                err().note(ProbeOption.OFF_BEFORE_4);
+            }
             TopicExplanation explanation =
                     explain(lookup, lookup.find(topic, context().now()), overrides);
             return problemsOfCopy.map(explanation::fromMetadataTopic).orElse(explanation);

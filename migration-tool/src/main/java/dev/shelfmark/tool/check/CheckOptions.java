@@ -55,8 +55,8 @@ public final class CheckOptions {
     }
 
     /**
-     * Lets a check of selected topics ignore the rest of the catalogue. Commands that change something must not call
-     * this, because they look for signs of lost rows in all topics.
+     * Lets a check of selected topics ignore the rest of the catalogue, and any check leave out the topics whose settings
+     * it may not read. Commands that change something must not call this, because they look for signs of lost rows in all topics.
      */
     public void listSelectedTopicsOnly() {
         selectedTopicsOnly = true;

@@ -369,6 +369,9 @@ public final class CheckRun {
     }
 
     private void recordHiddenTopics() {
+        if (!sources.filter().isPartial()) {
+            hiddenTopics.addAll(topics.withoutSettings());
+        }
         if (sources.brokers() != null && topics.all().isEmpty()) {
             omit(Unexamined.COVERAGE, "this login cannot see any topics");
         }

@@ -59,6 +59,7 @@ public final class Topics {
     private final Map<PartitionKey, ListedPartition> partitions = new LinkedHashMap<>();
     private final Set<UUID> ofOtherClusters = new HashSet<>();
     private final Set<UUID> hidden = new HashSet<>();
+    private final Set<String> withoutSettings = new HashSet<>();
     private final Set<UUID> deletedCompletely = new HashSet<>();
     private final Map<UUID, Boolean> deletedSince = new HashMap<>();
     private final List<Finding> unreadable = new ArrayList<>();
@@ -82,7 +83,8 @@ public final class Topics {
         read.listPartitions(options.selectedTopicsOnly ? sources.filter().topic() : null);
         Brokers brokers = sources.brokers();
         if (brokers != null) {
-            read.askBrokers(brokers);
+            read.askBrokers(
+                    brokers, options.selectedTopicsOnly ? brokers.topics(read.withoutSettings::add) : brokers.topics());
             read.classifyDeletedTopics(inBucket, options, now);
         }
         return read;
@@ -139,8 +141,7 @@ public final class Topics {
         return topic;
     }
 
-    private void askBrokers(Brokers cluster) {
-        Map<Uuid, TopicInfo> listed = cluster.topics();
+    private void askBrokers(Brokers cluster, Map<Uuid, TopicInfo> listed) {
         if (listed.isEmpty() && !topics.isEmpty()) {
             throw CommandException.kafka(
                     "this login cannot see any topics. It needs Describe and DescribeConfigs on every topic", null);
@@ -338,6 +339,11 @@ public final class Topics {
                 .filter(topic -> topic.existence().exists())
                 .map(KnownTopic::name)
                 .collect(Collectors.toSet());
+    }
+
+    /** The names of the topics that were left out, because an ACL protects their settings. They may be tiered. */
+    Set<String> withoutSettings() {
+        return withoutSettings;
     }
 
     /** Whether an ACL hides a topic from this login. */

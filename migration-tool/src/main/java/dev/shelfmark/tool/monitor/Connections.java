@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 final class Connections implements AutoCloseable {
 
     /**
-     * After this many checks in a row have failed although the brokers answer, we make a new copy. The old one cannot
-     * follow a topic that has been truncated, for example.
+     * If the copy fails to catch up this often in a row although the brokers answer, we make a new one. The old one
+     * cannot follow a topic that has been truncated, for example.
      */
     private static final int FAILURES_OF_A_COPY = 3;
 
@@ -81,11 +81,10 @@ final class Connections implements AutoCloseable {
         try (Brokers brokers = brokers()) {
             String clusterId = brokers.clusterId();
             if (stores == null) {
-                return withCopy(brokers, topic -> {
-                    Sources sources =
-                            new Sources(clusterId, filter, topic, topic.store().administration(), brokers);
-                    return check.apply(new ConsistencyChecker(sources, options, context, quietProgress()));
-                });
+                TopicCopy topic = currentCopy(brokers.hasMetadataTopic());
+                Sources sources =
+                        new Sources(clusterId, filter, topic, topic.store().administration(), brokers);
+                return check.apply(new ConsistencyChecker(sources, options, context, quietProgress()));
             }
             StoreHandle store = stores.get();
             try {
@@ -99,25 +98,18 @@ final class Connections implements AutoCloseable {
         }
     }
 
-    private <T> T withCopy(Brokers brokers, Function<TopicCopy, T> check) {
-        TopicCopy topic = currentCopy(brokers.hasMetadataTopic());
-        boolean succeeded = false;
-        try {
-            T result = check.apply(topic);
-            succeeded = true;
-            return result;
-        } finally {
-            synchronized (this) {
-                failures = succeeded ? 0 : failures + 1;
-            }
-        }
-    }
-
+    /** Returns the copy, after it has caught up with the topic. */
     private synchronized TopicCopy currentCopy(boolean topicExists) {
         Copy current = copy;
-        if (current != null && current.topicExists() == topicExists && failures < FAILURES_OF_A_COPY) {
-            return current.topic();
-        }
+        boolean isUsable = current != null && current.topicExists() == topicExists && failures < FAILURES_OF_A_COPY;
+        TopicCopy topic = current != null && isUsable ? current.topic() : newCopy(topicExists);
+        failures++;
+        topic.catchUp();
+        failures = 0;
+        return topic;
+    }
+
+    private TopicCopy newCopy(boolean topicExists) {
         close();
         failures = 0;
         Brokers brokers = brokers();

@@ -119,7 +119,7 @@ final class Probes implements Job, AutoCloseable {
     }
 
     private Map<TopicPartition, Target> readTargets(Brokers cluster) {
-        List<String> tiered = cluster.topics().values().stream()
+        List<String> tiered = cluster.topics(reportedByRounds -> {}).values().stream()
                 .filter(TopicInfo::tiered)
                 .map(TopicInfo::name)
                 .toList();

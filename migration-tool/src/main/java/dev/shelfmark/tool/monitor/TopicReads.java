@@ -33,8 +33,7 @@ record TopicReads(
         return switch (probe.result()) {
             case READ -> new TopicReads(now, now, null, Instant.EPOCH, false);
             case TIMED_OUT -> new TopicReads(now, readAt, probe, now, true);
-            case FAILED -> afterError(probe, now, Collections.min(List.of(CONFIRM_AFTER, stalledAfter)));
-            case NOT_READY -> afterError(probe, now, stalledAfter);
+            case FAILED, NOT_READY -> afterError(probe, now, stalledAfter);
             case NOTHING_TO_READ, LEADER_LOST -> probedAt(now);
         };
     }
@@ -43,12 +42,13 @@ record TopicReads(
         return new TopicReads(now, readAt, failure, failingSince, confirmed);
     }
 
-    private TopicReads afterError(ReadProbe probe, Instant now, Duration patience) {
-        boolean isRepeated = failure != null && failure.isError() && (confirmed || failure.leader() == probe.leader());
-        if (!isRepeated) {
-            // A reported timeout stays until something else is certain.
-            return new TopicReads(now, readAt, probe, now, confirmed);
+    private TopicReads afterError(ReadProbe probe, Instant now, Duration stalledAfter) {
+        ReadProbe last = failure;
+        if (last == null || !last.isError() || (!confirmed && last.leader() != probe.leader())) {
+            return new TopicReads(now, readAt, probe, now, false);
         }
+        boolean failsAgain = last.result() == ReadProbe.Result.FAILED && probe.result() == ReadProbe.Result.FAILED;
+        Duration patience = failsAgain ? Collections.min(List.of(CONFIRM_AFTER, stalledAfter)) : stalledAfter;
         return new TopicReads(
                 now, readAt, probe, failingSince, confirmed || !now.isBefore(failingSince.plus(patience)));
     }

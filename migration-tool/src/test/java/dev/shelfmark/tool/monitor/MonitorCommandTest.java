@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import java.io.IOException;
 import java.io.InputStream;
@@ -143,6 +144,30 @@ final class MonitorCommandTest extends WatchedTopic {
         pass(Duration.ofDays(1));
 
         assertThat(shell.brokers.polled.get() - polled).isEqualTo(2);
+        assertThat(gauge("topic_remote_size_bytes", TOPIC)).contains(51.0 * SEGMENT);
+    }
+
+    @Test
+    void theMetadataTopicIsReadAgainOnlyIfTheCopyCannotFollowIt() {
+        partition.tier(50);
+        watch(Manager.KAFKA, "");
+        long polled = shell.brokers.polled.get();
+        Runnable failure = () -> {
+            throw CommandException.kafka("the brokers refuse", null);
+        };
+
+        shell.brokers.onTopicStatuses = failure;
+        rounds(5);
+        shell.brokers.onTopicStatuses = () -> {};
+        rounds(1);
+        assertThat(shell.brokers.polled).hasValue(polled);
+
+        partition.tier(1);
+        shell.brokers.onPoll = failure;
+        rounds(3);
+        shell.brokers.onPoll = () -> {};
+        rounds(1);
+        assertThat(shell.brokers.polled.get() - polled).isGreaterThanOrEqualTo(102);
         assertThat(gauge("topic_remote_size_bytes", TOPIC)).contains(51.0 * SEGMENT);
     }
 

@@ -33,6 +33,8 @@ final class OutcomesTest extends WatchedTopic {
             assertThat(gauge("topic_upload_lag_seconds", TOPIC)).contains(0.0);
             assertThat(kindsOf(manager, "check")).isEmpty();
             assertThat(once(manager, "check").notes()).anyMatch(note -> note.contains("their upload in orders-7"));
+            assertThat(once(Manager.KAFKA, "assess").notes())
+                    .anyMatch(note -> note.contains("their upload in orders-7"));
             for (int i = 0; i < 20; i++) {
                 partition.upload(shell.now);
             }
@@ -180,6 +182,18 @@ final class OutcomesTest extends WatchedTopic {
         partition.startAt(100);
         partition.delete(0);
         rounds(1);
+        assertThat(findings()).isEmpty();
+    }
+
+    @Test
+    void aLocalSegmentThatKafkaMayNotCountMakesNothingOverdue() {
+        partition.configure("retention.bytes=" + 40 * SEGMENT);
+        partition.tier(40);
+        partition.produce(1);
+        watch(Manager.KAFKA, "");
+
+        rounds(4);
+
         assertThat(findings()).isEmpty();
     }
 

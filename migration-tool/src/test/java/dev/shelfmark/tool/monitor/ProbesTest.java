@@ -164,6 +164,7 @@ final class ProbesTest extends WatchedTopic {
         }
         shell.brokers.kafka4 = false;
         assertThat(once(Manager.KAFKA, "check").notes()).anyMatch(note -> note.contains("Add --probe"));
+        assertThat(once(Manager.KAFKA, "explain orders").notes()).anyMatch(note -> note.contains("Add --probe"));
         watch(Manager.KAFKA, "");
         assertThat(probes).isEmpty();
 

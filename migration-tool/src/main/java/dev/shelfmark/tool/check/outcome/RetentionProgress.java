@@ -58,6 +58,12 @@ public final class RetentionProgress {
     private final long retainedBytes;
 
     /**
+     * How much of that Kafka may not count. Replicas close their segments at different offsets, and after a leader
+     * change, Kafka leaves out the whole local segment of which only a part is tiered.
+     */
+    private final long uncountedBytes;
+
+    /**
      * Evaluates a partition.
      *
      * @param oldestRows the partition's rows in any order. Rows may be left out only after those that are given
@@ -79,6 +85,7 @@ public final class RetentionProgress {
                 leftovers.add(row);
             }
         }
+        this.uncountedBytes = Math.max(0, Math.min(waitingBytes, log.topic().segmentBytes()));
         this.retainedBytes =
                 remoteBytes < 0 ? -1 : remoteBytes - sizeOf(stored) + sizeOf(readable) + Math.max(0, waitingBytes);
     }
@@ -96,7 +103,7 @@ public final class RetentionProgress {
         List<SegmentRecord> due = new ArrayList<>(leftovers);
         SegmentRecord blocker = null;
         long blockedSinceMs = Long.MAX_VALUE;
-        long bytes = retainedBytes;
+        long bytes = retainedBytes - uncountedBytes;
         for (SegmentRecord row : readable) {
             bytes -= row.sizeInBytes();
             if (blocker == null && limits.deletes(row, bytes, now)) {

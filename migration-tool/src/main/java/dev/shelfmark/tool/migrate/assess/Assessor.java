@@ -80,6 +80,7 @@ final class Assessor {
         }
         ConsistencyChecker checker = checker(options, bucket);
         FindingTally findings = FindingTally.of(checker);
+        checker.notes().forEach(progress::note);
         RecentLeftovers recent = RecentLeftovers.of(checker);
 
         trial.unreadableRecords().ifPresent(obstacles::add);

@@ -122,8 +122,8 @@ public final class MetadataTopicCopy implements TopicCopy {
         return copy;
     }
 
-    /** Imports the records that are not in the copy yet. The first call imports the whole topic. */
-    void catchUp() {
+    @Override
+    public synchronized void catchUp() {
         if (hasHistory) {
             trial.catchUp();
         } else if (topicExists) {

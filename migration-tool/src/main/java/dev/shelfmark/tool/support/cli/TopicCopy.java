@@ -25,6 +25,9 @@ public interface TopicCopy extends CatalogueListing {
     /** Returns the store in memory that holds the copy. Unlike this listing, it does not look for new events. */
     CatalogueStore store();
 
+    /** Imports the records that are not in the copy yet. The first call imports the whole topic. */
+    void catchUp();
+
     /** Returns the reasons why the copy may be incomplete, as sentences without the last full stop. */
     List<String> problems();
 

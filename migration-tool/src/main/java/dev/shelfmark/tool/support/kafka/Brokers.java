@@ -37,6 +37,14 @@ public interface Brokers extends AutoCloseable {
     Map<Uuid, TopicInfo> topics();
 
     /**
+     * Like {@link #topics()}, but does not fail if this login may not read the settings of some topics. From then on, this
+     * client treats those topics as hidden. For commands that only read, and that say what they have left out.
+     *
+     * @param denied receives the names of those topics
+     */
+    Map<Uuid, TopicInfo> topics(Consumer<String> denied);
+
+    /**
      * Returns whether topics exist, as far as this login can tell, and their leaders.
      *
      * @param names the topics' names by id. The lookup is by name, because by id a topic that this login may not

@@ -74,6 +74,7 @@ public final class KafkaBrokers implements Brokers {
     private final Admin admin;
     private final PartitionLogs logs;
     private final ReadProber prober;
+    private final Set<String> withoutSettings = new HashSet<>();
 
     /**
      * Creates a client for a Kafka cluster.
@@ -120,8 +121,22 @@ public final class KafkaBrokers implements Brokers {
 
     @Override
     public Map<Uuid, TopicInfo> topics() {
-        Map<String, TopicListing> listed = kafka.topics();
-        Function<String, TopicInfo> settings = kafka.settings(listed.keySet());
+        return readTopics(kafka::settings);
+    }
+
+    @Override
+    public Map<Uuid, TopicInfo> topics(Consumer<String> denied) {
+        Map<Uuid, TopicInfo> topics =
+                readTopics(names -> kafka.settings(names, (name, failure) -> withoutSettings.add(name)));
+        withoutSettings.forEach(denied);
+        return topics;
+    }
+
+    private Map<Uuid, TopicInfo> readTopics(Function<Set<String>, Function<String, TopicInfo>> readSettings) {
+        Map<String, TopicListing> listed = new HashMap<>(kafka.topics());
+        listed.keySet().removeAll(withoutSettings);
+        Function<String, TopicInfo> settings = readSettings.apply(listed.keySet());
+        listed.keySet().removeAll(withoutSettings);
         Map<Uuid, TopicInfo> topics = new HashMap<>();
         listed.forEach((name, topic) -> topics.put(topic.topicId(), settings.apply(name)));
         return topics;
@@ -168,6 +183,7 @@ public final class KafkaBrokers implements Brokers {
         known.entrySet()
                 .removeIf(topic -> topic.getValue().isEmpty()
                         || topic.getValue().equals(topic.getKey().toString()));
+        known.values().removeAll(withoutSettings);
         Map<Uuid, TopicStatus> statuses = new HashMap<>();
         names.keySet().forEach(id -> statuses.put(id, TopicStatus.of(Presence.HIDDEN)));
         for (List<Map.Entry<Uuid, String>> batch : KafkaClients.batches(known.entrySet(), KafkaClients.PER_REQUEST)) {

@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -35,6 +36,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
@@ -156,15 +158,29 @@ public final class KafkaClients implements AutoCloseable {
 
     /** Reads the settings of topics, and returns them by name. A topic that does not exist has none. */
     public Function<String, TopicInfo> settings(Collection<String> topics) {
+        return settings(topics, (topic, failure) -> {
+            throw failure;
+        });
+    }
+
+    /** Like {@link #settings(Collection)}, but lets the caller decide about a topic whose settings an ACL protects. */
+    Function<String, TopicInfo> settings(Collection<String> topics, BiConsumer<String, CommandException> denied) {
         Map<String, Config> configs = new HashMap<>();
         for (List<String> batch : batches(topics, PER_REQUEST)) {
             List<ConfigResource> resources = batch.stream()
                     .map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic))
                     .toList();
-            admin.describeConfigs(resources)
-                    .values()
-                    .forEach((topic, answer) -> ifExists("describe the settings of topics", answer)
-                            .ifPresent(config -> configs.put(topic.name(), config)));
+            admin.describeConfigs(resources).values().forEach((topic, answer) -> {
+                try {
+                    ifExists("describe the settings of topics", answer)
+                            .ifPresent(config -> configs.put(topic.name(), config));
+                } catch (CommandException e) {
+                    if (!(e.getCause() instanceof TopicAuthorizationException)) {
+                        throw e;
+                    }
+                    denied.accept(topic.name(), e);
+                }
+            });
         }
         return topic -> new TopicInfo(topic, configs.getOrDefault(topic, new Config(List.of())));
     }

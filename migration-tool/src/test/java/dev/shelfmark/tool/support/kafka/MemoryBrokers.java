@@ -273,6 +273,11 @@ public final class MemoryBrokers implements Brokers {
     }
 
     @Override
+    public Map<Uuid, TopicInfo> topics(Consumer<String> denied) {
+        return topics();
+    }
+
+    @Override
     public Map<Uuid, TopicStatus> topicStatuses(Map<Uuid, String> names) {
         Map<Uuid, TopicStatus> statuses = new HashMap<>();
         onTopicStatuses.run();
