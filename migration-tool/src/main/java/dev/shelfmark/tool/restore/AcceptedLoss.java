@@ -2,17 +2,20 @@ package dev.shelfmark.tool.restore;
 
 import dev.shelfmark.tool.support.failure.CommandException;
 
-/** Which missing offsets the operator accepts in a restored cluster. */
+/** How much data loss the operator has agreed to accept in a restored cluster. Each level includes the one before. */
 enum AcceptedLoss {
-    /** Only the offsets after the last tiered segment. */
+    /** Only the records after the last tiered segment, which no restore can bring back. */
     NONE,
-    /** Also records before the first segment, although neither rows nor the saved retention explain them. */
+    /**
+     * Also records that are missing before the first segment, although neither the catalogue nor the saved retention
+     * explains why ({@code --accept-later-start}).
+     */
     LATER_START,
-    /** Also the offsets between segments. */
+    /** Also records that are missing between segments ({@code --accept-gaps}). */
     GAPS;
 
     /**
-     * Checks a proposal.
+     * Checks that this level covers everything that a proposal would lose.
      *
      * @throws CommandException if the proposal loses more than the operator accepts
      */

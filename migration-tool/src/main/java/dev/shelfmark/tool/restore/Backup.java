@@ -10,11 +10,12 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file of {@code shelfmark backup}: what a restore needs and neither the catalogue nor the remote storage has.
+ * The contents of the file that {@code shelfmark backup} writes. It holds everything that a restore needs but cannot
+ * get from the catalogue or the remote storage.
  *
- * @param version the file's format
- * @param bootstrapServers where the cluster answered
- * @param takenAtMs when the backup began, in milliseconds since 1970
+ * @param version the version of the file format
+ * @param bootstrapServers the address at which the cluster was reached
+ * @param takenAtMs when the backup began, in milliseconds since the epoch
  * @param groups the committed offsets, by group id
  */
 record Backup(
@@ -27,7 +28,7 @@ record Backup(
         List<Quota> quotas,
         Map<String, List<Position>> groups) {
 
-    /** Stands in if there is no backup. */
+    /** An empty backup, which is used when the operator has none. */
     static final Backup NONE = new Backup(JsonFile.VERSION, "", "", 0, List.of(), List.of(), List.of(), Map.of());
 
     String counts() {
@@ -36,12 +37,12 @@ record Backup(
     }
 
     /**
-     * A topic.
+     * A topic at the time of the backup.
      *
-     * @param config its own settings, and the inherited ones that decide what is deleted
-     * @param inherited the keys in {@code config} that the topic did not set itself
-     * @param partitions by partition number
-     * @param records empty unless the operator has asked for them
+     * @param config the topic's own settings, plus its retention settings and cleanup policy even if they are inherited
+     * @param inherited the keys in {@code config} whose values come from the brokers' defaults
+     * @param partitions the offsets of each partition, indexed by partition number
+     * @param records empty unless the topic was named in {@code --save-records}
      */
     record Topic(
             String name,
@@ -55,7 +56,7 @@ record Backup(
     /**
      * A record of a compacted topic.
      *
-     * @param headers one map for each header, because their keys may repeat
+     * @param headers a single-entry map for each header, because several headers may have the same key
      */
     @SuppressWarnings("ArrayRecordComponent") // Never compared; JSON holds arrays as Base64.
     record SavedRecord(
@@ -63,7 +64,7 @@ record Backup(
 
     /** A partition's log start offset and log end offset. */
     record Log(long start, long end) {
-        /** For a partition without a leader, or a partition that the backup lacks. */
+        /** Used for a partition that had no leader during the backup, or that is not in the backup at all. */
         static final Log UNKNOWN = new Log(0, -1);
     }
 
@@ -77,9 +78,9 @@ record Backup(
             AclPermissionType permission) {}
 
     /**
-     * The quotas of a user, client or address.
+     * The quotas of a user, client id or IP address.
      *
-     * @param entity names by entity type; null stands for the type's default
+     * @param entity names by entity type, where null stands for the default entity of that type
      */
     record Quota(Map<String, @Nullable String> entity, Map<String, Double> values) {}
 

@@ -38,7 +38,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code shelfmark backup}: saves what only the Kafka cluster knows. */
+/** {@code shelfmark backup}: saves the metadata that would be lost together with the Kafka cluster's disks. */
 @Command(
         name = "backup",
         description = {
@@ -52,11 +52,14 @@ import picocli.CommandLine.Spec;
         },
         footer = {"", "Example:", "  shelfmark backup --file backup.json"})
 public final class BackupCommand implements Runnable {
-    /** Saved even if inherited, because the new brokers may have other defaults. */
+    /**
+     * The settings that decide when records are deleted. We save them even if a topic inherits them, because the new
+     * brokers may have different defaults.
+     */
     private static final Set<String> DELETING =
             Set.of("cleanup.policy", "retention.ms", "retention.bytes", "local.retention.ms", "local.retention.bytes");
 
-    /** Not used here: the other mixins read the configuration file through it. */
+    /** Not used directly, but the other mixins read the configuration file through this option. */
     @Mixin
     final ConfigOption config = new ConfigOption();
 
@@ -105,8 +108,9 @@ public final class BackupCommand implements Runnable {
     }
 
     /**
-     * Refuses to replace a backup with that of another or an emptied cluster. After a disaster, a scheduled backup may find
-     * an empty cluster at the old address, even one with the old id.
+     * Refuses to overwrite a backup with one of a different cluster, or of a cluster that has none of the saved topics.
+     * After a disaster, a scheduled backup may find an empty cluster at the old address, possibly even with the old id,
+     * and would otherwise destroy the file that the restore needs.
      */
     static void requireReplaceable(Path file, Backup next) {
         if (file.toFile().length() == 0) {
@@ -141,7 +145,7 @@ public final class BackupCommand implements Runnable {
                 throw CommandException.kafka("topics are being created or deleted; try again", null);
             }
             Function<String, TopicInfo> settings = kafka.settings(batch);
-            // Partitions without a leader are not asked: a cluster in trouble needs its backup most.
+            // Skip partitions without a leader rather than fail, because a cluster in trouble needs its backup most.
             Set<TopicPartition> led = KafkaClients.leaders(described).keySet();
             Map<TopicPartition, LogRange> ranges = kafka.logRanges(led);
             for (TopicDescription topic : described) {
@@ -177,7 +181,7 @@ public final class BackupCommand implements Runnable {
                 .map(ranges::get)
                 .map(range -> range == null ? Backup.Log.UNKNOWN : new Backup.Log(range.start(), range.end()))
                 .toList();
-        // A partition that is being moved has more replicas.
+        // Take the minimum, because a partition has extra replicas while it is being reassigned.
         int replicas = topic.partitions().stream()
                 .mapToInt(partition -> partition.replicas().size())
                 .min()

@@ -8,23 +8,29 @@ import org.apache.kafka.server.config.ConfigSynonym;
 import org.apache.kafka.server.config.ServerTopicConfigSynonyms;
 import org.apache.kafka.storage.internals.log.LogConfig;
 
-/** The values that topics inherit from the new cluster's brokers. */
+/** Works out which values a topic would inherit from the new cluster's brokers. */
 final class BrokerDefaults {
     private final List<Map<String, String>> brokers;
 
-    /** Takes the settings of each broker, which may hold secrets. */
+    /** Takes one map of settings for each broker. The maps may contain secrets. */
     BrokerDefaults(List<Map<String, String>> brokers) {
         this.brokers = brokers;
     }
 
-    /** Whether a topic that does not set a key has this value on every broker. False if no broker is known. */
+    /**
+     * Whether a topic that does not set {@code topicKey} would inherit {@code value} on every broker. Returns false if
+     * no broker is known.
+     */
     boolean allGive(String topicKey, String value) {
         return !brokers.isEmpty()
                 && brokers.stream()
                         .allMatch(broker -> inherited(broker, topicKey).equals(Optional.of(value)));
     }
 
-    /** A broker has several names for some settings, such as {@code log.retention.hours}. The first that is set counts. */
+    /**
+     * Returns the value that a topic inherits from this broker. Some settings have several synonyms, such as
+     * {@code log.retention.ms} and {@code log.retention.hours}, and the first one that is set wins.
+     */
     private static Optional<String> inherited(Map<String, String> broker, String topicKey) {
         for (ConfigSynonym synonym :
                 ServerTopicConfigSynonyms.ALL_TOPIC_CONFIG_SYNONYMS.getOrDefault(topicKey, List.of())) {

@@ -14,14 +14,14 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteLogMetadataSerde;
 
-/** The planned restore of a lost cluster. Nothing is changed before {@link #execute}. */
+/** Plans and carries out the restore of a lost cluster. Nothing is changed until {@link #execute} is called. */
 final class ClusterRestore {
 
     /**
-     * What the operator asks for.
+     * The operator's input to a restore.
      *
-     * @param backup {@link Backup#NONE} if there is none
-     * @param scramUsers values as for {@code kafka-storage.sh format --add-scram}
+     * @param backup {@link Backup#NONE} if there is no backup
+     * @param scramUsers values in the format of {@code kafka-storage.sh format --add-scram}
      * @param directory where the nodes' directories are written
      */
     record Request(
@@ -70,7 +70,9 @@ final class ClusterRestore {
         return proposal;
     }
 
-    /** Returns what earlier runs have left unfinished. {@link #execute} removes it. */
+    /**
+     * Returns the clusters that earlier, unfinished restores have left in the catalogue. {@link #execute} removes them.
+     */
     List<ClusterRecord> earlierCopies() {
         return earlierCopies;
     }

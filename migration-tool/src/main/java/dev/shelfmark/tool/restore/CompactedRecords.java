@@ -26,15 +26,15 @@ import org.apache.kafka.common.header.internals.RecordHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Saves and restores what compaction keeps of a small topic: the last record of each key, in the order of the log. The
- * records get new offsets.
+ * Saves and restores the contents of a small compacted topic, that is, the latest record for each key in log order. The
+ * restored records get new offsets.
  */
 final class CompactedRecords {
 
-    /** The backup and the plan are held in memory, several times over. */
+    /** The limit for one topic. It is low because several copies of the backup and the plan are held in memory. */
     private static final long MAX_BYTES = 16 * 1024 * 1024;
 
-    /** What a record takes in the file besides its key, value and headers. */
+    /** The approximate size of a record in the file, not counting its key, value and headers. */
     private static final int BYTES_PER_RECORD = 64;
 
     private static final Duration POLL = Duration.ofMillis(200);
@@ -55,9 +55,9 @@ final class CompactedRecords {
     }
 
     /**
-     * Reads the committed records of a topic's partitions, up to their present ends.
+     * Reads a topic's partitions up to their current end offsets, and returns the latest committed record for each key.
      *
-     * @throws CommandException if they cannot all be read, or are too large
+     * @throws CommandException if the records cannot all be read, or are too large
      */
     static List<Backup.SavedRecord> read(KafkaClients kafka, String topic, List<TopicPartition> partitions) {
         CompactedRecords records = new CompactedRecords(topic);
@@ -80,8 +80,8 @@ final class CompactedRecords {
     }
 
     /**
-     * Matches the records that are not from the backup. Tombstones do not count: they add nothing to an empty topic,
-     * and a schema registry writes one at each start.
+     * Returns a predicate that matches records that did not come from the backup. Tombstones are ignored, because they
+     * add nothing to an empty topic, and a schema registry writes one every time it starts.
      */
     static Predicate<ConsumerRecord<byte[], byte[]>> unsaved(List<Backup.SavedRecord> saved) {
         Map<PartitionAndKey, byte[]> values = new HashMap<>();
@@ -91,7 +91,7 @@ final class CompactedRecords {
                 && !Arrays.equals(record.value(), values.get(new PartitionAndKey(record.partition(), record.key())));
     }
 
-    /** Writes a topic's saved records. Doing so twice changes nothing for a reader of a compacted topic. */
+    /** Writes a topic's saved records. This is safe to repeat, because only the latest record for each key matters. */
     static void write(KafkaClients kafka, Plan.Topic topic) {
         kafka.produce(
                 "write the saved records of " + topic.name(),
@@ -135,12 +135,12 @@ final class CompactedRecords {
     }
 
     /**
-     * Adds the next record of the log. It replaces the saved record with the same key; a tombstone only removes the
-     * saved record.
+     * Adds the next record of the log, replacing any earlier record with the same key. A tombstone removes the earlier
+     * record, and is not saved itself.
      */
     void add(ConsumerRecord<byte[], byte[]> record) {
         if (record.key() == null) {
-            // Compaction drops such a record too.
+            // Compaction also drops records without a key.
             return;
         }
         PartitionAndKey key = new PartitionAndKey(record.partition(), record.key());

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Judges whether retention explains where a log starts. A catalogue that was filled from the bucket has no row of the
- * segment before the first one, so that segment is estimated from the remaining segments.
+ * Decides whether retention explains why a log starts where it does. If the catalogue was rebuilt from the bucket, it
+ * has no rows for deleted segments, so we estimate the last deleted segment from the remaining ones.
  */
 final class ExpiredStart {
 
@@ -32,7 +32,10 @@ final class ExpiredStart {
         return limits.deletes(before, bytes + activeBytes, now);
     }
 
-    /** Returns the median time from one segment to the next, which one pause does not distort; 0 for too few segments. */
+    /**
+     * Returns the median time between consecutive segments, or 0 if there are fewer than three segments. Unlike the
+     * mean, the median is not distorted by a single long pause.
+     */
     private static long usualSpanMs(List<SegmentRecord> log) {
         long[] spans = IntStream.range(1, log.size())
                 .mapToLong(i -> log.get(i).maxTimestampMs() - log.get(i - 1).maxTimestampMs())

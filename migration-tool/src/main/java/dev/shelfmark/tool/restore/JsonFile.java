@@ -13,7 +13,7 @@ import java.nio.file.Path;
 
 /** Reads and writes a {@link Backup} or a {@link Plan}. */
 final class JsonFile {
-    /** The format that this build reads and writes. */
+    /** The version of the file format that this build reads and writes. */
     static final int VERSION = 2;
 
     private static final ObjectMapper MAPPER = new ObjectMapper()
@@ -24,10 +24,10 @@ final class JsonFile {
     private JsonFile() {}
 
     /**
-     * Reads a file.
+     * Reads a file and checks its format version.
      *
-     * @param writer the command that writes such files, for messages
-     * @throws CommandException if the file cannot be read, is damaged, or has another format
+     * @param writer the command that writes such files, for use in error messages
+     * @throws CommandException if the file cannot be read, is damaged, or has a different format version
      */
     static <T> T read(Path file, Class<T> type, String writer) {
         try {

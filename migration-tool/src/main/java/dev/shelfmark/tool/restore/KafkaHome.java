@@ -23,15 +23,18 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The Kafka installation that the new cluster runs. Its classes write the nodes' directories, in a process of their own. */
+/**
+ * The Kafka installation that the new cluster will run. We write the nodes' directories with that installation's own
+ * classes, by running {@code NodeWriter} in a separate JVM.
+ */
 final class KafkaHome {
-    /** The release that a restored cluster starts on. */
+    /** The Kafka release on which a restored cluster must start. */
     static final String SUPPORTED = "4.4";
 
     private static final Pattern JAR = Pattern.compile("kafka-metadata-(\\d.*)\\.jar");
     private static final Duration LIMIT = Duration.ofHours(1);
 
-    /** Options that listen on a port, which the command's own JVM has taken. */
+    /** Options for agents and JMX. They may listen on a port, which the command's own JVM is already using. */
     private static final Pattern NOT_PASSED_ON =
             Pattern.compile("-(agentlib|agentpath|javaagent):.*|-Dcom\\.sun\\.management\\..*");
 
@@ -67,9 +70,9 @@ final class KafkaHome {
     }
 
     /**
-     * Runs {@link NodeWriter}.
+     * Runs {@link NodeWriter} in a separate JVM, and waits for it to finish.
      *
-     * @throws CommandException if it fails, takes too long, or the command is stopped
+     * @throws CommandException if the process fails or takes too long, or if the command is stopped
      */
     void write(NodeWriter.Job job, BooleanSupplier stopped) throws IOException {
         // The output is discarded, because a plugin may log its secrets.
@@ -106,14 +109,14 @@ final class KafkaHome {
         try (OutputStream input = process.getOutputStream()) {
             input.write(content);
         } catch (IOException e) {
-            // The process has ended before it read its job. The caller reports its exit code.
+            // The process exited before reading its job. The caller reports the exit code.
         }
     }
 
     private List<String> command() {
         String classPath = libs + File.separator + "*" + File.pathSeparator + ownJars();
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        // The class is named by a string, because only the new process can load the class.
+        // Use a string instead of a class literal, because NodeWriter needs Kafka jars that only the new process has.
         String main = KafkaHome.class.getPackageName() + ".NodeWriter";
         List<String> command = new ArrayList<>(List.of(java, "-XX:TieredStopAtLevel=1"));
         command.addAll(javaOptions);
@@ -121,7 +124,10 @@ final class KafkaHome {
         return command;
     }
 
-    /** Returns Shelfmark's own jars, each found by one of its classes. All libraries come from Kafka's installation. */
+    /**
+     * Returns the class path of Shelfmark's own jars, locating each jar through one of its classes. All third-party
+     * libraries come from the Kafka installation.
+     */
     static String ownJars() {
         return Stream.of(KafkaHome.class, AuditException.class, Placeholders.class, StoreException.class)
                 .map(type -> type.getProtectionDomain().getCodeSource().getLocation())

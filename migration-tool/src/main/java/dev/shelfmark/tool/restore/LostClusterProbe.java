@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.errors.AuthenticationException;
 
 /**
- * Makes sure that the brokers of a lost cluster do not answer. The catalogue alone cannot show that, because they may run
- * with another database.
+ * Checks that the brokers of a supposedly lost cluster no longer answer. The catalogue alone cannot prove this, because
+ * the brokers may still be running against another database.
  *
  * @param clusterId the lost cluster's id
  * @param report receives a line for each address at which no cluster answers
@@ -22,7 +22,7 @@ record LostClusterProbe(String clusterId, Brokers.Connector connector, Consumer<
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     /**
-     * Probes with the operator's address and client settings.
+     * Probes the address that the operator has given, using the operator's client settings.
      *
      * @throws CommandException if the lost cluster answers, or the login is refused
      */
@@ -33,10 +33,11 @@ record LostClusterProbe(String clusterId, Brokers.Connector connector, Consumer<
     }
 
     /**
-     * Probes the address in a backup, if it has one. A backup has no client settings, so any listener there may be the
-     * lost cluster.
+     * Probes the address that is saved in a backup, if there is one. A backup contains no TLS or SASL settings, so a
+     * listener that we cannot talk to may well be the lost cluster.
      *
-     * @throws CommandException if the lost cluster answers, or something listens that does not name its cluster
+     * @throws CommandException if the lost cluster answers, or if something accepts connections but does not give its
+     *     cluster id
      */
     void requireGone(Backup backup) {
         KafkaConnection connection = new KafkaConnection(backup.bootstrapServers(), new Properties());

@@ -15,14 +15,14 @@ import org.apache.kafka.common.utils.Utils;
 /**
  * A broker or controller of the new cluster.
  *
- * @param file the name of its {@code server.properties}
- * @param settings that file's content; may hold secrets
+ * @param file the path of the node's {@code server.properties}
+ * @param settings the contents of that file, which may include secrets
  */
 record Node(String file, Map<String, String> settings) {
 
     /**
-     * The settings whose values a restore needs. They must have no placeholders, which resolve differently on each
-     * machine.
+     * The settings whose values a restore needs. They must not contain placeholders, because a placeholder may resolve
+     * differently on this machine than on the node.
      */
     private static final List<String> READ_BY_RESTORE = List.of(
             "node.id",
@@ -69,7 +69,10 @@ record Node(String file, Map<String, String> settings) {
         return all;
     }
 
-    /** A dynamic quorum has no list of voters. Its bootstrap servers may be aliases, so only their number is compared. */
+    /**
+     * Checks that the operator has given a file for every controller of a dynamic quorum. Such a quorum has no list of
+     * voters, and its bootstrap servers may be aliases, so we can only compare their number.
+     */
     private void requireFilesOfBootstrapServers(List<Node> nodes) {
         List<String> controllers = nodes.stream()
                 .filter(Node::controller)
@@ -143,7 +146,7 @@ record Node(String file, Map<String, String> settings) {
         return list("process.roles").contains("controller");
     }
 
-    /** Whether any of its listeners takes logins with SCRAM. */
+    /** Whether any of the node's listeners accepts SCRAM logins. */
     boolean usesScram() {
         return settings.entrySet().stream()
                 .anyMatch(setting -> setting.getKey().endsWith("sasl.enabled.mechanisms")
@@ -183,12 +186,14 @@ record Node(String file, Map<String, String> settings) {
                 .toList();
     }
 
-    /** Returns where the content of one of the {@link #directories} is written. */
+    /**
+     * Returns the place under {@code root} where the restore writes the contents of one of the {@link #directories}.
+     */
     Path written(Path root, String directory) {
         return root.resolve("node-" + id()).resolve("dir-" + (directories().indexOf(directory) + 1));
     }
 
-    /** Leaves out the settings. */
+    /** Returns only the file name, because the settings may contain secrets. */
     @Override
     public String toString() {
         return file;

@@ -44,16 +44,17 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
 import org.apache.kafka.storage.internals.checkpoint.CleanShutdownFileHandler;
 
 /**
- * Writes the directories that the new nodes start from. {@link KafkaHome} runs it with Kafka's jars and this module's jar
- * only, so it must use no other library, and nothing of the catalogue.
+ * Writes the directories that the new nodes start from. {@link KafkaHome} runs this class in a separate JVM whose class
+ * path has only Kafka's jars and {@link KafkaHome#ownJars}, so it must not use any other library or module.
  */
 final class NodeWriter {
     /** The file in the job's directory that says why the process failed. */
     static final String FAILURE = "failure";
 
     /**
-     * What the controller takes as the previous epoch of a broker that it has never seen. With any other value, the
-     * first registration counts as an unclean shutdown, and no replica stays in sync.
+     * The value that the controller assumes as the previous epoch of a broker that it has never seen. If the clean
+     * shutdown file held any other value, the first registration would count as an unclean shutdown, and no replica
+     * would stay in sync.
      */
     private static final long NEVER_REGISTERED = -2;
 
@@ -62,10 +63,10 @@ final class NodeWriter {
     private static final Duration READ_PAUSE = Duration.ofMillis(250);
 
     /**
-     * What to write. It holds secrets, so it is passed on the standard input.
+     * Describes what to write. A job contains secrets, so it is passed on standard input.
      *
      * @param lastSegments the last segment of each partition, in the format of Kafka's metadata topic
-     * @param scram values as for {@code kafka-storage.sh format --add-scram}
+     * @param scram values in the format of {@code kafka-storage.sh format --add-scram}
      */
     record Job(String directory, Plan plan, List<Node> nodes, List<byte[]> lastSegments, List<String> scram) {}
 
@@ -79,7 +80,7 @@ final class NodeWriter {
     }
 
     public static void main(String[] args) throws IOException {
-        // Kafka names the metadata log's directory and snapshot with the digits of the default locale.
+        // Kafka uses the default locale's digits in the names of the metadata log's directory and snapshot.
         Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
         Job job = new ObjectMapper().readValue(System.in, Job.class);
         ExitCode exit = ExitCode.OK;
@@ -89,7 +90,7 @@ final class NodeWriter {
             Files.writeString(Path.of(job.directory(), FAILURE), String.valueOf(e.getMessage()));
             exit = e.exitCode();
         }
-        // The storage plugin may have left threads behind.
+        // Exit explicitly, because the storage plugin may have left threads running.
         System.exit(exit.code());
     }
 
@@ -167,7 +168,7 @@ final class NodeWriter {
         }
         records.add(
                 new ProducerIdsRecord().setBrokerId(-1).setBrokerEpoch(-1).setNextProducerId(plan.firstProducerId()));
-        // PartitionRecord has its directories field only from version 1.
+        // PartitionRecord needs version 1, which added the directories field.
         return records.stream()
                 .map(record -> new ApiMessageAndVersion(record, (short) (record instanceof PartitionRecord ? 1 : 0)))
                 .toList();
@@ -189,9 +190,9 @@ final class NodeWriter {
             formatter.setAdditionalBootstrapRecords(records).setScramArguments(job.scram());
         }
         if (node.dynamicQuorum()) {
-            // Brokers need the voters too. If the first leader is deposed before it commits, brokers truncate its
-            // voters record, and Kafka skips the next leader's voters record at the same offset. Without this copy the
-            // brokers would find no controller.
+            // Brokers need the list of voters too. If the first leader is deposed before it commits, brokers truncate
+            // its voters record, and Kafka then skips the next leader's voters record at the same offset. Without this
+            // copy, the brokers would not find any controller.
             formatter.setInitialControllers(DynamicVoters.parse(voters));
         }
         formatter.run();
@@ -240,7 +241,10 @@ final class NodeWriter {
         return directory.resolve(String.format(Locale.ROOT, "%020d.%s", offset, suffix));
     }
 
-    /** Kafka's own writer waits for the disk after each file, and these files are copied anyway. */
+    /**
+     * Writes a checkpoint file. Kafka's own writer syncs each file to disk, which is slow, and unnecessary for files
+     * that will be copied elsewhere anyway.
+     */
     private static void checkpoint(Path file, List<String> entries) throws IOException {
         Files.write(
                 file,
@@ -249,9 +253,9 @@ final class NodeWriter {
     }
 
     /**
-     * Gives each replica the state of the producers at the end of its log. Without that snapshot, records whose abort
-     * marker was never tiered would count as committed. The brokers' own plugin fetches the snapshot, because it may be
-     * encrypted.
+     * Gives each replica the producer snapshot of its last tiered segment. Without that snapshot, records whose abort
+     * marker was never tiered would count as committed. We fetch the snapshot through the brokers' storage plugin,
+     * because it may be encrypted.
      */
     private void addProducerSnapshots(Node broker) {
         RemoteLogMetadataSerde serde = new RemoteLogMetadataSerde();
@@ -276,7 +280,7 @@ final class NodeWriter {
         }
     }
 
-    /** Tries several times, because among thousands of reads one will time out. */
+    /** Fetches a segment's producer snapshot, with retries because some of thousands of reads are bound to time out. */
     static byte[] producerSnapshot(StoragePlugin storage, RemoteLogSegmentMetadata segment, Node broker) {
         Thread.currentThread().setContextClassLoader(storage.classLoader());
         for (int attempt = 1; ; attempt++) {
@@ -287,7 +291,6 @@ final class NodeWriter {
                 if (attempt == READ_ATTEMPTS) {
                     throw unreadable(segment, broker, storage.withoutSecrets(e));
                 }
-                // Not Backoff, which is in a jar that this process lacks.
                 LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(READ_PAUSE.toNanos() << attempt));
             }
         }

@@ -6,14 +6,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of a planned partition that do not come back.
+ * Describes which records of a partition the restore cannot bring back.
  *
- * @param saved the log at the time of the backup, without what has expired since
- * @param gaps the offsets within the planned log that no segment holds
+ * @param saved the log's offsets at the time of the backup, excluding records that have expired since
+ * @param gaps the offsets within the planned log that are not in any segment
  */
 record PartitionLoss(Plan.Partition partition, Backup.Log saved, List<OffsetRange> gaps) {
 
-    /** Returns the offsets between the saved and the planned log start. Neither rows nor retention explain them. */
+    /**
+     * Returns the offsets between the saved and the planned log start offset, if there are any. Their absence is
+     * explained neither by the catalogue nor by retention.
+     */
     Optional<OffsetRange> beforeStart() {
         if (saved.equals(Backup.Log.UNKNOWN) || partition.log().start() <= saved.start()) {
             return Optional.empty();
@@ -21,7 +24,7 @@ record PartitionLoss(Plan.Partition partition, Backup.Log saved, List<OffsetRang
         return Optional.of(new OffsetRange(saved.start(), partition.log().start()));
     }
 
-    /** Counts the offsets that are known not to come back; null if there is neither a backup nor a gap. */
+    /** Counts the offsets that are known to be lost. Returns null if there is neither a backup nor a gap to go by. */
     @Nullable
     Long lostAtLeast() {
         if (saved.equals(Backup.Log.UNKNOWN) && gaps.isEmpty()) {
@@ -33,7 +36,7 @@ record PartitionLoss(Plan.Partition partition, Backup.Log saved, List<OffsetRang
         return atStart + inGaps + atEnd;
     }
 
-    /** Names some offsets of this partition in a message. */
+    /** Formats a range of this partition's offsets for a message. */
     String describe(OffsetRange offsets) {
         return partition.name() + " (offsets " + offsets + ")";
     }

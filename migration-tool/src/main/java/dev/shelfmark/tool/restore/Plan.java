@@ -8,12 +8,12 @@ import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What the new cluster begins with. {@code restore cluster} saves it for {@code restore finish}.
+ * The initial state of the new cluster. {@code restore cluster} saves the plan in a file for {@code restore finish}.
  *
- * @param version the file's format
+ * @param version the version of the file format
  * @param clusterId the new cluster's id
- * @param firstProducerId above every id that the lost cluster gave out
- * @param groups the offsets to commit, by group id; each is within its partition's log
+ * @param firstProducerId higher than any producer id that the lost cluster assigned
+ * @param groups the offsets to commit, by group id; each offset lies within its partition's log
  */
 record Plan(
         int version,
@@ -25,16 +25,17 @@ record Plan(
         List<Backup.Quota> quotas,
         Map<String, List<Backup.Position>> groups) {
 
-    /** The plan's name, beside the nodes' directories. */
+    /** The name of the plan's file, which is written next to the nodes' directories. */
     static final String FILE = "plan.json";
 
     /**
-     * A topic.
+     * A topic of the new cluster.
      *
-     * @param config the settings that it begins with
-     * @param retention saved settings that delete records, and are held back until the operator asks for them
-     * @param inherited the settings that the topic took from the lost cluster's brokers
-     * @param records saved records of a compacted topic, which {@code restore finish} writes
+     * @param config the topic's initial settings
+     * @param retention the saved retention limits, which are only applied when the operator asks, since they delete
+     *     records
+     * @param inherited the keys of the settings that the topic inherited from the lost cluster's brokers
+     * @param records the saved records of a compacted topic, which {@code restore finish} writes
      */
     record Topic(
             String name,
@@ -75,7 +76,7 @@ record Plan(
             long bytes,
             long version) {}
 
-    /** Returns the plan without the topics of these names, and without the offsets in them. */
+    /** Returns a copy of the plan without the named topics and their group offsets. */
     Plan without(Set<String> names) {
         Map<String, List<Backup.Position>> remainingGroups = new TreeMap<>();
         groups.forEach((group, positions) -> remainingGroups.put(

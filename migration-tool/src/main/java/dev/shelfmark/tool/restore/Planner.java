@@ -40,14 +40,14 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.jspecify.annotations.Nullable;
 
-/** Makes a {@link Plan} from the lost cluster's partitions, its backup and the new nodes. Contacts nobody. */
+/** Builds a {@link Plan} from the lost cluster's partitions, its backup and the new nodes. It performs no I/O. */
 final class Planner {
     private static final int ASSUMED_REPLICAS = 3;
 
-    /** A higher partition number comes from a stray object, not from Kafka. */
+    /** We assume that a partition number this high comes from a stray object in the bucket rather than from Kafka. */
     private static final int MAX_PARTITIONS = 100_000;
 
-    /** What is known of one topic id. */
+    /** Everything that the backup and the catalogue know about one topic id. */
     private static final class Source {
         final String id;
         final String name;
@@ -77,7 +77,7 @@ final class Planner {
         }
 
         PartitionLoss lossOf(Plan.Partition partition) {
-            // Saved records come back under other offsets, so offsets do not show what is lost.
+            // Saved records are restored with new offsets, so comparing offsets would not show what is lost.
             Backup.Log before = savedRecords().isEmpty() ? savedLog(partition.number()) : Backup.Log.UNKNOWN;
             if (expired.contains(partition.number())) {
                 before = new Backup.Log(partition.log().start(), before.end());
@@ -115,14 +115,14 @@ final class Planner {
         return source == null ? 0 : source.savedLog(key.partition()).start();
     }
 
-    /** Returns whether the backup saw a partition's log start at a lower offset than {@code log} does. Thread-safe. */
+    /** Returns whether {@code log} starts at a higher offset than the partition did in the backup. Thread-safe. */
     boolean startsLaterThanSaved(PartitionKey key, TieredLog log) {
         Source source = sources.get(TextualId.of(key.topicId()));
         Backup.Log saved = source == null ? Backup.Log.UNKNOWN : source.savedLog(key.partition());
         return !saved.equals(Backup.Log.UNKNOWN) && log.plan().start() > saved.start();
     }
 
-    /** Returns a partition's saved retention; unlimited where it is not known. Thread-safe. */
+    /** Returns a partition's saved retention limits, treating an unknown limit as unlimited. Thread-safe. */
     RetentionLimits savedRetention(PartitionKey key) {
         Source source = sources.get(TextualId.of(key.topicId()));
         Map<String, String> config = source == null || source.saved == null ? Map.of() : source.saved.config();
@@ -143,7 +143,7 @@ final class Planner {
         source.expired.add(key.partition());
     }
 
-    /** Adds a partition of the catalogue. */
+    /** Adds a partition that was found in the catalogue. */
     void add(ListedPartition partition, TieredLog log) {
         int number = partition.key().partition();
         Source source = sources.computeIfAbsent(
@@ -157,7 +157,7 @@ final class Planner {
         });
     }
 
-    /** Makes the plan. Call it once, after all partitions were added. */
+    /** Builds the plan. Call this once, after all partitions have been added. */
     Proposal plan(String lostClusterId, TopicChoices choices, Instant now) {
         List<Plan.Topic> topics = new ArrayList<>();
         List<PartitionLoss> losses = new ArrayList<>();
@@ -168,8 +168,9 @@ final class Planner {
             topic.partitions().forEach(partition -> losses.add(source.lossOf(partition)));
             lastSegments.addAll(source.lastSegments);
         }
-        // A broker that remembers a producer id acknowledges the records of its next owner as duplicates, and drops
-        // them. No cluster uses up a block of 1,000 ids in each millisecond, so this also holds for a second restore.
+        // Producer ids must not be reused, because a broker that remembers an id would acknowledge the new producer's
+        // records as duplicates and drop them. No cluster uses 1,000 ids per millisecond, so this value is safe even if
+        // the lost cluster was itself restored.
         long firstProducerId = now.toEpochMilli() * 1_000;
         Plan plan = new Plan(
                 JsonFile.VERSION,
@@ -259,8 +260,8 @@ final class Planner {
     }
 
     /**
-     * Makes retention unlimited, and returns the limits that were set. With the brokers' defaults, or settings that have
-     * changed since the backup, Kafka would delete at once.
+     * Makes retention unlimited, and returns the previous limits. Otherwise Kafka might delete restored segments at
+     * once, because of the new brokers' defaults or because a limit was raised after the backup.
      */
     private static Map<String, String> suspendRetention(Map<String, String> config) {
         Map<String, String> retention = new TreeMap<>();
@@ -287,8 +288,8 @@ final class Planner {
     }
 
     /**
-     * A partition without a segment leaves no trace, and with too few partitions producers send keys to the wrong
-     * partitions.
+     * Returns how many partitions a topic gets. The operator can raise the count, because a partition without tiered
+     * segments leaves no trace, and with too few partitions, producers would send keys to the wrong ones.
      */
     private int partitionCount(Source source, TopicChoices choices) {
         int saved = source.saved == null ? 0 : source.saved.partitions().size();
@@ -323,11 +324,14 @@ final class Planner {
         return new Plan.Partition(source.name, source.id, number, place(replicas), log, saved.end());
     }
 
-    /** Controllers do not validate the settings that they begin with, and the backup may be of an older Kafka. */
+    /**
+     * Returns the saved settings that are valid in the new cluster. We have to check them ourselves, because
+     * controllers do not validate their bootstrap records, and the backup may come from an older Kafka version.
+     */
     private Map<String, String> validSettings(Backup.Topic topic) {
         Map<String, String> valid = new TreeMap<>();
         topic.config().forEach((key, value) -> {
-            // Throttles name the old brokers.
+            // Replication throttles refer to the ids of the old brokers.
             if (accepted(key, value) && !key.endsWith(".throttled.replicas")) {
                 valid.put(key, value);
             } else {
@@ -367,7 +371,10 @@ final class Planner {
         return chosen;
     }
 
-    /** Moves each saved group offset into its restored log. A group beyond the log's end would skip new records. */
+    /**
+     * Clamps each saved group offset to the range of its restored log. A group whose offset was beyond the log end
+     * would otherwise skip new records.
+     */
     private Map<String, List<Backup.Position>> groups(List<Plan.Topic> topics) {
         Set<String> savedIds = backup.topics().stream().map(Backup.Topic::id).collect(Collectors.toSet());
         Map<TopicPartition, Plan.Log> logs = topics.stream()

@@ -238,7 +238,8 @@ public final class RestoreClusterCommand extends ToolCommand {
         LostClusterProbe probe = new LostClusterProbe(clusterId, context().brokers(), err()::println);
         Optional<KafkaConnection> named = oldBrokers.connection();
         named.ifPresent(probe::requireGone);
-        // The file confirms nothing, and may name the new cluster already. Only the command line replaces the backup.
+        // An address from the configuration file may already point to the new cluster, so it proves nothing. We
+        // therefore probe the backup's address as well, unless an address was given on the command line.
         if (named.isEmpty() || oldBrokers.isLeftToFile()) {
             probe.requireGone(backup);
         }

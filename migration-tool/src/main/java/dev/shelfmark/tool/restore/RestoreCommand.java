@@ -5,7 +5,7 @@ import dev.shelfmark.tool.support.failure.CommandException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
-/** {@code shelfmark restore}: holds the two steps of a cluster's restore, and the restore of a topic. */
+/** {@code shelfmark restore}: the parent of the subcommands that restore a cluster (in two steps) or a topic. */
 @Command(
         name = "restore",
         subcommands = {RestoreClusterCommand.class, RestoreFinishCommand.class, RestoreTopicCommand.class},

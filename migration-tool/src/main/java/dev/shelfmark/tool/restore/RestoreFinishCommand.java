@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code shelfmark restore finish}: checks the cluster that has started, and resumes its tiered storage. */
+/** {@code shelfmark restore finish}: checks the new cluster once it has started, and resumes its tiered storage. */
 @Command(
         name = "finish",
         description = {
@@ -83,7 +83,8 @@ public final class RestoreFinishCommand extends ToolCommand {
                 prepareForClients(cluster);
                 catalogue.makeReady(plan);
             } else if (!resumeRetention) {
-                // Retention may be resumed days later. Offsets that someone has deleted by then must stay deleted.
+                // Skipped with --resume-retention, which may be run days later, because it would bring back group
+                // offsets that someone has deleted in the meantime.
                 report("groups whose offsets were committed: " + cluster.commitMissingOffsets());
                 cluster.abortOpenTransactions(this::report);
             }
@@ -93,7 +94,10 @@ public final class RestoreFinishCommand extends ToolCommand {
         }
     }
 
-    /** A ready cluster had all its topics when it became ready. Users may have deleted some since. */
+    /**
+     * Skips the topics that no longer exist. All topics were present when the cluster became ready, but users may have
+     * deleted some since.
+     */
     private RestoredCluster withoutDeletedTopics(RestoredCluster cluster) {
         Set<String> deleted = cluster.findMissingTopics();
         if (!deleted.isEmpty()) {
@@ -113,7 +117,7 @@ public final class RestoreFinishCommand extends ToolCommand {
         cluster.abortOpenTransactions(this::report);
     }
 
-    /** Shows what the saved retention deletes, and then sets it if the operator asks for that. */
+    /** Shows what the saved retention would delete, and applies it if {@code --resume-retention} was given. */
     private void handleRetention(Plan plan, RestoredCluster cluster, RowTransfer catalogue) {
         List<RetentionChange> all = cluster.planRetention();
         showUnchangedRetention(all);
@@ -151,7 +155,10 @@ public final class RestoreFinishCommand extends ToolCommand {
         }
     }
 
-    /** With a misspelt name, retention would delete the records that the operator wanted to keep. */
+    /**
+     * Rejects unknown names in {@code --keep-retention}, because a typo would let retention delete the records that the
+     * operator wants to keep.
+     */
     private void requireKnownTopics(Plan plan) {
         Set<String> unknown = new TreeSet<>(keepRetention);
         plan.topics().forEach(topic -> unknown.remove(topic.name()));

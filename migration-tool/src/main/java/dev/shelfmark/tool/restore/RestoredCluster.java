@@ -43,11 +43,14 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.RetriableException;
 
-/** The new cluster after its start. Every step is idempotent, and fails with a {@link CommandException}. */
+/**
+ * The steps that {@code restore finish} performs on the new cluster once it has started. Every step is idempotent, and
+ * reports failure with a {@link CommandException}.
+ */
 final class RestoredCluster {
     private static final Duration PAUSE = Duration.ofMillis(200);
 
-    /** A broker queues 100 remote reads by default, and fails the others. */
+    /** By default, a broker queues up to 100 remote reads and rejects any further ones. */
     private static final int READS_AT_ONCE = 50;
 
     private static final Map<String, Object> READER =
@@ -73,7 +76,10 @@ final class RestoredCluster {
         this.stopped = stopped;
     }
 
-    /** Waits until the cluster answers with the planned id. Returns the names of the planned topics that it lacks. */
+    /**
+     * Waits until the cluster answers, checks that it has the planned id, and returns the names of the planned topics
+     * that are missing.
+     */
     SortedSet<String> findMissingTopics() {
         String clusterId = callWithRetries(
                 "read the cluster's id", () -> admin.describeCluster().clusterId());
@@ -103,7 +109,7 @@ final class RestoredCluster {
         }
     }
 
-    /** Returns the same cluster, on which every step skips these topics. */
+    /** Returns a view of the same cluster in which every step skips the given topics. */
     RestoredCluster without(Set<String> topics) {
         return new RestoredCluster(kafka, plan.without(topics), timeout, progress, stopped);
     }
@@ -120,8 +126,8 @@ final class RestoredCluster {
     }
 
     /**
-     * Each broker leaves the ISR when it first registers, except the last broker to register. So only that broker can
-     * become the leader.
+     * Explains why partitions have no leader. Each broker is removed from the ISR when it first registers, except for
+     * the last one, so only the broker that registered last can become the leader.
      */
     private CommandException noLeader(List<Plan.Partition> partitions) {
         String noLeader = "no broker leads "
@@ -159,8 +165,8 @@ final class RestoredCluster {
     }
 
     /**
-     * Sets the log start offsets that restored leaders have forgotten, and returns how many. A broker whose first start
-     * fails empties the file that holds them.
+     * Sets the log start offsets that restored leaders have lost, and returns how many were set. They get lost when a
+     * broker's first start fails, because the broker then empties its checkpoint file.
      */
     int restoreLogStarts() {
         var starts = offsets(OffsetSpec.earliest());
@@ -231,9 +237,9 @@ final class RestoredCluster {
     }
 
     /**
-     * Commits the saved offsets, and overwrites any that a group has. While tiered storage is paused no consumer can
-     * read a tiered record, so a consumer that connected early has skipped the tiered records. Returns how many groups
-     * were changed.
+     * Commits the saved offsets, overwriting any that a group already has, and returns how many groups were changed.
+     * Tiered records cannot be read while tiered storage is paused, so a consumer that connected too early will have
+     * skipped them.
      */
     int commitAllOffsets() {
         return commitOffsets((present, saved) -> present.offset() == saved.offset());
@@ -273,8 +279,8 @@ final class RestoredCluster {
     }
 
     /**
-     * Aborts the transactions that began in a tiered segment and ended in a lost one. Their outcome is unknown, and no
-     * coordinator would ever end them.
+     * Aborts the transactions that began in a tiered segment but whose end was lost. Their outcome is unknown, and no
+     * coordinator would ever complete them.
      */
     void abortOpenTransactions(Consumer<String> report) {
         for (List<Plan.Partition> batch : KafkaClients.batches(plan.tiered(), KafkaClients.PER_REQUEST)) {
@@ -303,8 +309,8 @@ final class RestoredCluster {
     }
 
     /**
-     * Reads the first and the last restored record of each partition that still has any. Returns the number of these
-     * partitions.
+     * Reads the first and the last restored record of each partition that still has restored records, and returns the
+     * number of such partitions.
      */
     int readEnds() {
         var starts = offsets(OffsetSpec.earliest());
@@ -341,7 +347,7 @@ final class RestoredCluster {
             showStep("reading " + partitions.get(0).name());
             consumer.assign(waiting.keySet());
             consumer.poll(PAUSE);
-            // Checks the position, because a consumer returns nothing for a transaction marker.
+            // Check the position rather than the records, because poll() does not return transaction markers.
             waiting.entrySet().removeIf(sought -> consumer.position(sought.getKey()) > sought.getValue());
         }
     }
@@ -373,10 +379,11 @@ final class RestoredCluster {
     }
 
     /**
-     * Sets the saved limits. Sets none if Kafka refuses the limits of any topic. Brokers then delete what has expired.
+     * Applies the saved limits, after which brokers delete whatever has expired. All changes are validated first, so
+     * nothing is changed if Kafka rejects the limits of any topic.
      */
     void resumeRetention(List<RetentionChange> planned) {
-        // Kafka has no conditional change, and the forecast for a large cluster takes a while.
+        // Check again, because Kafka cannot change a setting conditionally, and the forecast may have taken a while.
         if (!Set.copyOf(planRetention()).containsAll(planned)) {
             throw CommandException.refused(
                     "someone has just changed a topic's retention, so retention was not resumed for any"
@@ -394,8 +401,9 @@ final class RestoredCluster {
     }
 
     /**
-     * Returns operations that Kafka has validated. Kafka does not always refuse a local limit above the total limit:
-     * that depends on where the local limit is set. So the local limit is lowered only after a refusal.
+     * Returns the operations for these changes, after Kafka has validated them. Whether Kafka rejects a local limit
+     * that exceeds the total limit depends on where the local limit is set, so we lower the local limit only if the
+     * first attempt is rejected.
      */
     private Map<ConfigResource, Collection<AlterConfigOp>> acceptedOperations(List<RetentionChange> changes) {
         Map<ConfigResource, Collection<AlterConfigOp>> operations = new HashMap<>();
@@ -422,7 +430,7 @@ final class RestoredCluster {
         return "accept the saved retention of " + topic.name() + " (--keep-retention skips a topic)";
     }
 
-    /** Asks again while the brokers are starting. */
+    /** Sends a request, and retries retriable errors until the timeout, because the brokers may still be starting. */
     private <T> T callWithRetries(String action, Supplier<Future<T>> request) {
         Deadline deadline = Deadline.in(timeout);
         while (true) {

@@ -18,12 +18,13 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 
 /**
- * What resuming its retention does to a topic. A limit that someone has changed since the restore stays.
+ * Describes how a topic's settings change when its retention is resumed. If someone has changed a limit since the
+ * restore, that limit is left alone.
  *
- * @param toSet the saved values of the limits that are still as the restore left them
- * @param toInherit the limits that the topic inherits again, because the new brokers give it the saved value
- * @param toKeep the current values of the other limits
- * @param tooLongLocally the local limits that are above the new total limits, which Kafka may refuse
+ * @param toSet the saved values of the limits that nobody has changed since the restore
+ * @param toInherit the limits that the topic will inherit again, because the new brokers' default is the saved value
+ * @param toKeep the current values of the limits that were changed to something other than the saved value
+ * @param tooLongLocally the local limits that exceed the new total limits, which Kafka may reject
  */
 record RetentionChange(
         Plan.Topic topic,
@@ -32,17 +33,20 @@ record RetentionChange(
         Map<String, String> toKeep,
         Set<String> tooLongLocally) {
 
-    /** The settings that a restore makes {@link #UNLIMITED}. */
+    /** The settings that a restore sets to {@link #UNLIMITED}. */
     static final List<String> KEYS = List.of(TopicConfig.RETENTION_MS_CONFIG, TopicConfig.RETENTION_BYTES_CONFIG);
 
     static final String UNLIMITED = "-1";
 
-    /** As a local limit: the same as the total one. */
+    /** The value of a local retention limit that means "the same as the total limit". */
     private static final String AS_TOTAL = "-2";
 
     private static final String LOCAL = "local.";
 
-    /** How much of some logs expires at once. It is a lower bound: Kafka also counts the bytes that are not tiered. */
+    /**
+     * How much tiered data would expire immediately. This is a lower bound, because Kafka also counts local bytes that
+     * have not been tiered.
+     */
     record Expiry(long segments, long bytes, long totalSegments) {
         /** Completes a sentence that begins with the limits, such as "retention.ms=1000". */
         String describe() {
@@ -63,7 +67,7 @@ record RetentionChange(
         }
     }
 
-    /** Compares a topic's saved retention with its current settings; fails if the brokers gave none. */
+    /** Compares a topic's saved retention with its current settings, and fails if the brokers did not return them. */
     static RetentionChange of(Plan.Topic topic, Config current, BrokerDefaults defaults) {
         Map<String, String> toSet = new TreeMap<>();
         Set<String> toInherit = new TreeSet<>();
@@ -112,7 +116,7 @@ record RetentionChange(
         return new ConfigResource(ConfigResource.Type.TOPIC, topic.name());
     }
 
-    /** Returns the changes of the topic's settings. */
+    /** Returns the operations that apply this change to the topic's settings. */
     List<AlterConfigOp> operations() {
         List<AlterConfigOp> operations = new ArrayList<>();
         for (String key : KEYS) {
@@ -125,7 +129,10 @@ record RetentionChange(
         return operations;
     }
 
-    /** Also lowers local limits to the total ones. That deletes nothing more: no record outlives the total limit. */
+    /**
+     * Like {@link #operations}, but also lowers the local limits to the total ones. This deletes nothing extra, because
+     * no record outlives the total limit anyway.
+     */
     List<AlterConfigOp> operationsWithLocalLimits() {
         List<AlterConfigOp> operations = new ArrayList<>(operations());
         tooLongLocally.forEach(
@@ -140,7 +147,7 @@ record RetentionChange(
         return entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG && UNLIMITED.equals(entry.value());
     }
 
-    /** Computes what the new limits delete of a partition, given its finished segments in the order of their offsets. */
+    /** Computes how much of a partition the new limits would delete, given its finished segments in offset order. */
     Expiry expiry(List<SegmentRecord> segments, Instant now) {
         RetentionLimits limits = new RetentionLimits(
                 newLimit(TopicConfig.RETENTION_MS_CONFIG), newLimit(TopicConfig.RETENTION_BYTES_CONFIG));

@@ -47,8 +47,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /**
- * Copies the rows of the lost cluster to the new cluster's id. The lost cluster stays paused, so an old broker that comes
- * back can neither join the new cluster, nor change the new cluster's rows, nor pause its tiered storage.
+ * The catalogue's side of a restore, which checks the lost cluster's rows and copies them to the new cluster's id.
+ * Because the two clusters have different ids and the lost one stays paused, an old broker that comes back cannot join
+ * the new cluster, change its rows, or pause its tiered storage.
  */
 final class RowTransfer {
 
@@ -86,7 +87,10 @@ final class RowTransfer {
                         + " otherwise check that --config names the same database"));
     }
 
-    /** Fails if the catalogue may lack segments. The new cluster would give their offsets to other records. */
+    /**
+     * Fails if the catalogue may be missing segments, because the new cluster would reuse their offsets for other
+     * records.
+     */
     void requireComplete(ClusterRecord lost) {
         boolean reconciled = lost.state() == ClusterState.RESTORING
                 && (lost.condition() == CatalogueCondition.RECONCILED
@@ -117,7 +121,10 @@ final class RowTransfer {
         }
     }
 
-    /** Writes a question into each broker's registration, and fails if a broker answers within this time. */
+    /**
+     * Checks that no broker of the cluster is still running. We write a question into each broker's registration, which
+     * a running broker answers by overwriting it, and fail if any broker does so within {@code silence}.
+     */
     void requireSilence(String clusterId, Duration silence) {
         List<BrokerRecord> asked = registeredBrokers(clusterId);
         if (asked.isEmpty()) {
@@ -170,7 +177,10 @@ final class RowTransfer {
         }
     }
 
-    /** Gives every partition of a cluster to the planner. Only a few partitions' segments are in memory at a time. */
+    /**
+     * Passes every partition of a cluster that is not being deleted to the planner. Only a few partitions' segments are
+     * in memory at a time.
+     */
     void read(String clusterId, Planner planner) {
         try (Workers workers = new Workers(THREADS, 4 * THREADS, context.stopped())) {
             for (ListedPartition partition : store.listing().partitions(clusterId)) {
@@ -201,8 +211,8 @@ final class RowTransfer {
     }
 
     /**
-     * Whether a row shows that Kafka has deleted an offset. Kafka deletes a log from its start, so all lower offsets
-     * are deleted too, even if their rows are purged.
+     * Whether the catalogue has a deleted segment that contains this offset. Kafka deletes a log from its start, so all
+     * lower offsets must have been deleted too, even if their rows have since been purged.
      */
     private boolean wasDeleted(PartitionKey key, long offset) {
         for (CatalogueListing.Kept kept : CatalogueListing.Kept.values()) {
@@ -216,7 +226,7 @@ final class RowTransfer {
         return false;
     }
 
-    /** Computes how much of a topic's restored partitions a change of its retention deletes at once. */
+    /** Computes how much of a topic's tiered data would be deleted immediately if the change were applied. */
     RetentionChange.Expiry forecast(String clusterId, RetentionChange change) {
         RetentionChange.Expiry total = RetentionChange.Expiry.NONE;
         for (Plan.Partition partition : change.topic().partitions()) {
@@ -254,7 +264,7 @@ final class RowTransfer {
         return administration.clusters().stream()
                 .filter(other -> other.state() == ClusterState.RESTORING
                         && other.condition() == CatalogueCondition.RESTORE_UNFINISHED)
-                // This includes a copy without rows, whose restore was killed before the first row.
+                // This also matches a copy without any rows, which is left if a restore is killed early.
                 .filter(copy -> topicsOf(lostClusterId).containsAll(topicsOf(copy.clusterId())))
                 .toList();
     }
@@ -269,7 +279,7 @@ final class RowTransfer {
 
     /** Removes an unfinished copy. Fails, and removes nothing, if {@code restore finish} has made it ready meanwhile. */
     void discard(ClusterRecord copy) {
-        // The new revision makes a concurrent 'restore finish' fail.
+        // Increase the revision first, so that a concurrent 'restore finish' fails.
         records.move(copy, ClusterState.RESTORING, copy.condition(), "deleted in part by a later restore");
         administration.deleteCluster(copy.clusterId(), partitions -> {
             context.requireRunning();

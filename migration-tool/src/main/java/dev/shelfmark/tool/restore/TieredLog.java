@@ -6,12 +6,12 @@ import dev.shelfmark.tool.storage.reader.Lineage;
 import java.util.List;
 import java.util.NavigableMap;
 
-/** What the catalogue has of a lost partition: its summary, and the log that its segments form. */
+/** What the catalogue knows about a lost partition: its summary, and the log that its segments form. */
 record TieredLog(PartitionSummary summary, Lineage lineage) {
     /**
-     * How far the new leader epoch lies above the last tiered epoch. Kafka drops every epoch of a log that is not below
-     * the leader's epoch. The margin also covers the epochs of records that were never tiered, so that no pair of epoch
-     * and offset names two records.
+     * How much higher the new leader epoch is than the last tiered epoch. It has to be higher, because Kafka drops all
+     * epochs of a log that are not below the leader's epoch. The margin also skips the epochs of records that were
+     * never tiered, so that the same epoch and offset never refer to two different records.
      */
     private static final int EPOCH_MARGIN = 1_000;
 
@@ -24,7 +24,7 @@ record TieredLog(PartitionSummary summary, Lineage lineage) {
         int leaderEpoch = EPOCH_MARGIN
                 + Math.max(highest == null ? 0 : highest.getKey(), epochs.isEmpty() ? 0 : epochs.lastKey());
         if (last == null) {
-            // Offsets continue, even if retention has deleted every segment.
+            // Continue from the last known offset, even though retention has deleted every segment.
             long end = Math.max(lineage.logStart(), highest == null ? 0 : highest.getValue() + 1);
             return new Plan.Log(end, end, epochs, leaderEpoch, 0, 0, summary.version());
         }

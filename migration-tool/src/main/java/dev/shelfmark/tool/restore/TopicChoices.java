@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What the operator knows about topics better than the backup does.
+ * The operator's corrections to what the backup and the catalogue say about topics.
  *
  * @param excluded the names or ids of topics to leave out
  * @param included the names or ids of topics to restore although they seem to have been deleted before the backup

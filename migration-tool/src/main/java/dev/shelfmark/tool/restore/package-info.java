@@ -1,6 +1,7 @@
 /**
- * Brings a Kafka cluster back without any of its disks. The new cluster begins with the old topic ids and leader epochs,
- * and with empty logs that start where the tiered segments end, so Kafka takes these segments for its own.
+ * Restores a Kafka cluster that has lost all its disks. The new cluster starts with the old topic ids and leader
+ * epochs, and with empty local logs that begin where the tiered segments end, so Kafka treats those segments as its
+ * own.
  */
 @NullMarked
 package dev.shelfmark.tool.restore;

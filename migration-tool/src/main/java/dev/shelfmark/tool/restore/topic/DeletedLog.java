@@ -18,17 +18,17 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * The tiered records of a partition that its brokers no longer serve.
+ * The tiered records of a partition that brokers no longer serve, because of retention or the topic's deletion.
  *
- * @param slices its whole tiered log, because a deleted record's transaction may end in a live segment
- * @param end the offset from which the brokers still have the records
+ * @param slices the whole tiered log, because a deleted record's transaction may end in a live segment
+ * @param end the first offset that the brokers still serve, or {@code Long.MAX_VALUE} if the partition is gone
  */
 record DeletedLog(ListedPartition partition, List<Lineage.Slice> slices, long end) {
 
     /**
      * Reads a partition's live and deleted rows.
      *
-     * @param deletedSince segments that were deleted earlier stay deleted
+     * @param deletedSince segments that were deleted before this time are left out
      */
     static DeletedLog read(CatalogueListing listing, ListedPartition partition, long end, Instant deletedSince) {
         Map<UUID, SegmentRecord> rows = new HashMap<>();
@@ -45,7 +45,7 @@ record DeletedLog(ListedPartition partition, List<Lineage.Slice> slices, long en
         return new DeletedLog(partition, new Lineage(uploaded, 0).slices(), end);
     }
 
-    /** Returns the slices that have deleted records. */
+    /** Returns the slices that contain deleted records. */
     List<Lineage.Slice> deleted() {
         return slices.stream().filter(slice -> slice.offsets().start() < end).toList();
     }
@@ -57,14 +57,14 @@ record DeletedLog(ListedPartition partition, List<Lineage.Slice> slices, long en
         return new OffsetRange(deleted.get(0).offsets().start(), Math.min(end, last));
     }
 
-    /** Returns the size of the segments that have deleted records. */
+    /** Returns the total size of the segments that contain deleted records. */
     long bytes() {
         return deleted().stream()
                 .mapToLong(slice -> slice.segment().sizeInBytes())
                 .sum();
     }
 
-    /** Returns how many of the {@link #offsets} no segment holds. */
+    /** Returns how many of the {@link #offsets} are not in any segment. */
     long offsetsInGaps() {
         long held = deleted().stream()
                 .mapToLong(slice ->
@@ -83,7 +83,7 @@ record DeletedLog(ListedPartition partition, List<Lineage.Slice> slices, long en
                 end);
     }
 
-    /** Opens the committed records from an offset on. */
+    /** Opens a reader for the committed records between offset {@code from} and {@link #end}. */
     PartitionReader open(RemoteStorage storage, long from, Runnable beforeEachBatch) {
         return new PartitionReader(
                 storage, partition, slices, RecordSelection.committed(new OffsetRange(from, end)), beforeEachBatch);

@@ -16,8 +16,9 @@ import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends records to a partition at known offsets. After a failure nothing more is sent, because a producer would
- * otherwise skip the failed batch and leave a hole. The producer must have one request in flight at most.
+ * Appends records to a partition, and checks that each one gets the expected offset. The first failure closes the
+ * producer, which would otherwise skip the failed batch and leave a hole. The producer must allow at most one request
+ * in flight.
  */
 final class OrderedWriter {
 
@@ -32,7 +33,7 @@ final class OrderedWriter {
         this.nextOffset = endOffset;
     }
 
-    /** Sends a record's timestamp, key, value and headers, without waiting for the answer. */
+    /** Sends a copy of a record's timestamp, key, value and headers, without waiting for the acknowledgement. */
     void append(Record record) {
         long expected = nextOffset++;
         ProducerRecord<byte[], byte[]> copy = new ProducerRecord<>(
@@ -51,7 +52,7 @@ final class OrderedWriter {
         throwIfFailed();
     }
 
-    /** Waits for all answers, and returns the partition's end offset. */
+    /** Waits until all records have been acknowledged, and returns the partition's end offset. */
     long finish() {
         producer.flush();
         throwIfFailed();

@@ -22,17 +22,17 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
 /**
- * What the remote storage has of a partition's deleted records.
+ * Describes which of a partition's deleted segments are available in the remote storage.
  *
  * @param missing the segments whose objects must be undeleted first
- * @param oldestTimestampMs the lowest first timestamp of the segments that are not missing
+ * @param oldestTimestampMs the lowest timestamp among the first batches of the available segments
  */
 record PartitionPlan(DeletedLog log, Set<SegmentRecord> missing, long oldestTimestampMs) {
 
     private static final int READERS = 8;
 
     /**
-     * Opens each segment that has deleted records.
+     * Opens each segment that contains deleted records, to find out whether its objects exist.
      *
      * @throws CommandException if a segment exists, but cannot be read
      */
@@ -50,7 +50,10 @@ record PartitionPlan(DeletedLog log, Set<SegmentRecord> missing, long oldestTime
         return new PartitionPlan(log, missing, timestamps.getMin());
     }
 
-    /** Returns empty if an object of the segment is missing. A record without a timestamp gets one when it is copied. */
+    /**
+     * Returns the timestamp of a segment's first batch, or empty if one of the segment's objects is missing. A batch
+     * without a timestamp counts as {@code Long.MAX_VALUE}, because its records get the current time when copied.
+     */
     private static OptionalLong firstTimestamp(RemoteStorage storage, RemoteLogSegmentMetadata segment) {
         try (BatchReader batches = new BatchReader(storage, segment)) {
             new SegmentIndexes(storage, segment).leaderEpochs();
@@ -64,7 +67,7 @@ record PartitionPlan(DeletedLog log, Set<SegmentRecord> missing, long oldestTime
         }
     }
 
-    /** Returns the log of the segments that are there. */
+    /** Returns the log without the missing segments. */
     DeletedLog available() {
         return log.without(missing);
     }

@@ -10,17 +10,17 @@ import java.util.Optional;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.TopicConfig;
 
-/** Decides whether a topic would accept old records, and keep them. */
+/** Checks whether a topic's settings would let it accept old records and keep them. */
 final class TargetRules {
 
-    /** Time to copy the records and to use them. */
+    /** How long the topic must keep the oldest record, so that there is time to copy the records and use them. */
     private static final Duration MARGIN = Duration.ofDays(1);
 
     /**
-     * What a topic must hold.
+     * What the target topic must be able to hold.
      *
      * @param age the age of the oldest record
-     * @param lead how far the newest record is dated in the future, or zero
+     * @param lead how far in the future the newest record is dated, or zero
      * @param bytes the size of the largest partition
      */
     record Needs(int partitions, Duration age, Duration lead, long bytes) {

@@ -25,23 +25,27 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * The topic that gets the copies. Each partition always holds the beginning of its source's records, without a hole or
- * a duplicate. So the topic itself says where a stopped copy continues, and no other state is kept.
+ * The topic into which the records are copied. Each partition always holds a prefix of its source's records, without
+ * holes or duplicates. The topic itself therefore shows where an interrupted copy should continue, and we need no other
+ * state.
  */
 final class TargetTopic {
 
     private static final Duration POLL = Duration.ofMillis(500);
     private static final Duration IDLE_LIMIT = Duration.ofMinutes(1);
 
-    /** The operator's settings override these. A record may have fitted only when compressed, and zstd packs best. */
+    /**
+     * Defaults that the operator's settings can override. We use zstd because it compresses best, and a large record
+     * may have fitted into the original topic only when compressed.
+     */
     private static final Map<String, Object> PRODUCER_DEFAULTS =
             Map.of("compression.type", "zstd", "batch.size", 256 << 10, "max.request.size", 32 << 20);
 
     /**
-     * How far a partition is copied.
+     * How much of a partition has been copied.
      *
-     * @param records how many the target has
-     * @param nextSourceOffset the source's offset after the last copied record
+     * @param records the number of records in the target partition
+     * @param nextSourceOffset the offset in the source that follows the last copied record
      */
     record Position(long records, long nextSourceOffset) {}
 
@@ -63,7 +67,7 @@ final class TargetTopic {
     }
 
     /**
-     * Checks the topic's settings and content, and returns how far each of the logs is copied.
+     * Checks the topic's settings and contents, and returns how much of each log has been copied, by partition number.
      *
      * @throws CommandException if the topic does not exist, would lose records, or holds other records
      */
@@ -91,7 +95,7 @@ final class TargetTopic {
         return positions;
     }
 
-    /** Compares all records of a partition with the first ones of its source. */
+    /** Checks that the records in a target partition are a prefix of its source, and returns where to continue. */
     private Position compare(DeletedLog log, TopicPartition partition, long records) {
         AtomicReference<Position> matched = new AtomicReference<>(new Position(0, 0));
         kafka.consume("read " + partition, Map.of("isolation.level", "read_uncommitted"), consumer -> {
@@ -145,7 +149,7 @@ final class TargetTopic {
     }
 
     /**
-     * What a copy of one partition has done.
+     * The result of copying one partition.
      *
      * @param records how many records the target has now
      * @param openTransactions the transactions that were left out; see {@link PartitionReader#openTransactions}
