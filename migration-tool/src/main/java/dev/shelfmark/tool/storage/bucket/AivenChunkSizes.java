@@ -16,20 +16,20 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Picks up the sizes of a segment's compressed chunks while its manifest is parsed.
+ * Captures the sizes of a segment's compressed chunks while its manifest is being parsed.
  *
- * <p>The sizes are in the field {@code transformedChunks}, compressed with Zstandard and encoded in Base64. The content
- * is big-endian: first the number of chunks (4 bytes), and last the size of the last chunk (4 bytes). With more than
- * one chunk, a base size (4 bytes) and a width (1 byte) stand in between, followed by each other chunk's size minus the
- * base ("width" bytes each).
+ * <p>The sizes are in the field {@code transformedChunks}, compressed with Zstandard and encoded in Base64. The decoded
+ * data is big-endian. It starts with the number of chunks (4 bytes) and ends with the size of the last chunk (4 bytes).
+ * If there is more than one chunk, a base size (4 bytes) and a width (1 byte) come in between, followed by the size of
+ * each of the other chunks minus the base ("width" bytes each).
  */
 final class AivenChunkSizes extends JsonParserDelegate {
-    /** A gigabyte in chunks of the usual 4 MiB needs about a thousandth of this. Longer lists are not added up. */
+    /** Longer lists are ignored. For comparison, a gigabyte in the usual 4 MiB chunks needs a thousandth of this. */
     private static final int MOST_BYTES = 1024 * 1024;
 
     private static final int MOST_CHUNKS = 10_000_000;
 
-    /** The version of Kafka's record format, which its codec asks for and does not use. */
+    /** The version of Kafka's record format, which Kafka's codec requires as an argument but does not use. */
     private static final byte MAGIC = 2;
 
     private final ByteArrayOutputStream compressed = new ByteArrayOutputStream();
@@ -57,8 +57,8 @@ final class AivenChunkSizes extends JsonParserDelegate {
     }
 
     /**
-     * Returns the size of all chunks in bytes; empty if the manifest has no list of them, or a very long one, or if
-     * Zstandard is not available.
+     * Returns the total size of all chunks in bytes. The result is empty if the manifest has no list of chunks, if the
+     * list is too long, or if Zstandard is not available.
      *
      * @throws IllegalArgumentException if the list is invalid
      */
@@ -73,7 +73,10 @@ final class AivenChunkSizes extends JsonParserDelegate {
         }
     }
 
-    /** Returns false, for example, if the temporary directory forbids execution. A recovery must work there too. */
+    /**
+     * Whether Zstandard's native library can be loaded. Loading fails, for example, if the temporary directory is
+     * mounted noexec, and a recovery must still work on such a machine.
+     */
     static boolean isZstandardAvailable() {
         try {
             decompress(new byte[0]).close();

@@ -70,7 +70,7 @@ public enum AivenCustomMetadata {
         return Stream.of(values()).filter(field -> tags.contains(field.tag)).collect(Collectors.toSet());
     }
 
-    /** The values by tag; none if another plugin made the bytes. */
+    /** Returns the values by tag, or an empty map if the bytes were written by a different plugin. */
     private static Map<Integer, Object> decode(CustomMetadata metadata) {
         try {
             return FIELDS.read(ByteBuffer.wrap(metadata.bytes()));
@@ -84,7 +84,7 @@ public enum AivenCustomMetadata {
      * Encodes the metadata as the plugin does when it uploads a segment.
      *
      * @param remoteSize the total size of the segment's three objects, in bytes
-     * @param mainPath the common part of their keys, without prefix and suffix
+     * @param mainPath the part that the keys of these objects have in common, without the prefix and suffix
      */
     static CustomMetadata encode(Set<AivenCustomMetadata> kept, long remoteSize, String prefix, String mainPath) {
         Map<AivenCustomMetadata, ?> all = Map.of(REMOTE_SIZE, remoteSize, OBJECT_PREFIX, prefix, OBJECT_KEY, mainPath);

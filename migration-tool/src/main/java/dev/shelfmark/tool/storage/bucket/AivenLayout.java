@@ -22,7 +22,10 @@ public final class AivenLayout implements SegmentLayout {
     private static final String MANIFEST = "rsm-manifest";
     private static final List<String> FILES = List.of("log", "indexes", MANIFEST);
 
-    /** Ids may contain the separator "-", and nothing separates the prefix from the topic's name. */
+    /**
+     * Matches the last three parts of a key. It does not capture the topic's name, because nothing separates the name
+     * from the prefix. Ids are matched by their length, because they may contain the separator "-".
+     */
     private static final Pattern KEY = Pattern.compile(
             "[^/]*-" + ObjectName.ID + "/([0-9]{1,9})/[0-9]{20}-" + ObjectName.ID + "\\.(log|indexes|rsm-manifest)");
 
@@ -36,7 +39,7 @@ public final class AivenLayout implements SegmentLayout {
 
     @Override
     public Optional<ObjectName> parse(String key) {
-        // A pattern that skips the folders of the prefix by itself takes several times as long.
+        // Skip the prefix's folders by hand, because doing so in the pattern takes several times as long.
         int slash = key.length();
         for (int i = 0; i < KEY_PARTS; i++) {
             slash = key.lastIndexOf('/', slash - 1);
@@ -71,7 +74,9 @@ public final class AivenLayout implements SegmentLayout {
                 + ZeroPadded.of(startOffset, OFFSET_DIGITS) + "-" + TextualId.of(segment.segmentId()) + ".";
     }
 
-    /** No object says whether the plugin keeps {@link AivenCustomMetadata}, so {@link Bucket} adds it. */
+    /**
+     * The objects do not show whether the plugin keeps {@link AivenCustomMetadata}, so {@link Bucket} adds it later.
+     */
     @Override
     public RemoteLogSegmentMetadata describe(StoredSegment segment, ObjectStorage storage)
             throws UnreadableSegmentException, IOException {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The manifest of Aiven's RemoteStorageManager, version 1.
  *
- * @param compressedBytes the size of all chunks, if they differ in size
+ * @param compressedBytes the total size of the chunks if the manifest lists their individual sizes, otherwise empty
  */
 record AivenManifest(JsonNode root, OptionalLong compressedBytes) {
 
@@ -33,7 +33,7 @@ record AivenManifest(JsonNode root, OptionalLong compressedBytes) {
     private static final String METADATA = "/remoteLogSegmentMetadata";
     private static final String PARTITION = METADATA + "/remoteLogSegmentId/topicIdPartition";
 
-    /** With these limits a manifest takes a few megabytes at most. The longest text that is kept is a topic's name. */
+    /** These limits keep a parsed manifest within a few megabytes. The longest string that we need is a topic name. */
     private static final ObjectMapper MAPPER = new ObjectMapper(JsonFactory.builder()
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxDocumentLength(MOST_BYTES)
@@ -59,7 +59,7 @@ record AivenManifest(JsonNode root, OptionalLong compressedBytes) {
         }
     };
 
-    /** Reads the manifest of a segment, and fails unless the other two objects have the sizes that it gives them. */
+    /** Reads a segment's manifest, and fails if the sizes of the other two objects do not match it. */
     static RemoteLogSegmentMetadata read(
             StoredObject object, StoredObject log, StoredObject indexes, ObjectStorage storage)
             throws UnreadableSegmentException, IOException {
@@ -132,7 +132,7 @@ record AivenManifest(JsonNode root, OptionalLong compressedBytes) {
                 "its " + suffix + " has " + object.size() + " bytes, but its manifest says " + expected);
     }
 
-    /** The size of the log after compression and encryption; empty if the manifest does not tell. */
+    /** The size of the log after compression and encryption, or empty if it cannot be derived from the manifest. */
     private OptionalLong logBytes() {
         long chunkBytes = root.at("/chunkIndex/originalChunkSize").asLong();
         if (chunkBytes <= 0 || !root.path("chunkIndex").has("transformedChunkSize")) {
@@ -143,7 +143,7 @@ record AivenManifest(JsonNode root, OptionalLong compressedBytes) {
                 + number("/chunkIndex/finalTransformedChunkSize"));
     }
 
-    /** True if the broker reported it, or if the manifest lists no transaction index. */
+    /** True if the broker reported an empty transaction index, or if the manifest lists none or one of size 0. */
     private boolean txnIndexEmpty() {
         return root.at(METADATA + "/txnIdxEmpty").asBoolean(false)
                 || !field("/segmentIndexes", JsonNode::isObject).hasNonNull("transaction")

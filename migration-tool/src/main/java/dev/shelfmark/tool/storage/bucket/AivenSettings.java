@@ -13,7 +13,10 @@ import java.util.Set;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
-/** What a broker's file says about where Aiven's plugin keeps its objects. Credentials are not taken from it. */
+/**
+ * Reads from a broker's configuration file where Aiven's plugin keeps its objects. We never use the credentials in that
+ * file.
+ */
 public final class AivenSettings {
 
     private final Path file;
@@ -22,14 +25,14 @@ public final class AivenSettings {
     /**
      * Reads a broker's {@code server.properties}, and resolves its placeholders.
      *
-     * @throws CommandException if it names no storage plugin
+     * @throws CommandException if the file does not configure a storage plugin
      */
     public AivenSettings(Path file) {
         this.file = file;
         this.settings = StoragePlugin.settings(file.toString(), Utils.propsToStringMap(ConfigFile.properties(file)));
     }
 
-    /** Returns exactly what the plugin puts before every key. */
+    /** Returns the exact prefix that the plugin puts before every key. */
     public String prefix() {
         return Objects.requireNonNullElse(optional("key.prefix"), "");
     }
@@ -55,7 +58,7 @@ public final class AivenSettings {
         };
     }
 
-    /** Opens the plugin's bucket with the AWS environment's credentials; empty if it is not one of S3. */
+    /** Opens the plugin's bucket with credentials from the AWS environment. Returns empty if the backend is not S3. */
     public Optional<S3Bucket> openS3() {
         if (!Objects.requireNonNullElse(optional("storage.backend.class"), "").endsWith(".s3.S3Storage")) {
             return Optional.empty();
@@ -82,7 +85,7 @@ public final class AivenSettings {
         }
         URI endpoint = endpoint("storage.azure.endpoint.url");
         if (endpoint != null && optional("storage.azure.account.name") == null) {
-            // With a shared access signature the plugin needs no account name.
+            // With a shared access signature, the plugin needs no account name, so take the name from the host.
             return Location.Azure.of(
                     Splitter.on('.').splitToList(endpoint.getHost()).get(0), container, endpoint);
         }
@@ -101,7 +104,7 @@ public final class AivenSettings {
         return value;
     }
 
-    /** Trims the value, as Kafka's settings do. */
+    /** Returns a setting, or null if it is empty or not set. The value is trimmed, as Kafka would trim it. */
     private @Nullable String optional(String key) {
         String value = Objects.toString(settings.get(key), "").trim();
         if (value.contains("${")) {

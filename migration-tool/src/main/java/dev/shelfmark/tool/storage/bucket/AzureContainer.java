@@ -31,8 +31,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A container of Azure Blob Storage. Credentials are the account key or the shared access signature in the variables that
- * Azure's own command reads, or else those of the SDK's default chain.
+ * A container in Azure Blob Storage. We authenticate with the account key or shared access signature from the
+ * environment variables that the Azure CLI reads, and otherwise with the SDK's default credential chain.
  */
 final class AzureContainer implements ObjectStorage {
 
@@ -76,7 +76,10 @@ final class AzureContainer implements ObjectStorage {
         this.client = builder.buildClient().getBlobContainerClient(location.container());
     }
 
-    /** An environment file keeps the quotation marks that a shell would remove. */
+    /**
+     * Reads a credential. Quotation marks are rejected, because unlike a shell, an environment file would leave them in
+     * the value.
+     */
     private static String credential(Map<String, String> environment, String variable) {
         String value = environment.getOrDefault(variable, "").strip();
         if (CharMatcher.anyOf("\"'").matchesAnyOf(value)) {
@@ -85,7 +88,7 @@ final class AzureContainer implements ObjectStorage {
         return value;
     }
 
-    /** Takes the account and its address from a connection string; empty if that is malformed. */
+    /** Extracts the account and its endpoint from a connection string. Returns empty if the string is malformed. */
     static Optional<Location> locate(String connectionString, String container) {
         try {
             BlobServiceClient account = new BlobServiceClientBuilder()
@@ -94,7 +97,7 @@ final class AzureContainer implements ObjectStorage {
             URI endpoint = Location.endpoint("the connection string's endpoint", account.getAccountUrl());
             return Optional.of(Location.Azure.of(account.getAccountName(), container, endpoint));
         } catch (RuntimeException e) {
-            // The exception may quote the account key.
+            // Drop the exception, because it may quote the account key.
             return Optional.empty();
         }
     }
@@ -180,7 +183,7 @@ final class AzureContainer implements ObjectStorage {
         return StorageErrors.of(action, this + " at " + location.endpoint(), why, e);
     }
 
-    /** Names only the code of an answer, because its text may quote the request's signature. */
+    /** Describes an error by its status and code only, because its message may quote the request's signature. */
     private static String describe(BlobStorageException answer) {
         String code = Objects.toString(answer.getErrorCode(), "without an error code");
         String advice = switch (code) {

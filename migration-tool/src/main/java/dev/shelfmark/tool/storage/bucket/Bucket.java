@@ -24,9 +24,10 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments that a RemoteStorageManager keeps below one prefix of a bucket or directory. Segments in deeper folders,
- * such as a backup's or another cluster's, are ignored. Thread-safe. If the storage fails, methods throw
- * {@link CommandException}.
+ * The segments that a RemoteStorageManager keeps under one prefix of a bucket or directory. Segments in deeper folders,
+ * such as those of a backup or another cluster, are ignored.
+ *
+ * <p>This class is thread-safe. Its methods throw {@link CommandException} if the storage fails.
  */
 public final class Bucket implements AutoCloseable {
 
@@ -43,9 +44,9 @@ public final class Bucket implements AutoCloseable {
     /**
      * Creates a bucket that owns the storage, and keeps temporary files in Java's temporary directory.
      *
-     * @param prefix exactly what the RemoteStorageManager puts before every key
+     * @param prefix the exact prefix that the RemoteStorageManager puts before every key
      * @param aivenFields the plugin's {@code custom.metadata.fields.include}, or null if it is unknown
-     * @param inventory replaces listings of the storage, or null
+     * @param inventory an inventory to read instead of listing the storage, or null
      */
     public Bucket(
             ObjectStorage storage,
@@ -72,9 +73,12 @@ public final class Bucket implements AutoCloseable {
     }
 
     /**
-     * Lists all segments, complete or not, in any order, in bounded memory and on the calling thread. A segment comes
-     * twice only if a key is listed twice, or if its ids occur in keys that differ otherwise, such as in the topic's
-     * name. Listings from an inventory may be days old; all other methods ask the storage.
+     * Lists all segments, including incomplete ones, in no particular order. The listing uses bounded memory and runs
+     * on the calling thread. A segment is only reported twice if a key is listed twice, or if its ids occur under two
+     * different paths, for example with different topic names.
+     *
+     * <p>If there is an inventory, the listing comes from there and may be days old. Methods other than {@code list}
+     * always ask the storage itself.
      */
     public void list(Consumer<StoredSegment> segments) {
         listBelow(prefix, segments);
@@ -102,7 +106,7 @@ public final class Bucket implements AutoCloseable {
         }
     }
 
-    /** Parses a full key; empty unless it is that of a segment's object directly below the prefix. */
+    /** Parses a full key. Returns empty unless the key belongs to a segment directly under the prefix. */
     public Optional<ObjectName> name(String key) {
         return key.startsWith(prefix)
                 ? layout.parse(key.substring(prefix.length()))
@@ -110,7 +114,10 @@ public final class Bucket implements AutoCloseable {
                 : Optional.empty();
     }
 
-    /** Whether a segment is in its topic's folder. A longer prefix without a slash looks like another name of the topic. */
+    /**
+     * Whether all of a segment's objects are in its topic's folder. Parsing a key does not prove this, because a longer
+     * prefix that does not end with a slash looks like part of the topic's name.
+     */
     public boolean inFolderOf(String topic, StoredSegment segment) {
         String folder = prefix + layout.topicPrefix(topic, segment.name().topicId());
         return segment.files().values().stream().allMatch(object -> object.key().startsWith(folder));
@@ -125,7 +132,7 @@ public final class Bucket implements AutoCloseable {
     }
 
     /**
-     * Reads the metadata of a segment of which no file is {@link #missing}; see {@link SegmentLayout#describe}.
+     * Reads the metadata of a segment that has no {@link #missing} files; see {@link SegmentLayout#describe}.
      *
      * @throws UnreadableSegmentException if an object is gone, archived, too large or invalid
      */
@@ -172,8 +179,9 @@ public final class Bucket implements AutoCloseable {
     }
 
     /**
-     * Returns the objects that a row has now, which may be none. If there are none below the prefix, looks below the
-     * prefix in the row's custom metadata, because the plugin's prefix may have changed since the upload.
+     * Returns the objects that currently exist for a row, possibly none. If there are none under this bucket's prefix,
+     * we also try the prefix in the row's custom metadata, because the plugin's prefix may have changed since the
+     * upload.
      */
     public StoredSegment find(SegmentName name, String topic, SegmentRecord row) {
         String path = layout.segmentPrefix(topic, name, row.startOffset());
@@ -184,7 +192,7 @@ public final class Bucket implements AutoCloseable {
         return formerPrefix(row).map(former -> objectsAt(former + path, name)).orElse(found);
     }
 
-    /** The prefix in a row's custom metadata, if it is not this bucket's. */
+    /** The prefix in a row's custom metadata, if it differs from this bucket's prefix. */
     public Optional<String> formerPrefix(SegmentRecord row) {
         return Optional.ofNullable(row.customMetadata())
                 .filter(metadata -> layout instanceof AivenLayout)
@@ -193,10 +201,10 @@ public final class Bucket implements AutoCloseable {
     }
 
     /**
-     * Says why the plugin cannot read a segment whose row has a {@link #formerPrefix}; empty if it can. Aiven's plugin
-     * fetches the manifest below its present prefix, and the other objects below the row's.
+     * Explains why the plugin cannot read a segment whose row has a {@link #formerPrefix}, or returns empty if it can.
+     * Aiven's plugin looks for the manifest under its current prefix, but for the other objects under the row's prefix.
      *
-     * @param found all objects of the segment, below either prefix
+     * @param found all objects of the segment, under either prefix
      */
     public Optional<String> prefixProblem(StoredSegment found, String topic, SegmentRecord row) {
         String former = formerPrefix(row).orElseThrow();
@@ -204,7 +212,7 @@ public final class Bucket implements AutoCloseable {
             return Optional.of("its objects are below the prefix '" + former + "', but the storage plugin looks for its"
                     + " manifest below key.prefix '" + prefix + "'; copy them there, and keep the originals");
         }
-        // A directory or a mount may begin within the plugin's prefix.
+        // The root of a directory or mount may already include the first part of the plugin's prefix.
         boolean mayBeSamePlace = former.endsWith(prefix);
         String path = former + layout.segmentPrefix(topic, found.name(), row.startOffset());
         if (mayBeSamePlace || missing(objectsAt(path, found.name())).isEmpty()) {
@@ -214,7 +222,10 @@ public final class Bucket implements AutoCloseable {
                 + " records below the row's prefix '" + former + "'; copy them there too");
     }
 
-    /** Returns the objects that the segment of a key has now, which may be none. {@link #name} must accept the key. */
+    /**
+     * Returns the objects that currently exist for the segment to which a key belongs, possibly none. The key must be
+     * one that {@link #name} accepts.
+     */
     public StoredSegment segmentOf(String key) {
         ObjectName name = name(key).orElseThrow();
         return objectsAt(name.segmentPath(key), name.segment());
@@ -238,7 +249,7 @@ public final class Bucket implements AutoCloseable {
         storage.delete(key);
     }
 
-    /** Takes the fields of Aiven's custom metadata from a finished row's metadata, unless they are known already. */
+    /** Infers which custom metadata fields Aiven's plugin keeps from a finished row, unless they are already known. */
     public synchronized void inferFieldsFrom(@Nullable CustomMetadata example) {
         if (example != null && aivenFields == null) {
             Set<AivenCustomMetadata> fields = AivenCustomMetadata.fieldsOf(example);
@@ -246,12 +257,12 @@ public final class Bucket implements AutoCloseable {
         }
     }
 
-    /** Says why {@link #describe} cannot compare the sizes of compressed segments; empty if it can. */
+    /** Explains why {@link #describe} cannot check the sizes of compressed segments, or returns empty if it can. */
     public Optional<String> whyCompressedSizesAreUnknown() {
         return layout.whyCompressedSizesAreUnknown();
     }
 
-    /** A warning for the operator if descriptions may lack custom metadata that the segments once had. */
+    /** Returns a warning for the operator if {@link #describe} may be leaving out the segments' custom metadata. */
     public Optional<String> customMetadataWarning() {
         return aivenFields == null
                 ? Optional.of("the added rows have no custom metadata. If the brokers set"
@@ -260,7 +271,7 @@ public final class Bucket implements AutoCloseable {
                 : Optional.empty();
     }
 
-    /** The key of some segment's object below the prefix, at any depth and in any known layout. */
+    /** Returns the key of any one segment object under the prefix, at any depth and in any known layout. */
     public Optional<String> anySegment() {
         Collection<SegmentLayout> layouts = SegmentLayout.all().values();
         return storage.list(prefix)
@@ -271,8 +282,9 @@ public final class Bucket implements AutoCloseable {
     }
 
     /**
-     * Returns the key of an object that shows that the storage plugin uses another layout. The key has the id of one of the
-     * topics but is not in that topic's folder, and a sample of the storage has no segment that this layout recognises.
+     * Looks for evidence that the storage plugin uses a different layout. If a sample of the storage contains no
+     * segment that our layout recognises, this returns a key that contains a topic's id but is not in that topic's
+     * folder.
      *
      * @param topics the topics' names by their ids
      */
@@ -294,7 +306,7 @@ public final class Bucket implements AutoCloseable {
     }
 
     private List<String> sample() {
-        // The prefix, the folders above it, and their subfolders.
+        // Sample the root and each folder on the way to the prefix, together with some of their subfolders.
         Set<String> sampled = new LinkedHashSet<>();
         for (int end = 0; end <= prefix.length(); end++) {
             if (end == 0 || prefix.charAt(end - 1) == '/') {
@@ -309,7 +321,7 @@ public final class Bucket implements AutoCloseable {
                 .toList();
     }
 
-    /** Says below which prefixes a sample of the storage has segments, as a clause for an error. */
+    /** Samples the storage, and returns a clause for an error message that says which prefixes contain segments. */
     public String hint() {
         List<String> keys = sample();
         TreeMap<String, String> keyByPlace = new TreeMap<>();
@@ -338,7 +350,7 @@ public final class Bucket implements AutoCloseable {
         return storage + "/" + prefix;
     }
 
-    /** Returns exactly what the storage plugin puts before every key. */
+    /** Returns the exact prefix that the storage plugin puts before every key. */
     public String prefix() {
         return prefix;
     }

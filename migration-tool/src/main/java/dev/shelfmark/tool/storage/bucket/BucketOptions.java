@@ -21,17 +21,19 @@ import picocli.CommandLine.Spec;
 /** The options that say where the segments are. */
 public final class BucketOptions {
 
-    /** A name without a scheme is that of an S3 bucket. No prefix has a query, which would be a signature. */
+    /**
+     * A name without a scheme is taken as an S3 bucket. Prefixes must not contain "?", since a query may be a secret.
+     */
     private static final Pattern S3 = Pattern.compile("(?:s3://|(?=[^/]*$))(?<name>[\\w.-]+)(?:/(?<prefix>[^?]*))?");
 
     private static final Pattern GOOGLE = Pattern.compile("gs://(?<name>[\\w.-]+)(?:/(?<prefix>[^?]*))?");
     private static final Pattern AZURE =
             Pattern.compile("azure://(?<account>[\\w.-]+)/(?<name>[\\w$-]+)(?:/(?<prefix>[^?]*))?");
 
-    /** A storage, and the prefix that {@code --bucket} has after its name. */
+    /** A parsed {@code --bucket}: the storage's location, and the prefix that follows its name, if there is one. */
     private record Address(Location location, @Nullable String prefix) {}
 
-    /** What the command line and the configuration file say together. */
+    /** The bucket's settings, combined from the command line and the configuration file. */
     private record Description(
             @Nullable String bucket,
             String prefix,
@@ -122,14 +124,14 @@ public final class BucketOptions {
         usesFile = false;
     }
 
-    /** Whether a bucket is named, and only by the file. */
+    /** Whether the bucket comes from the configuration file rather than from the command line. */
     public boolean isFromFile() {
         return bucket == null && given();
     }
 
     /**
-     * Whether a bucket is named. Fails if options such as {@code --prefix} are given without a bucket, because the
-     * operator expects a bucket to be read.
+     * Whether a bucket was given. Fails if options such as {@code --prefix} are given without a bucket, because the
+     * operator evidently expects one to be read.
      */
     public boolean given() {
         Description described = description();
@@ -155,7 +157,10 @@ public final class BucketOptions {
                 orFile(customMetadata, CommandKeys.BUCKET_CUSTOM_METADATA));
     }
 
-    /** What the file says about its own bucket never applies to a bucket on the command line. */
+    /**
+     * Returns an option's value, falling back to the configuration file. The file is ignored if {@code --bucket} was
+     * given, because its settings describe a different bucket.
+     */
     private @Nullable String orFile(@Nullable String option, String key) {
         return option == null && bucket == null && usesFile
                 ? ConfigOption.of(spec).setting(key).orElse(null)
@@ -202,7 +207,10 @@ public final class BucketOptions {
         }
     }
 
-    /** A missing file is recognised by its suffix, so that its name is not taken for an S3 bucket's. */
+    /**
+     * Whether {@code --bucket} names a broker's configuration file. A file that does not exist is recognised by its
+     * suffix, so that a mistyped path is not taken for an S3 bucket.
+     */
     private static boolean isBrokersFile(String named) {
         File file = new File(named);
         return file.exists() ? !file.isDirectory() : named.endsWith(".properties") && !named.contains("://");
@@ -250,7 +258,7 @@ public final class BucketOptions {
                     new Location.S3(s3.group("name"), described.region(), endpoint, addressing(described)),
                     s3.group("prefix"));
         }
-        // Not quoted, because it may have a login or a signature in it.
+        // Do not quote the value, because it may contain a login or a signature.
         throw CommandException.usage(
                 "--bucket must be s3://NAME, gs://NAME, azure://ACCOUNT/CONTAINER, a file, or a path"
                         + " that begins with / or ./; credentials belong in the environment"
@@ -266,20 +274,25 @@ public final class BucketOptions {
         };
     }
 
-    /** People leave out a folder's slash, but a plugin's prefix need not end with one. */
+    /**
+     * Appends a slash if the prefix names a folder. People often leave the slash out, but we cannot always add it,
+     * because a plugin's prefix does not have to end with one.
+     */
     private static String exactPrefix(String given, ObjectStorage storage) {
         boolean withoutSlash = !given.isEmpty() && !given.endsWith("/");
         return withoutSlash && storage.list(given + "/").findAny().isPresent() ? given + "/" : given;
     }
 
-    /** Returns the bucket of the configuration file, for a command that lacks these options; empty if the file names none. */
+    /**
+     * Returns the configuration file's bucket, for commands that do not have these options, or empty if there is none.
+     */
     public static Optional<BucketOptions> inFile(CommandSpec command) {
         BucketOptions ofFile = new BucketOptions();
         ofFile.spec = command;
         return Optional.of(ofFile).filter(BucketOptions::given);
     }
 
-    /** Returns the prefix of all keys. This may take a request, to find out whether the prefix is a folder. */
+    /** Returns the prefix of all keys. This may send a request to find out whether the prefix is a folder. */
     public String readPrefix() {
         try (Bucket opened = open()) {
             return opened.prefix();

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /** The files below a directory, such as a mounted share. A file's key is its relative path, with slashes. */
 public final class DirectoryStorage implements ObjectStorage {
 
-    /** A file system's own folder, which only root may enter. No topic can have this name. */
+    /** A directory that belongs to the file system, and that only root may enter. No topic can have this name. */
     private static final String LOST_AND_FOUND = "lost+found";
 
     private final Path root;
@@ -90,7 +90,7 @@ public final class DirectoryStorage implements ObjectStorage {
         }
     }
 
-    /** A share that is no longer mounted must not pass for an empty one. */
+    /** Fails if the root has disappeared, so that an unmounted share is not mistaken for an empty one. */
     private void requireRoot(IOException cause) {
         if (!Files.isDirectory(root)) {
             throw CommandException.storage("the directory " + root + " is gone; check that it is mounted", cause);
@@ -105,7 +105,7 @@ public final class DirectoryStorage implements ObjectStorage {
         return root.relativize(file).toString().replace(root.getFileSystem().getSeparator(), "/");
     }
 
-    /** Rejects keys that lead out of the root, because keys may come from a file. */
+    /** Resolves a key to a path. Keys that lead outside the root are rejected, because keys may come from a file. */
     private Path path(String key) {
         Path file = root.resolve(key).normalize();
         if (!file.startsWith(root)) {

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A bucket of Google Cloud Storage, through its JSON API and with Application Default Credentials. */
+/** A bucket in Google Cloud Storage, accessed through the JSON API with Application Default Credentials. */
 final class GoogleBucket implements ObjectStorage {
 
     private static final int ATTEMPT_LIMIT_MS = 20_000;
@@ -39,7 +39,8 @@ final class GoogleBucket implements ObjectStorage {
     /**
      * Creates a client without connecting to the bucket.
      *
-     * @param endpoint replaces Google's address, or null. No credentials are sent without TLS, as to an emulator
+     * @param endpoint the address to use instead of Google's, or null. No credentials are sent to a plain HTTP
+     *     endpoint, such as an emulator
      */
     GoogleBucket(String bucket, @Nullable URI endpoint) {
         this.bucket = bucket;
@@ -147,7 +148,7 @@ final class GoogleBucket implements ObjectStorage {
         return StorageErrors.of(action, this + " at " + client.getRootUrl(), why, e);
     }
 
-    /** Google's own message names a missing permission. */
+    /** Describes an error, including Google's own message because it names any missing permission. */
     private static String describe(HttpResponseException answer) {
         String message = answer instanceof GoogleJsonResponseException json && json.getDetails() != null
                 ? json.getDetails().getMessage()

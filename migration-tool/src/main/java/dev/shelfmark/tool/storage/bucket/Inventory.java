@@ -18,16 +18,17 @@ import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 
 /**
- * An S3 inventory: CSV without a header, with bucket, URL-encoded key, size and last modified date, in any order of rows.
+ * An S3 inventory, which is a CSV file without a header. Its columns are the bucket, the URL-encoded key, the size and
+ * the last modified date, and its rows may be in any order.
  *
- * @param file compressed if its name ends with {@code .gz}
+ * @param file the file, which is read as gzip if its name ends with {@code .gz}
  */
 public record Inventory(Path file) {
 
     private static final Pattern LINE =
             Pattern.compile("\"[^\"]*\",\"([^\"]{1,4096})\",\"([0-9]+)\",\"([^\"]+)\"(,.*)?");
 
-    /** Passes on the objects whose keys begin with a prefix. */
+    /** Passes each object whose key begins with the prefix to the consumer. */
     void list(String prefix, Consumer<StoredObject> objects) {
         try (InputStream raw = Files.newInputStream(file);
                 InputStream in = file.toString().endsWith(".gz") ? new GZIPInputStream(raw) : raw) {

@@ -15,9 +15,9 @@ sealed interface Location {
     ObjectStorage open(Map<String, String> environment);
 
     /**
-     * Checks the address of a storage's server, and returns it without a query or a login, which may be secrets.
+     * Validates the URL of a storage endpoint, and returns it without its query and login, which may be secret.
      *
-     * @param source names the option or setting in the error
+     * @param source the name of the option or setting, for the error message
      */
     static @Nullable URI endpoint(String source, @Nullable String url) {
         if (url == null) {
@@ -31,7 +31,7 @@ sealed interface Location {
             }
             return new URI(parsed.getScheme(), null, parsed.getHost(), parsed.getPort(), parsed.getPath(), null, null);
         } catch (URISyntaxException e) {
-            // Without the cause, which quotes the URL.
+            // Leave out the cause, because it quotes the URL.
             throw CommandException.usage(wrong);
         }
     }
@@ -44,7 +44,7 @@ sealed interface Location {
         }
     }
 
-    /** A bucket of S3, or of a storage with its API. */
+    /** A bucket in S3 or an S3-compatible storage. */
     record S3(
             String bucket,
             @Nullable String region,
@@ -56,7 +56,7 @@ sealed interface Location {
         }
     }
 
-    /** A container of Azure Blob Storage. The endpoint is its account's. */
+    /** A container in Azure Blob Storage. The endpoint is that of the storage account. */
     record Azure(URI endpoint, String account, String container) implements Location {
 
         static Azure of(String account, String container, @Nullable URI endpoint) {
@@ -75,7 +75,7 @@ sealed interface Location {
         }
     }
 
-    /** A bucket of Google Cloud Storage. */
+    /** A bucket in Google Cloud Storage. */
     record Google(String bucket, @Nullable URI endpoint) implements Location {
         @Override
         public ObjectStorage open(Map<String, String> environment) {

@@ -23,7 +23,10 @@ public interface ObjectStorage extends AutoCloseable {
      */
     InputStream open(String key) throws IOException, UnreadableSegmentException;
 
-    /** Some of the folders in a folder, for messages. Names are full and end with a slash; the root's is empty. */
+    /**
+     * Returns some of a folder's subfolders, for diagnostics. Folders are given as full paths that end with a slash,
+     * and the root is the empty string.
+     */
     default List<String> folders(String folder) {
         return List.of();
     }

@@ -33,17 +33,17 @@ import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
- * An S3 bucket, or one of a storage with S3's API. Credentials come from the AWS SDK's default chain. Each request ends
+ * A bucket in S3 or an S3-compatible storage. Credentials come from the AWS SDK's default chain. Each request ends
  * within a minute, including retries. Listing needs {@code s3:ListBucket}, reading {@code s3:GetObject}, and deleting
  * {@code s3:DeleteObject}.
  */
 public final class S3Bucket implements ObjectStorage {
 
-    /** Where a request names its bucket. */
+    /** Where the bucket's name appears in a request's URL. */
     public enum Addressing {
         /** In the path: {@code https://host/bucket/key}. */
         PATH,
-        /** In the host name, if the endpoint is no IP address: {@code https://bucket.host/key}. */
+        /** In the host name, unless the endpoint is an IP address: {@code https://bucket.host/key}. */
         VIRTUAL
     }
 
@@ -59,14 +59,18 @@ public final class S3Bucket implements ObjectStorage {
     private final String bucket;
     private final String addressingStyle;
 
-    /** The SDK derives the address from the region, the addressing style, and variables such as AWS_ENDPOINT_URL. */
+    /**
+     * The address of the latest request, for error messages. We record it because the SDK derives the address from the
+     * region, the addressing style, and variables such as AWS_ENDPOINT_URL.
+     */
     private volatile @Nullable String calledAddress;
 
     /**
      * Creates a client without connecting.
      *
-     * @param region the bucket's region, or null for that of the environment
-     * @param endpoint the URL of a storage other than Amazon's, or null. Without any region its requests are signed for us-east-1
+     * @param region the bucket's region, or null to take it from the environment
+     * @param endpoint the URL of a storage other than Amazon's, or null. If no region is configured anywhere, requests
+     *     to this endpoint are signed for us-east-1
      */
     public S3Bucket(String bucket, @Nullable String region, @Nullable URI endpoint, Addressing addressing) {
         this.bucket = bucket;
@@ -97,7 +101,7 @@ public final class S3Bucket implements ObjectStorage {
 
     @Override
     public Stream<StoredObject> list(String prefix) {
-        // A directory bucket lists only whole folders.
+        // Directory buckets only accept prefixes that end with a slash, so list the whole folder and filter.
         String below = isDirectoryBucket() ? prefix.substring(0, prefix.lastIndexOf('/') + 1) : prefix;
         return Stream.iterate(page(below, null, null), Objects::nonNull, page -> pageAfter(below, page))
                 .flatMap(page -> page.contents().stream())
@@ -105,7 +109,7 @@ public final class S3Bucket implements ObjectStorage {
                 .map(object -> new StoredObject(object.key(), object.size(), object.lastModified()));
     }
 
-    /** Amazon reserves these endings for the buckets of S3 Express One Zone, and for their access points. */
+    /** Amazon reserves these suffixes for the buckets of S3 Express One Zone, and for their access points. */
     private boolean isDirectoryBucket() {
         return bucket.endsWith("--x-s3") || bucket.endsWith("--xa-s3");
     }
@@ -164,8 +168,8 @@ public final class S3Bucket implements ObjectStorage {
     }
 
     /**
-     * Brings back a deleted object of a bucket with versioning, by removing its delete markers. Each repeated deletion has
-     * added one. Does nothing if there is none.
+     * Restores a deleted object in a versioned bucket by removing its delete markers. There may be several, because
+     * each repeated deletion adds one. Does nothing if there are none.
      */
     public void undelete(String key) {
         try {
@@ -191,7 +195,7 @@ public final class S3Bucket implements ObjectStorage {
         if (e instanceof S3Exception answer) {
             why = describe(answer, isDirectoryBucket() ? "s3express:CreateSession" : permission);
         } else if (String.valueOf(e.getMessage()).startsWith("Unable to load credentials")) {
-            // The SDK's message has a paragraph for each place in which it has looked.
+            // Replace the SDK's message, which has a paragraph for each place that it has tried.
             why = "found no AWS credentials (--debug shows where the SDK has looked)" + StorageErrors.CREDENTIALS;
         } else {
             why = Causes.describeRoot(e);

@@ -9,14 +9,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins the objects of a listing into segments, whatever their order. A segment whose objects all follow each other is
- * passed on at once. Other segments wait in a temporary file for the end of the listing. Not thread-safe.
+ * Groups the objects of a listing into segments, whatever order they arrive in. If a segment's objects are adjacent and
+ * the segment cannot have any more, it is passed on at once. All other segments wait in a temporary file until the
+ * listing ends. Not thread-safe.
  */
 final class SegmentAssembler implements AutoCloseable {
 
     private record Partition(UUID topicId, int number) {}
 
-    /** Some objects of a segment, and what their keys begin with. */
+    /** Some of a segment's objects, and the prefix that their keys share. */
     private record Fragment(String path, StoredSegment segment) {}
 
     private final SegmentLayout layout;
@@ -42,7 +43,7 @@ final class SegmentAssembler implements AutoCloseable {
         }
     }
 
-    /** Passes on the remaining segments, complete or not. Memory holds one partition at a time. */
+    /** Passes on the remaining segments, complete or not. Only one partition is in memory at a time. */
     void finish() {
         flushCurrent();
         for (Partition partition : waiting.keys()) {

@@ -22,34 +22,38 @@ public interface SegmentLayout {
     /** Parses a key with any prefix; empty if it is not the key of a segment's object. */
     Optional<ObjectName> parse(String key);
 
-    /** The files that every complete segment has, in the order in which they are uploaded. */
+    /** The files that every complete segment has, in upload order. */
     List<String> required();
 
-    /** Whether {@link #parse} accepts files that are not {@link #required}. If not, buckets are read faster. */
+    /** Whether {@link #parse} accepts files that are not {@link #required}. If not, listing a bucket is faster. */
     default boolean hasOptionalFiles() {
         return true;
     }
 
-    /** What the keys of this topic, and of no other, begin with after the RemoteStorageManager's prefix. */
+    /** The start of all keys of this topic, and of no other topic, not counting the RemoteStorageManager's prefix. */
     String topicPrefix(String topic, UUID topicId);
 
-    /** What the keys of a segment have between the RemoteStorageManager's prefix and the name of the file. */
+    /** The part of a segment's keys between the RemoteStorageManager's prefix and the file's name. */
     String segmentPrefix(String topic, SegmentName segment, long startOffset);
 
     /**
-     * Returns the metadata that the broker passed to the RemoteStorageManager with a segment, and the custom metadata
-     * that the broker got back. Needs bounded memory, whatever the objects contain. If the objects lack the topic's
-     * name, the name is empty; an unknown broker or time is -1.
+     * Reconstructs the metadata that the broker passed to the RemoteStorageManager when it uploaded a segment, along
+     * with the custom metadata that the broker got back. Implementations must use bounded memory, whatever the objects
+     * contain. If the objects do not record a value, use an empty string for the topic's name, and -1 for the broker or
+     * a time.
      *
      * @param segment a segment with all {@link #required} files
      * @param storage reads the objects
-     * @throws UnreadableSegmentException if an object has invalid content, or another size than the description says
+     * @throws UnreadableSegmentException if an object's content is invalid, or its size does not match the metadata
      * @throws IOException if an object cannot be read
      */
     RemoteLogSegmentMetadata describe(StoredSegment segment, ObjectStorage storage)
             throws UnreadableSegmentException, IOException;
 
-    /** Says why {@link #describe} cannot compare the sizes of compressed segments on this machine; empty if it can. */
+    /**
+     * Explains why {@link #describe} cannot check the sizes of compressed segments on this machine, or returns empty if
+     * it can.
+     */
     default Optional<String> whyCompressedSizesAreUnknown() {
         return Optional.empty();
     }

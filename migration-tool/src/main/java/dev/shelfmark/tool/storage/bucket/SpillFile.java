@@ -17,8 +17,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Any number of records by key, as JSON in a temporary file. Each record points to the previous one of its key, so memory
- * holds only the keys. Not thread-safe.
+ * A multimap that keeps its records as JSON in a temporary file. The records of each key form a linked list in the
+ * file, so only the keys and the position of their last record stay in memory. Not thread-safe.
  */
 public final class SpillFile<K, T> implements AutoCloseable {
 

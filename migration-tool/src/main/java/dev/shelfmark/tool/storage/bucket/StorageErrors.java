@@ -2,7 +2,7 @@ package dev.shelfmark.tool.storage.bucket;
 
 import dev.shelfmark.tool.support.failure.CommandException;
 
-/** Gives the errors of all object storages one form: what failed, at which address, and why. */
+/** Formats the errors of all object storages in the same way: what failed, at which address, and why. */
 final class StorageErrors {
 
     /** The advice for credentials that are missing or wrong. */

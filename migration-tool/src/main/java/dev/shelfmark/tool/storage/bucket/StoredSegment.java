@@ -8,7 +8,7 @@ import java.util.Map;
  * The objects of one segment.
  *
  * @param name the segment
- * @param files its objects by file, as in {@link ObjectName#file()}
+ * @param files the objects by their {@link ObjectName#file()}
  */
 public record StoredSegment(SegmentName name, Map<String, StoredObject> files) {
 

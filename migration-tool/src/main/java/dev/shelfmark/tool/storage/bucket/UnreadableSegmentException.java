@@ -2,10 +2,10 @@ package dev.shelfmark.tool.storage.bucket;
 
 import org.jspecify.annotations.Nullable;
 
-/** A segment cannot be described from its objects. The message says why, without a full stop. */
+/** Thrown when a segment's metadata cannot be read from its objects. The message says why, without a full stop. */
 public final class UnreadableSegmentException extends Exception {
 
-    /** A message may quote an object's content, which can have any length. */
+    /** Messages are truncated to this length, because they may quote an object's content. */
     private static final int LONGEST = 1_000;
 
     public UnreadableSegmentException(String message) {

@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * Repeats a read until it succeeds, or until its fault is certain. A connection that ends early looks like a short
- * object, so a fault counts only if two attempts in a row agree on it.
+ * Retries a read until it succeeds or its fault is confirmed, up to four attempts. A dropped connection looks just like
+ * a truncated object, so we only believe a fault if two consecutive attempts report the same one.
  */
 final class Attempts {
 
@@ -47,7 +47,7 @@ final class Attempts {
     private static boolean confirms(SegmentFault first, SegmentFault second) {
         return first.kind() == second.kind()
                 && switch (second.kind()) {
-                    // These messages are this command's own, and name the position.
+                    // We write these messages ourselves, and they say where the damage is, so they can be compared.
                     case DAMAGED_RECORDS, DAMAGED_INDEX -> Objects.equals(first.getMessage(), second.getMessage());
                     case NOT_FOUND, NOT_DECRYPTED, ARCHIVED -> true;
                     case NOT_READ -> false;

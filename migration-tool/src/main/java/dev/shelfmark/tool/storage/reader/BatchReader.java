@@ -16,13 +16,16 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the batches of one segment, and returns only intact batches. A batch's CRC does not cover its length, offset or
- * leader epoch, so these are compared with the row. After a failure the reader continues at the same batch. Memory
- * holds one batch. Not thread-safe.
+ * Reads the batches of one segment, and returns only those that are intact. A batch's CRC does not cover its length,
+ * base offset or leader epoch, so we check these against the segment's row. After a failure, the reader retries from
+ * the same batch. Batches are read one at a time, so the segment need not fit in memory. Not thread-safe.
  */
 public final class BatchReader implements AutoCloseable {
 
-    /** A damaged length must not exhaust the heap, so larger batches get memory only once their CRC is known to match. */
+    /**
+     * Batches above this size are only buffered once their CRC has been verified, so that a corrupt length cannot
+     * exhaust the heap.
+     */
     private static final int LARGE_BATCH = 8 << 20;
 
     private static final int CRC_PART = 64 << 10;
@@ -45,7 +48,7 @@ public final class BatchReader implements AutoCloseable {
         this(storage, segment, 0);
     }
 
-    /** Prepares to read from the batch at a position in bytes. */
+    /** Prepares to read from the batch that starts at the given byte position. */
     BatchReader(RemoteStorage storage, RemoteLogSegmentMetadata segment, int position) {
         this.storage = storage;
         this.segment = segment;
@@ -109,7 +112,7 @@ public final class BatchReader implements AutoCloseable {
         ByteBuffer start = peek(HEADER + Integer.BYTES);
         boolean oldFormat = start.get(Records.MAGIC_OFFSET) < RecordBatch.MAGIC_VALUE_V2;
         Checksum crc = oldFormat ? new CRC32() : new CRC32C();
-        // In every format the CRC covers all that follows it.
+        // In every format, the CRC covers everything that follows it.
         int crcPosition = oldFormat ? Records.LOG_OVERHEAD : HEADER;
         int expected = start.getInt(crcPosition);
         int done = crcPosition + Integer.BYTES;
@@ -130,8 +133,9 @@ public final class BatchReader implements AutoCloseable {
     }
 
     /**
-     * Returns the highest offset that the batch may have. Offsets may have holes, because the topic may once have been
-     * compacted. After a hole, only the following batch can show that this one's offset is too high.
+     * Returns the highest offset that the batch may contain. A jump in the offsets can be legitimate, because the topic
+     * may once have been compacted. After a jump, we therefore look at the following batch to tell whether this batch's
+     * offset is too high.
      */
     private long offsetLimit(int size) throws SegmentFault {
         boolean afterHole = peek(HEADER).getLong(Records.OFFSET_OFFSET) > nextOffset;
@@ -160,7 +164,10 @@ public final class BatchReader implements AutoCloseable {
         }
     }
 
-    /** A row has no epoch for records that were deleted before the upload, nor does a batch of an old format. */
+    /**
+     * Checks a batch's leader epoch against the row, where both have one. Batches in the old formats have no epoch, and
+     * a row has none for records that were deleted before the upload.
+     */
     private void checkEpoch(RecordBatch batch) throws SegmentFault {
         if (batch.magic() < RecordBatch.MAGIC_VALUE_V2) {
             return;
@@ -185,8 +192,8 @@ public final class BatchReader implements AutoCloseable {
 
     private RemoteStorage.Download download() throws SegmentFault {
         if (download == null) {
-            // From one byte earlier: a storage refuses a position at the end of an object, which would hide a truncated
-            // object.
+            // Start one byte early. A storage rejects a read that starts at the end of an object, and that error would
+            // hide the fact that the object is truncated.
             int overlap = Math.min(position, 1);
             download = storage.fetchRecords(segment, position - overlap);
             download.skip(peek(overlap).remaining());

@@ -17,15 +17,16 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * The log that a partition's segments form. After an unclean election some segments hold records that the log no longer
- * had. So the leader epochs are followed back from the newest one, as the last leader saw them.
+ * Reconstructs a partition's log from its tiered segments. After an unclean leader election, some segments may hold
+ * records that were later truncated from the log. To leave those out, we follow the leader epochs backwards from the
+ * newest one, which gives the history as the last leader saw it.
  */
 public final class Lineage {
     /**
-     * The records of one epoch in one segment.
+     * The records of one leader epoch within one segment.
      *
      * @param end exclusive
-     * @param previous the epoch before it in the segment, or -1
+     * @param previous the preceding epoch in the same segment, or -1
      */
     private record Run(int epoch, long start, long end, int previous, SegmentRecord segment) {}
 
@@ -40,7 +41,7 @@ public final class Lineage {
     private final List<Slice> slices = new ArrayList<>();
 
     /**
-     * Finds the log.
+     * Reconstructs the log.
      *
      * @param rows the partition's live segments, in any order
      * @param logStart records below this offset are known to be deleted
@@ -123,7 +124,7 @@ public final class Lineage {
         }
     }
 
-    /** Extends the last slice if it has the previous epoch of the same segment. */
+    /** Adds a slice, or extends the last one if the new offsets continue it in the same segment. */
     private void addSlice(SegmentRecord segment, long start, long end) {
         Slice last = Iterables.getLast(slices, null);
         if (last != null && last.segment().equals(segment) && last.offsets().end() == start) {
@@ -136,8 +137,8 @@ public final class Lineage {
     }
 
     /**
-     * Whether a segment's last record belongs to the log. Any other segment is a last resort, because Kafka reads on
-     * into its stale records.
+     * Whether a segment's last record belongs to the log. Segments for which this is false are only used as a last
+     * resort, because Kafka would continue reading into their stale records.
      */
     private boolean endsInLog(SegmentRecord segment) {
         int epoch = segment.leaderEpochs().lastEpoch();
@@ -170,12 +171,15 @@ public final class Lineage {
         return Optional.ofNullable(Iterables.getLast(slices, null)).map(Slice::segment);
     }
 
-    /** Returns where each offset of the log is read from: in order, and without overlaps or stale records. */
+    /**
+     * Returns the segment from which each range of the log is read, in offset order and without overlaps or stale
+     * records.
+     */
     public List<Slice> slices() {
         return slices;
     }
 
-    /** Returns the offsets within the log that no segment holds. */
+    /** Returns the offsets within the log that are not in any segment. */
     public List<OffsetRange> gaps() {
         return gaps;
     }

@@ -3,7 +3,7 @@ package dev.shelfmark.tool.storage.reader;
 import java.util.Optional;
 
 /**
- * Consecutive offsets of a partition.
+ * A range of offsets in a partition.
  *
  * @param end exclusive
  */
@@ -13,7 +13,6 @@ public record OffsetRange(long start, long end) {
         return end - start;
     }
 
-    /** Returns whether the offset is one of these. */
     public boolean contains(long offset) {
         return start <= offset && offset < end;
     }
@@ -24,7 +23,7 @@ public record OffsetRange(long start, long end) {
         return common.start < common.end ? Optional.of(common) : Optional.empty();
     }
 
-    /** Names the first and the last offset. */
+    /** Formats the range with its last offset included, such as "0 to 9". */
     @Override
     public String toString() {
         return start + " to " + (end - 1);

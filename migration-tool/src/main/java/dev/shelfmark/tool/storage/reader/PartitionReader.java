@@ -34,17 +34,17 @@ public final class PartitionReader implements AutoCloseable {
     private final List<OffsetRange> gaps = new ArrayList<>();
     private final List<OffsetRange> undecided = new ArrayList<>();
 
-    /** By producer id: the offsets from the first to the last record that was left out as an open transaction's. */
+    /** For each producer id, the range of records that were skipped because their transaction is still open. */
     private final Map<Long, OffsetRange> open = new LinkedHashMap<>();
 
-    /** The producers whose current transaction was passed on as committed. */
+    /** The producers whose current transaction we have treated as committed. */
     private final Set<Long> committing = new HashSet<>();
 
     private int slice = -1;
     private @Nullable BatchReader batches;
     private CloseableIterator<Record> records = CloseableIterator.wrap(Collections.emptyIterator());
 
-    /** Records below this offset are not passed on. */
+    /** Records below this offset are skipped. */
     private long nextOffset;
 
     /** Records before this time are skipped, but only until the first record is returned. */
@@ -53,9 +53,9 @@ public final class PartitionReader implements AutoCloseable {
     private boolean ended;
 
     /**
-     * Prepares to read, and fetches nothing yet.
+     * Prepares to read, without fetching anything yet.
      *
-     * @param slices the whole log, because a transaction may end after the selection
+     * @param slices the whole log, because a transaction may end after the selected range
      * @param beforeEachBatch may show progress, or throw to stop the reader
      */
     public PartitionReader(
@@ -103,20 +103,20 @@ public final class PartitionReader implements AutoCloseable {
         }
     }
 
-    /** Returns the selected offsets so far that no segment holds. */
+    /** Returns the gaps found so far, that is, the selected offsets that are not in any segment. */
     public List<OffsetRange> gaps() {
         return gaps;
     }
 
     /**
-     * Returns the offsets that were left out so far because a transaction's outcome is not in the remote storage. Each
-     * range reaches from that transaction to the end of the tiered log, or to a gap.
+     * Returns the offsets that have been skipped so far because a transaction's outcome is not in the remote storage.
+     * Each range extends from that transaction to the next gap, or to the end of the tiered log.
      */
     public List<OffsetRange> undecided() {
         return undecided;
     }
 
-    /** Returns the open transactions that have counted as aborted so far: by producer id, where their records lie. */
+    /** Returns the offset ranges of the open transactions that were treated as aborted so far, by producer id. */
     public Map<Long, OffsetRange> openTransactions() {
         return open;
     }
@@ -156,7 +156,10 @@ public final class PartitionReader implements AutoCloseable {
         }
     }
 
-    /** The offset index has no checksum, so its answer counts only if the batch there agrees. */
+    /**
+     * Returns a byte position from which reading reaches the offset. The offset index has no checksum, so we only trust
+     * an entry after checking the batch that it points to, and otherwise start at 0.
+     */
     private int positionOf(long offset) {
         if (offset <= segment().startOffset()) {
             return 0;
@@ -170,7 +173,7 @@ public final class PartitionReader implements AutoCloseable {
                             .orElse(0);
             return position > 0 && beginsAtOrBefore(position, offset) ? position : 0;
         } catch (SegmentFault e) {
-            // The index only saves time. If the records are at fault, reading them from the beginning fails too.
+            // The index is only an optimisation. If the records are damaged, reading from the start will fail too.
             return 0;
         }
     }
@@ -213,7 +216,10 @@ public final class PartitionReader implements AutoCloseable {
         }
     }
 
-    /** The transaction index has no checksum either. Its damage shows only here, too late to hold the records back. */
+    /**
+     * Handles a transaction marker, and fails if it aborts a transaction that we have treated as committed. The
+     * transaction index has no checksum, so its damage only shows here, after the records have been returned.
+     */
     private void passMarker(RecordBatch marker) throws SegmentFault {
         transactions.pass(marker);
         if (committing.remove(marker.producerId()) && Markers.isAbort(marker)) {
@@ -225,8 +231,8 @@ public final class PartitionReader implements AutoCloseable {
     }
 
     /**
-     * A {@code read_committed} consumer stops at an open transaction. So this skips to the next gap, where reading
-     * resumes.
+     * Skips to the next gap, after which reading resumes, because a {@code read_committed} consumer would not read past
+     * an open transaction.
      */
     private void skipToNextGap(long from) {
         closeSegment();

@@ -45,7 +45,7 @@ public final class PluginOptions {
                     + " records. The default is ${DEFAULT-VALUE}.")
     private Duration timeout = Duration.ofMinutes(1);
 
-    /** Returns the broker's file. */
+    /** Returns the path of the broker's configuration file that describes the plugin. */
     public Path file() {
         return namedFile()
                 .or(ConfigOption.of(command)::path)
@@ -65,7 +65,7 @@ public final class PluginOptions {
         return Optional.ofNullable(command.findOption("--bucket")).map(option -> option.<String>getValue());
     }
 
-    /** Returns the broker's file that stands for a bucket; empty if the bucket is an address or a directory. */
+    /** Returns the path if the bucket was given as a broker's file, or empty if it is an address or a directory. */
     private static Optional<Path> existingFile(String bucket) {
         return Optional.of(Path.of(bucket)).filter(Files::isRegularFile);
     }

@@ -1,14 +1,14 @@
 package dev.shelfmark.tool.storage.reader;
 
 /**
- * Which records of a partition to read. Times stand for offsets, as they do when a consumer seeks.
+ * Selects which records of a partition to read. Timestamps are resolved to offsets, as when a consumer seeks by time.
  *
- * @param sinceMs begin at the first record whose timestamp is at least this
- * @param untilMs end before the first record from there on whose timestamp is at least this
+ * @param sinceMs begin at the first record whose timestamp is at least this value
+ * @param untilMs stop before the first record from there on whose timestamp is at least this value
  */
 public record RecordSelection(OffsetRange offsets, long sinceMs, long untilMs, Isolation isolation) {
 
-    /** What becomes of the records of transactions. */
+    /** How transactional records are treated. */
     public enum Isolation {
         /** All records are read. */
         UNCOMMITTED,

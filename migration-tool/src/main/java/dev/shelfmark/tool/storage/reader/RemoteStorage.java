@@ -24,15 +24,18 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
 
 /**
- * Reads through a storage plugin, with a time limit for each call and one rate limit for all calls. The plugin runs on
- * threads of its own, so that callers can give up. It is never asked to write or delete. Thread-safe.
+ * Reads through a storage plugin, with a timeout for each call and a shared rate limit. The plugin runs on separate
+ * threads, so that callers can abandon a call that hangs. We never ask the plugin to write or delete. Thread-safe.
  */
 public final class RemoteStorage implements AutoCloseable {
 
     /** A download begins with a small block, because its caller may want only one batch. */
     private static final int FIRST_BLOCK_BYTES = 128 << 10;
 
-    /** Each block costs two changes of thread, which take about as long as verifying one MiB. */
+    /**
+     * Blocks grow up to this size, because each one costs two thread switches, which take about as long as verifying 1
+     * MiB.
+     */
     private static final int LARGEST_BLOCK_BYTES = 4 << 20;
 
     private final StoragePlugin plugin;
@@ -40,7 +43,7 @@ public final class RemoteStorage implements AutoCloseable {
     private final RateLimiter bytesPerSecond;
     private final LongAdder bytesRead = new LongAdder();
 
-    /** Has a thread for each caller, and one for each call that was given up and ignores its interrupt. */
+    /** Has one thread for each caller, plus one for each abandoned call that ignores its interrupt. */
     private final ExecutorService calls;
 
     /**
@@ -61,7 +64,7 @@ public final class RemoteStorage implements AutoCloseable {
         });
     }
 
-    /** Returns a segment as a broker would name it to the plugin. */
+    /** Builds the metadata that a broker would pass to the plugin for a segment. */
     public static RemoteLogSegmentMetadata metadata(ListedPartition partition, SegmentRecord row) {
         PartitionKey key = partition.key();
         return KafkaMapping.segment(
@@ -73,7 +76,7 @@ public final class RemoteStorage implements AutoCloseable {
         return bytesRead.sum();
     }
 
-    /** Fetches an index, in one attempt. */
+    /** Fetches an index, without retries. */
     byte[] fetchIndex(RemoteLogSegmentMetadata segment, IndexType type) throws SegmentFault {
         byte[] index = call(() -> {
             try (InputStream in = plugin.manager().fetchIndex(segment, type)) {
@@ -84,17 +87,17 @@ public final class RemoteStorage implements AutoCloseable {
         return index;
     }
 
-    /** Opens a segment's records at a position in bytes, in one attempt. */
+    /** Opens a segment's records at a byte position, without retries. */
     Download fetchRecords(RemoteLogSegmentMetadata segment, int position) throws SegmentFault {
         InputStream in = call(() -> plugin.manager().fetchLogSegment(segment, position));
-        // One byte more than expected, to see the end in the same call.
+        // Ask for one byte more than expected, so that the same call also detects the end of the stream.
         long expected = Math.max(1, segment.segmentSizeInBytes() + 1L - position);
         return new Download(in, (int) Math.min(LARGEST_BLOCK_BYTES, expected));
     }
 
     /**
-     * A segment's bytes, fetched block by block into a window, where callers use them without a copy. After a fault it
-     * can only be closed. Not thread-safe.
+     * A segment's bytes, fetched block by block into a buffer that callers read without copying. After a fault, the
+     * download can only be closed. Not thread-safe.
      */
     final class Download implements AutoCloseable {
         private final InputStream in;
@@ -108,7 +111,10 @@ public final class RemoteStorage implements AutoCloseable {
             this.largestBlock = largestBlock;
         }
 
-        /** Returns the next bytes, or fewer at the end, without consuming them. They are valid until the next peek. */
+        /**
+         * Returns the next {@code length} bytes, or fewer at the end, without consuming them. They are valid until the
+         * next peek.
+         */
         ByteBuffer peek(int length) throws SegmentFault {
             if (end - next < length) {
                 fill(length);
@@ -143,7 +149,7 @@ public final class RemoteStorage implements AutoCloseable {
 
         @Override
         public void close() {
-            // Not awaited: the stream may hang, and nothing depends on how a read is closed.
+            // Do not wait, because the stream may hang, and nothing depends on the result of closing it.
             Future<?> unused = calls.submit(() -> Utils.closeQuietly(in, "a segment's stream"));
         }
     }
@@ -175,7 +181,7 @@ public final class RemoteStorage implements AutoCloseable {
         }
     }
 
-    /** Closes the plugin, and waits for that no longer than for a read. */
+    /** Closes the plugin, waiting at most as long as the read timeout. */
     @Override
     public void close() {
         calls.execute(() -> Utils.closeQuietly(plugin.manager(), "the storage plugin"));

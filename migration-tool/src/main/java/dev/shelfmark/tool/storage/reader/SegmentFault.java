@@ -7,26 +7,26 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
 import org.jspecify.annotations.Nullable;
 
-/** A segment could not be read, or is not what its row says. The message gives the facts, without a full stop. */
+/** Thrown when a segment cannot be read or does not match its row. The message has no full stop at the end. */
 public final class SegmentFault extends Exception {
 
     /** What is known about the cause. */
     public enum Kind {
-        /** The bytes of the records are wrong. */
+        /** The records are corrupt. */
         DAMAGED_RECORDS,
-        /** The bytes of an index are wrong. */
+        /** An index is corrupt. */
         DAMAGED_INDEX,
         /** The plugin says that an object does not exist. */
         NOT_FOUND,
-        /** The key is wrong, or the encrypted bytes are. Decryption cannot tell which. */
+        /** Either the key is wrong or the encrypted data is corrupt. Decryption cannot tell which. */
         NOT_DECRYPTED,
-        /** The storage wants an object restored from its archive first. */
+        /** An object must first be restored from archive storage. */
         ARCHIVED,
         /** Anything else, such as a timeout or a denied request. It says nothing about the segment. */
         NOT_READ
     }
 
-    /** The code of Azure's error for an archived object. Its exceptions have one class for all errors. */
+    /** Azure's error code for an archived object. We match on the text because Azure uses one class for all errors. */
     private static final String AZURE_ARCHIVED = "<Code>BlobArchived</Code>";
 
     private final Kind kind;
@@ -41,10 +41,13 @@ public final class SegmentFault extends Exception {
         this.kind = kind;
     }
 
-    /** Translates a failure of the plugin. It wraps timeouts and damage alike, so only a cause can prove anything. */
+    /**
+     * Translates a failure of the plugin. The plugin wraps timeouts and damage in the same exception type, so we
+     * classify the failure by its causes.
+     */
     static SegmentFault of(Throwable failure, StoragePlugin plugin) {
         Kind kind = StoragePlugin.causes(failure).stream()
-                // What TLS fails to decrypt was changed on the way.
+                // A decryption error in TLS means damage in transit, and says nothing about the object.
                 .takeWhile(cause -> !(cause instanceof SSLException))
                 .map(SegmentFault::kindOf)
                 .filter(known -> known != Kind.NOT_READ)
@@ -61,7 +64,7 @@ public final class SegmentFault extends Exception {
         if (cause instanceof BadPaddingException) {
             return Kind.NOT_DECRYPTED;
         }
-        // By name, because these classes belong to the plugin's class loader.
+        // Match by name, because these classes belong to the plugin's class loader.
         return switch (cause.getClass().getSimpleName()) {
             case "KeyNotFoundException" -> Kind.NOT_FOUND;
             case "InvalidObjectStateException" -> Kind.ARCHIVED;
@@ -76,7 +79,7 @@ public final class SegmentFault extends Exception {
         return kind;
     }
 
-    /** Returns the failure of a command that cannot continue without the segment. */
+    /** Converts this fault into the error of a command that cannot continue without the segment. */
     public CommandException toFailure(RemoteLogSegmentMetadata segment) {
         String what = "segment " + segment.remoteLogSegmentId().id() + " of "
                 + segment.topicIdPartition().topicPartition() + " (offsets " + segment.startOffset() + " to "

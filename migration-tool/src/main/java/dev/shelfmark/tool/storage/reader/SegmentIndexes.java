@@ -35,7 +35,7 @@ public final class SegmentIndexes {
     private static final int TIME_ENTRY_BYTES = 12;
     private static final int ABORT_ENTRY_BYTES = 34;
 
-    /** An entry of the offset index: reading from this position in bytes reaches this offset. */
+    /** An entry of the offset index. Reading from the byte {@code position} onwards reaches {@code offset}. */
     public record OffsetEntry(long offset, int position) {}
 
     /**
@@ -51,7 +51,6 @@ public final class SegmentIndexes {
     private final RemoteStorage storage;
     private final RemoteLogSegmentMetadata segment;
 
-    /** Prepares to read, and fetches nothing yet. */
     public SegmentIndexes(RemoteStorage storage, RemoteLogSegmentMetadata segment) {
         this.storage = storage;
         this.segment = segment;
@@ -83,7 +82,7 @@ public final class SegmentIndexes {
             return List.of();
         }
         try {
-            // Copied, so that an entry that cannot be parsed fails here.
+            // Copy the lazy list, so that an entry that cannot be parsed fails here.
             return read(
                     IndexType.TRANSACTION,
                     index -> List.copyOf(entries(index, ABORT_ENTRY_BYTES, SegmentIndexes::abort)));
@@ -91,8 +90,8 @@ public final class SegmentIndexes {
             if (e.kind() != SegmentFault.Kind.NOT_FOUND) {
                 throw e;
             }
-            // Before Kafka 4.0 a row does not say whether there is such an index. If the segment's leader epoch index
-            // is found, the segment exists and has no transaction index.
+            // Rows from before Kafka 4.0 do not say whether there is a transaction index. If we can read the leader
+            // epoch index, then the segment exists and simply has no transaction index.
             leaderEpochs();
             return List.of();
         }
@@ -124,10 +123,13 @@ public final class SegmentIndexes {
         }
     }
 
-    /** Kafka parses a snapshot only from a file. A full disk must not pass for damage. */
+    /**
+     * Writes a snapshot to a file, because Kafka can only parse it from there. A failure is reported separately, so
+     * that a full disk is not mistaken for a damaged snapshot.
+     */
     private static Path temporaryFile(byte[] content) {
         try {
-            // Not truncated, because ext4 would then write the file to its disk at once.
+            // Open without TRUNCATE_EXISTING, which would make ext4 flush the file to disk immediately.
             return Files.write(Files.createTempFile("shelfmark-", ".snapshot"), content, StandardOpenOption.WRITE);
         } catch (IOException e) {
             throw CommandException.usage(
@@ -137,7 +139,10 @@ public final class SegmentIndexes {
         }
     }
 
-    /** Reads the partition's leader epochs by their first offset. It is the smallest index, and every segment has it. */
+    /**
+     * Reads the partition's leader epochs, keyed by their first offset. This is the smallest index, and every segment
+     * has one.
+     */
     public NavigableMap<Long, Integer> leaderEpochs() throws SegmentFault {
         return read(IndexType.LEADER_EPOCH, index -> {
             if (index.length == 0) {
@@ -153,8 +158,8 @@ public final class SegmentIndexes {
     }
 
     /**
-     * Returns a view that parses an entry when it is used, because objects would take several times the memory. Leaves
-     * out the zeros at the end, with which Kafka preallocates an index.
+     * Returns a view that parses entries on access, because a list of objects would take several times the memory. The
+     * trailing zeros with which Kafka preallocates an index are left out.
      */
     private static <T> List<T> entries(byte[] index, int entryBytes, Function<ByteBuffer, T> entry) throws IOException {
         if (index.length % entryBytes != 0) {

@@ -15,12 +15,16 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogManagerConfig;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
 
 /**
- * The cluster's RemoteStorageManager, loaded from a broker's settings as that broker would load it. The process that
- * writes a restored cluster's directories uses this class too, so it must need no library but Kafka's.
+ * The cluster's RemoteStorageManager, loaded from a broker's settings in the same way as the broker would load it. The
+ * separate JVM that writes a restored cluster's directories also uses this class, so it must not depend on any library
+ * that Kafka does not ship.
  */
 public final class StoragePlugin {
 
-    /** Aiven's plugin empties its disk cache when it starts, and that directory may be a running broker's. */
+    /**
+     * We drop the settings with this prefix, because Aiven's plugin empties its disk cache when it starts, and a
+     * running broker may be using that directory.
+     */
     private static final String CHUNK_CACHE = "fetch.chunk.cache.";
 
     private static final Pattern SECRET_SETTING =
@@ -42,8 +46,8 @@ public final class StoragePlugin {
     /**
      * Loads and configures the plugin.
      *
-     * @param file names the broker's file in messages
-     * @param broker that file's content, with its placeholders
+     * @param file the name of the broker's file, for messages
+     * @param broker the contents of that file, with placeholders not yet resolved
      * @throws CommandException if the file names no plugin, or the plugin does not start
      */
     public static StoragePlugin start(String file, Map<String, String> broker) {
@@ -76,7 +80,10 @@ public final class StoragePlugin {
         }
     }
 
-    /** Another machine does not help with a class of Kafka's, because the command brings its own release of Kafka. */
+    /**
+     * Returns advice for a plugin that does not start. If a Kafka class is missing, moving to another machine would not
+     * help, because the command bundles its own release of Kafka.
+     */
     private static String cure(Throwable failure) {
         return MISSING_KAFKA_CLASS.matcher(String.valueOf(failure.getMessage())).find()
                 ? "this command's release of Kafka lacks that class, so name a jar that has it, for example from the"
@@ -109,7 +116,9 @@ public final class StoragePlugin {
         }
     }
 
-    /** Leaves out the broker's other settings, whose config providers may exist only on the broker. */
+    /**
+     * Resolves only the plugin's settings, because the others may use config providers that exist only on the broker.
+     */
     private static Map<String, String> resolveOwnSettings(ConfigFile file, Map<String, String> broker) {
         String prefixKey = RemoteLogManagerConfig.REMOTE_STORAGE_MANAGER_CONFIG_PREFIX_PROP;
         String prefix = file.resolve(
@@ -135,7 +144,7 @@ public final class StoragePlugin {
         return classLoader;
     }
 
-    /** Returns the root cause of one of the plugin's failures, with a message of one line that quotes no secret. */
+    /** Returns the root cause of a plugin's failure, with a single-line message from which secrets are removed. */
     public Throwable withoutSecrets(Throwable failure) {
         return withoutSecrets(failure, settings);
     }

@@ -25,7 +25,8 @@ public final class TopicRows {
     private TopicRows() {}
 
     /**
-     * Checks that partitions belong to one topic. A name may have been used again, or in several clusters.
+     * Checks that the partitions all belong to one topic. A name alone may match several, because it may have been
+     * reused or exist in several clusters.
      *
      * @throws CommandException if there are several topics, or none
      */
@@ -47,9 +48,9 @@ public final class TopicRows {
     }
 
     /**
-     * Reads a partition's live rows at one version.
+     * Reads a partition's live rows as of a single version.
      *
-     * @throws CommandException if some are lost
+     * @throws CommandException if their number does not match the partition summary
      */
     public static List<SegmentRecord> live(CatalogueListing listing, ListedPartition partition) {
         Map<UUID, SegmentRecord> rows = new HashMap<>();
@@ -68,7 +69,9 @@ public final class TopicRows {
         return live;
     }
 
-    /** Returns the log start offset of each of a topic's partitions, by number; none if the brokers lack the topic. */
+    /**
+     * Returns a topic's log start offsets by partition number, or an empty map if the brokers do not have the topic.
+     */
     public static Map<Integer, Long> logStarts(Brokers brokers, List<ListedPartition> partitions) {
         ListedPartition any = partitions.get(0);
         Uuid id = KafkaMapping.uuid(any.key().topicId());

@@ -12,15 +12,16 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
 /**
- * Tells how the transactions of a log ended. An abort is indexed in the segment that has its marker, which may come much
- * later than its records. So indexes are read ahead until a producer snapshot shows that the transaction is over.
+ * Determines whether the transactions in a log were committed or aborted. An abort is indexed in the segment that
+ * contains its marker, which may come much later than its records. We therefore read indexes ahead until we find the
+ * abort, or a producer snapshot shows that the transaction has ended.
  */
 final class TransactionOutcomes {
 
     enum Outcome {
         COMMITTED,
         ABORTED,
-        /** It is still open where the tiered log ends, or where a gap begins. */
+        /** The transaction is still open where the tiered log ends, or where a gap begins. */
         UNKNOWN
     }
 
@@ -28,10 +29,10 @@ final class TransactionOutcomes {
     private final ListedPartition partition;
     private final List<Lineage.Slice> slices;
 
-    /** The aborts ahead of the reader: by producer id, the offset of each marker by the transaction's first offset. */
+    /** The aborts that the reader has not passed yet, as producer id to first offset to marker offset. */
     private final Map<Long, NavigableMap<Long, Long>> aborts = new HashMap<>();
 
-    /** The first slice whose indexes were not read. */
+    /** The first slice whose indexes have not been read yet. */
     private int unread;
 
     /** The offset of the newest producer snapshot that was read. */
@@ -46,9 +47,9 @@ final class TransactionOutcomes {
     }
 
     /**
-     * Returns the outcome of a transactional batch. Ask in the order of the log.
+     * Returns the outcome of a transactional batch. Calls must be made in log order.
      *
-     * @param slice the number of the slice that has the batch
+     * @param slice the index of the slice that contains the batch
      */
     Outcome of(RecordBatch batch, int slice) {
         if (unread <= slice) {
@@ -67,7 +68,7 @@ final class TransactionOutcomes {
         return Outcome.ABORTED;
     }
 
-    /** Forgets the aborts that end at a marker which the reader has passed. */
+    /** Forgets a producer's aborts up to a marker that the reader has just passed. */
     void pass(RecordBatch marker) {
         aborts.computeIfPresent(marker.producerId(), (producer, ahead) -> {
             ahead.headMap(marker.lastOffset(), true).clear();
@@ -92,7 +93,10 @@ final class TransactionOutcomes {
                         == slices.get(unread - 1).offsets().end();
     }
 
-    /** What a segment has beyond its slice was truncated from the log, so neither its markers nor its snapshot count. */
+    /**
+     * Reads the indexes of the next slice. Anything that the segment holds beyond the slice was truncated from the log,
+     * so we ignore any aborts there, and in that case the segment's producer snapshot too.
+     */
     private void readNextIndexes() {
         Lineage.Slice slice = slices.get(unread++);
         RemoteLogSegmentMetadata segment = RemoteStorage.metadata(partition, slice.segment());

@@ -8,9 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hides the command's clients of object storages from a storage plugin. A broker has no such clients, so a plugin
- * brings its own. The plugin's clients look for services on the whole class path, and fail if they find a service of
- * the command's copy.
+ * A class loader that hides the command's cloud storage SDKs from a storage plugin. Brokers do not have these SDKs, so
+ * a plugin brings its own copies. Those copies search the whole class path for services, and fail if they find one that
+ * belongs to the command's copy.
  */
 final class WithoutCloudClients extends ClassLoader {
 
