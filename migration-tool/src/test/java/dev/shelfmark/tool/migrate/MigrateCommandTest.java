@@ -39,12 +39,11 @@ class MigrateCommandTest extends MigratingCluster {
     @Test
     void waitsForTheLastBrokerThenCutsOverAndWritesTheMarker() {
         brokers.modes.put(2, Mode.CATALOGUE);
-        shell.brokers.onRegistered = () -> {
-            shell.brokers.onRegistered = () -> {};
+        whileWaitingForBrokers(() -> {
             history.write(50);
             brokers.modes.put(2, Mode.BRIDGE);
             throw CommandException.kafka("the broker restarts", new TimeoutException("late"));
-        };
+        });
 
         assertThat(migrate().exits(0).err())
                 .containsSubsequence(
@@ -179,7 +178,7 @@ class MigrateCommandTest extends MigratingCluster {
 
     @Test
     void aCatalogueThatSomebodyWroteToSinceItWasComparedIsRefused() {
-        shell.brokers.onRegistered = this::tier;
+        whileWaitingForBrokers(this::tier);
 
         assertThat(migrate().exits(1).err()).contains("earlier state (importing)", "differs from Kafka's cache");
         assertThat(fenced()).isEmpty();
@@ -303,12 +302,11 @@ class MigrateCommandTest extends MigratingCluster {
     void slowerOfTwoConcurrentRunsReportsTheOther() {
         // As soon as this one has compared everything, another is through; this one's objection is old.
         shell.brokers.registered.put(4, true);
-        shell.brokers.onRegistered = () -> {
-            shell.brokers.onRegistered = () -> {};
+        whileWaitingForBrokers(() -> {
             move(ClusterState.DRAINING_TO_READY);
             move(ClusterState.READY);
             brokers.awaitAll(Shell.CLUSTER);
-        };
+        });
 
         assertThat(migrate().exits(1).err()).contains("another process has changed", "is ready since");
         assertThat(now().state()).isEqualTo(ClusterState.READY);
@@ -393,7 +391,7 @@ class MigrateCommandTest extends MigratingCluster {
     @Test
     void aBrokerThatVanishesBeforeItRanThePluginIsStillWaitedFor() {
         shell.brokers.registered.put(4, true);
-        shell.brokers.onRegistered = () -> shell.brokers.onRegistered = () -> shell.brokers.registered.remove(4);
+        whileWaitingForBrokers(() -> shell.brokers.onRegistered = () -> shell.brokers.registered.remove(4));
         minutes = "0";
 
         assertThat(migrate().exits(1).err()).contains("broker 4 is down");
@@ -467,7 +465,7 @@ class MigrateCommandTest extends MigratingCluster {
 
     @Test
     void aRetentionThatWasSetDuringTheRestartsStopsTheCutover() {
-        shell.brokers.onRegistered = () -> shell.brokers.retentionMs = 1_000;
+        whileWaitingForBrokers(() -> shell.brokers.retentionMs = 1_000);
 
         assertThat(migrate().exits(1).err()).contains("retention.ms=1000");
         assertUntouched();
@@ -475,12 +473,21 @@ class MigrateCommandTest extends MigratingCluster {
 
     @Test
     void aRollbackEndsARunThatWaitsInAnotherTerminal() {
-        shell.brokers.onRegistered = () -> {
-            shell.brokers.onRegistered = () -> {};
+        whileWaitingForBrokers(() -> {
             assertThat(rollback().exits(0).err()).contains("remove the plugin's settings");
-        };
+        });
 
         assertThat(migrate().exits(1).err()).contains("another process has changed");
         assertThat(fenced()).isEmpty();
+    }
+
+    /** Runs an action once, when the command has compared the import and first asks which brokers there are. */
+    private void whileWaitingForBrokers(Runnable action) {
+        shell.brokers.onRegistered = () -> {
+            if (shell.latestErr.toString().contains("verified")) {
+                shell.brokers.onRegistered = () -> {};
+                action.run();
+            }
+        };
     }
 }
