@@ -77,6 +77,7 @@ final class Cutover implements Switchover.Work {
         }
         hidden.find().ifPresent(warning -> run.progress.warning(warning.text()));
         catchUp();
+        new UntieredTopics(run).warnBeforeCutover();
     }
 
     /**
@@ -133,7 +134,7 @@ final class Cutover implements Switchover.Work {
         try (BulkLoader loader = run.state.claim()) {
             imported = catchUp(loader);
         }
-        UntieredTopics.withdrawOffsets(run);
+        new UntieredTopics(run).makeSafe();
         requireDurable(imported);
     }
 

@@ -8,28 +8,31 @@ import dev.shelfmark.tool.support.cluster.StaleOffsets;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.time.Instant;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 
-/** Makes it safe to turn tiering on again for the topics whose tiering was turned off under Kafka's own manager. */
+/** The topics whose tiering was turned off under Kafka's own manager, and which would lose records if it came back. */
 final class UntieredTopics {
     private static final int WRITERS = 8;
 
-    private UntieredTopics() {}
+    private final Migration run;
+    private final Instant offAt;
 
-    /**
-     * Withdraws the {@link StaleOffsets} of these topics. The catalogue then differs from Kafka's cache on purpose, so
-     * call this only once the cutover can no longer be undone, and the whole topic has been imported.
-     */
-    static void withdrawOffsets(Migration run) {
-        Instant now = run.context.now();
+    /** The partitions with {@link StaleOffsets}, and the names of their topics. */
+    private final Map<PartitionKey, String> stale = new HashMap<>();
+
+    /** The topics that still have segments, because Kafka has given up their deletion. */
+    private final Set<String> withLeftovers = new TreeSet<>();
+
+    /** Compares the brokers' topics with what has been imported. */
+    UntieredTopics(Migration run) {
+        this.run = run;
+        this.offAt = run.context.now();
         Map<Uuid, TopicInfo> topics = run.kafka.topics();
-        List<PartitionKey> empty = new ArrayList<>();
-        Set<String> withLeftovers = new TreeSet<>();
         for (ListedPartition partition :
                 run.store.listing().partitions(run.clusterId).beforeEachPage(run.cancellation::check)) {
             TopicInfo topic = topics.get(KafkaMapping.uuid(partition.key().topicId()));
@@ -37,43 +40,59 @@ final class UntieredTopics {
                 continue;
             }
             if (partition.liveSegments() == 0) {
-                empty.add(partition.key());
+                stale.put(partition.key(), topic.name());
             } else {
                 withLeftovers.add(topic.name());
             }
         }
-        withdraw(run, empty, now);
-        if (!withLeftovers.isEmpty()) {
-            run.progress.warning("Kafka has not deleted all segments of "
-                    + Formats.count(withLeftovers.size(), "topic") + " whose tiering is off, and would lose records if"
-                    + " tiering came back. After the migration, run 'shelfmark repair --yes --retire "
-                    + String.join(",", withLeftovers) + "', and leave tiering off until 'shelfmark check' no longer"
-                    + " reports LEFTOVER_SEGMENT");
+        new PartitionSets(run.store, run.cancellation::check)
+                .summaries(List.copyOf(stale.keySet()))
+                .forEach((key, summary) -> {
+                    if (!StaleOffsets.existIn(summary)) {
+                        stale.remove(key);
+                    }
+                });
+    }
+
+    /** Asks the operator to leave tiering off, because only the cutover can make these topics safe. */
+    void warnBeforeCutover() {
+        Set<String> names = new TreeSet<>(withLeftovers);
+        names.addAll(stale.values());
+        if (!names.isEmpty()) {
+            run.progress.note("leave tiering off for " + String.join(", ", names) + " until the migration is complete,"
+                    + " because Kafka's own manager would not upload the records that are on disk");
         }
     }
 
-    private static void withdraw(Migration run, List<PartitionKey> partitions, Instant now) {
-        List<PartitionKey> stale = new PartitionSets(run.store, run.cancellation::check)
-                .summaries(partitions).entrySet().stream()
-                        .filter(partition -> StaleOffsets.existIn(partition.getValue()))
-                        .map(Map.Entry::getKey)
-                        .toList();
-        if (stale.isEmpty()) {
-            return;
+    /**
+     * Withdraws the stale offsets, and says what to do about the leftovers. The catalogue then differs from Kafka's cache
+     * on purpose, so call this only once the cutover can no longer be undone, and the whole topic has been imported.
+     */
+    void makeSafe() {
+        if (!stale.isEmpty()) {
+            withdraw();
+            run.progress.line("withdrew the highest offsets of " + Formats.count(stale.size(), "partition")
+                    + " whose tiering is off, so that all records on disk are uploaded if tiering comes back");
         }
+        for (String topic : withLeftovers) {
+            run.progress.warning("Kafka has not deleted all segments of " + topic + ", which would lose records if its"
+                    + " tiering came back. After the migration, first run 'shelfmark repair --yes --topic " + topic
+                    + " --retire " + topic + " --age 0s'");
+        }
+    }
+
+    private void withdraw() {
         run.state.requireUnchangedRecord();
         try (Workers writers = new Workers(WRITERS, WRITERS, run.cancellation::stopped)) {
-            for (PartitionKey key : stale) {
+            for (PartitionKey key : stale.keySet()) {
                 writers.start(
                         () -> {
-                            StaleOffsets.withdraw(run.store, key, now, run.cancellation::check);
+                            StaleOffsets.withdraw(run.store, key, offAt, run.cancellation::check);
                             return key;
                         },
                         done -> {});
             }
             writers.finish();
         }
-        run.progress.line("withdrew the highest offsets of " + Formats.count(stale.size(), "partition")
-                + " whose tiering is off, so that all records on disk are uploaded if tiering comes back");
     }
 }

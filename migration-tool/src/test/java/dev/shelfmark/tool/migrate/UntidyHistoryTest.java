@@ -103,7 +103,8 @@ final class UntidyHistoryTest extends TieredCluster {
         delete(segment);
         configure(OFF);
 
-        migrate(" --prepare-only").exits(0);
+        assertThat(migrate(" --prepare-only").exits(0).notes())
+                .anyMatch(note -> note.contains("leave tiering off for orders"));
         assertThat(orders.summary().highestOffsets()).containsEntry(2, 99L);
 
         migrate(" --yes").exits(0);
@@ -149,13 +150,14 @@ final class UntidyHistoryTest extends TieredCluster {
 
     @Test
     void segmentsThatKafkaFailedToDeleteAreRetiredByTheAdvisedCommand() {
-        shell.brokers.report(partition, tier(0, 99), DELETE_SEGMENT_STARTED);
+        shell.brokers.report(partition, at(Shell.NOW.minusSeconds(1), tier(0, 99)), DELETE_SEGMENT_STARTED);
         configure(OFF);
 
         Result migrated = migrate(" --yes").exits(0);
         assertThat(orders.summary().highestOffsets()).containsEntry(2, 99L);
 
-        shell.runConfigured(advice(migrated, "LEFTOVER_SEGMENT").get(0)).exits(0);
+        shell.runConfigured(advice(migrated, "has not deleted all segments").get(0))
+                .exits(0);
         assertThat(orders.summary().highestOffsets()).isEmpty();
     }
 
