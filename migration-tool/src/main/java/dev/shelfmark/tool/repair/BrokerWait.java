@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /**
- * A bounded wait for something that brokers do with their next polls.
+ * Waits, for a limited time, for something that brokers will do when they next poll the catalogue.
  *
  * @param checkCancelled throws if the command was stopped
  */

@@ -11,19 +11,23 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 
-/** Which catalogue a recovery works on: its id, and the database server that takes the recovery's writes. */
+/**
+ * Tracks which catalogue a recovery is working on: the catalogue's id, and the database server that receives the
+ * recovery's writes.
+ */
 final class CatalogueIdentity {
 
     private final StoreAdministration administration;
     private final String clusterId;
     private final DatabaseServer server;
 
-    /** Remembers the present server, and gives the catalogue an id if it has none. */
+    /** Remembers the current server, and gives the catalogue an id if it has none. */
     CatalogueIdentity(StoreAdministration administration, String clusterId) {
         this.administration = administration;
         this.clusterId = clusterId;
         if (administration.coordination(clusterId).isEmpty()) {
-            // Only a catalogue with an id reports its server. A broker may create the id first, which is as good.
+            // The server is only reported once the catalogue has an id. It does not matter if a broker creates it
+            // first.
             administration.replaceCatalogueId(clusterId, Optional.empty(), TextualId.of(UUID.randomUUID()), Set.of());
         }
         this.server = read().server();
@@ -39,8 +43,8 @@ final class CatalogueIdentity {
     /**
      * Gives the catalogue a new id, which tells brokers to forget what they have seen under the old one.
      *
-     * @param expectedByBrokers further ids that the new one replaces, for example that of a lost database
-     * @return false if somebody else has changed the id meanwhile
+     * @param expectedByBrokers additional ids that the new one replaces, for example the id of a lost database
+     * @return false if somebody else has changed the id in the meantime
      */
     boolean replaceId(Collection<String> expectedByBrokers) {
         CoordinationState coordination = read();

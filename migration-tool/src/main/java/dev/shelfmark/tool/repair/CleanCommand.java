@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code shelfmark clean}: deletes objects that no row needs, and changes no row. */
+/** {@code shelfmark clean}: deletes orphaned objects from the bucket. It never changes rows. */
 @Command(
         name = "clean",
         description = {
@@ -69,7 +69,7 @@ public final class CleanCommand extends ToolCommand {
     protected void run() {
         validate();
         try (CheckSession session = new CheckSession(options, target(), context(), out(), progress())) {
-            // The file comes first, so that a wrong name fails before the bucket is listed.
+            // Deal with the plan file first, so that a wrong name fails before the bucket is listed.
             if (confirmation.isGiven()) {
                 Predicate<Finding> approved = CleanPlan.approvedBy(planFile);
                 exitWith(openCleanup(session).delete(approved, options.requests).code());

@@ -22,10 +22,13 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
-/** The file that names the segments whose objects are to be deleted, with a line of JSON for each. */
+/** The plan file of {@code clean}, which has one line of JSON for each segment whose objects are to be deleted. */
 record CleanPlan(OutputStream out) {
 
-    /** A line. It has the kind of finding, so that objects are deleted only for the reason that the operator has seen. */
+    /**
+     * One line of the plan. It includes the kind of finding, so that objects are only deleted for the reason that the
+     * operator has seen.
+     */
     record Item(FindingType kind, String cluster, String topic, List<StoredObject> objects) {
 
         static Item of(Finding finding) {
@@ -42,7 +45,10 @@ record CleanPlan(OutputStream out) {
         }
     }
 
-    /** A segment's objects as a plan has them: with whole seconds, because some listings have no fractions. */
+    /**
+     * Returns a segment's objects in the form that a plan records. Times are truncated to whole seconds, because some
+     * listings have no fractions.
+     */
     static List<StoredObject> entries(StoredSegment segment) {
         return segment.objects().stream()
                 .map(object -> new StoredObject(
@@ -62,8 +68,9 @@ record CleanPlan(OutputStream out) {
     }
 
     /**
-     * Reads a saved plan, and returns which findings it names. So editing a plan can spare objects, but never add any.
-     * Needs eight bytes of memory for each line.
+     * Reads a saved plan, and returns a predicate that matches the findings in it. The plan only filters current
+     * findings, so editing it can spare objects, but cannot delete any that the rules want to keep. Only an eight-byte
+     * hash of each line is kept in memory.
      */
     static Predicate<Finding> approvedBy(Path saved) {
         LongStream.Builder lines = LongStream.builder();

@@ -28,13 +28,13 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * One run of {@code clean}: plans or deletes the objects that {@link OrphanRules} finds unneeded. It stops at
- * any sign that the catalogue lacks rows, because the objects of a lost row look like orphans.
+ * One run of {@code clean}, which plans or deletes the objects that {@link OrphanRules} considers unneeded. The run
+ * stops at any sign that the catalogue is missing rows, because the objects of a lost row look like orphans.
  */
 final class Cleanup {
 
     private static final Set<Remedy> DELETING_REMEDIES = Set.of(Remedy.CLEAN, Remedy.CLEAN_IF_NAMED);
-    /** Besides the findings that need a recovery, these causes show that the catalogue may lack rows. */
+    /** Causes that suggest that the catalogue may be missing rows, in addition to the findings that need a recovery. */
     private static final Set<FindingCause> UNTRUSTED =
             Set.of(FindingCause.FOREIGN_BROKER, FindingCause.CLOSED_BROKER, FindingCause.UNREADABLE_ROW);
 
@@ -60,7 +60,7 @@ final class Cleanup {
     /**
      * Writes the plan, and prints the number and size of its objects.
      *
-     * @param included the kinds that are planned besides orphans
+     * @param included the kinds of finding to include in addition to orphans
      */
     ExitCode plan(Set<FindingType> included, ResultFile file) {
         requireTrustedCatalogue();
@@ -76,10 +76,10 @@ final class Cleanup {
         return complete.get() ? ExitCode.OK : ExitCode.REFUSED;
     }
 
-    /** Deletes the objects that a plan approves and that the rules still find unneeded. */
+    /** Deletes the objects that are in the approved plan and that the rules still consider unneeded. */
     ExitCode delete(Predicate<Finding> approved, int parallelRequests) {
         requireTrustedCatalogue();
-        // Everything is checked before anything is deleted: any partition may show that the catalogue is old.
+        // Check everything before deleting anything, because any partition may reveal that the catalogue is outdated.
         requireCompleteCheck(checker.checkPartitions(Cleanup::requireNoSignOfLostRows));
         CheckSummary summary;
         try (Workers requests = new Workers(
@@ -87,7 +87,7 @@ final class Cleanup {
             ObjectDeleter deleter = new ObjectDeleter(checker, bucket, requests);
             summary = forEachPartition(approved, Outcome.DELETED, deleter::delete);
         } catch (RuntimeException e) {
-            // Requests that were under way are not counted.
+            // "At least", because requests that were in flight are not counted.
             session.print("stopped after deleting at least " + total());
             throw e;
         }
@@ -147,7 +147,7 @@ final class Cleanup {
     private void requireTrustedCatalogue() {
         requireNoSignOfLostRows(checker.clusterFindings());
         ObjectDeleter.requireReadyClusters(checker);
-        // This includes other clusters: an unreadable summary may hide that a topic belongs to another cluster.
+        // This covers other clusters too, because an unreadable summary may hide that a topic belongs to one of them.
         requireNoSignOfLostRows(checker.topics().unreadable());
         session.requireRightBucket(checker, CatalogueMode.IN_USE);
     }
@@ -158,7 +158,7 @@ final class Cleanup {
 
     private static void requireNoSignOfLostRows(List<Finding> findings) {
         if (isQuarantined(findings)) {
-            // A quarantined partition is skipped. Its loss is known, and is no sign that other partitions lack rows.
+            // A quarantined partition is skipped anyway, and its loss does not imply that other partitions lack rows.
             return;
         }
         for (Finding finding : findings) {

@@ -20,17 +20,20 @@ import java.util.Set;
 import org.apache.kafka.common.acl.AclOperation;
 
 /**
- * Puts a missing cutover marker back. This is the last step of a repair, because the marker stops every broker that uses
- * Kafka's own manager: it is written only when all running brokers have confirmed that they use the catalogue.
+ * Restores a missing cutover marker. This is the last step of a repair. Because the marker stops any broker that uses
+ * Kafka's own manager, we only write it once all running brokers have confirmed that they use the catalogue.
  */
 record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait brokerWait) {
 
-    /** Heartbeats are one to two minutes apart, and the default of {@code --wait} is 30 seconds. */
+    /**
+     * We wait for heartbeats this many times as long as {@code --wait}, because they are one to two minutes apart,
+     * whereas {@code --wait} defaults to 30 seconds.
+     */
     private static final int HEARTBEAT_WAITS = 5;
 
     /** Says what {@link #apply} would do. Returns false if the marker could not be examined. */
     boolean preview() {
-        // A recovery makes the cluster ready first, whatever its state is now.
+        // Ignore the cluster's current state, because with --yes a recovery would have made it ready by now.
         if (record().filter(ClusterRecord::preparingRollback).isPresent()) {
             return true;
         }
@@ -62,7 +65,7 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
         switch (status.kind()) {
             case MISSING, UNREADABLE -> session.progress().warning(status.text());
             case NOT_CONFIGURED -> session.progress().note(status.text());
-            // The advice to run 'init' must not reach somebody whose catalogue has yet to be recovered.
+            // Print nothing, because the advice to run 'init' would be wrong if the catalogue has yet to be recovered.
             case FINE, NEVER_WRITTEN -> {}
         }
     }
@@ -86,7 +89,10 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
         session.print("put the cutover marker back: " + CutoverMarker.IN_PLACE);
     }
 
-    /** After an {@code init} by mistake the topic still has the only metadata, and a marker would prevent its import. */
+    /**
+     * Fails if {@code init} seems to have been run by mistake on a cluster with tiered data. The topic then holds the
+     * only copy of the metadata, and a marker would prevent its import.
+     */
     private void requireImported(ClusterRecord cluster, Brokers brokers) {
         if (cluster.registeredAsNew()
                 && checker.topics().listed().isEmpty()
@@ -98,8 +104,9 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
     }
 
     /**
-     * Waits for a new heartbeat of every broker. Earlier heartbeats prove nothing, because this database may be a copy from just
-     * before a rollback. Raising the revision would get a quicker answer, but would help such a copy to pass for current.
+     * Waits until every broker has confirmed in a new heartbeat that it uses the catalogue. Earlier heartbeats prove
+     * nothing, because this database may be a copy from just before a rollback. Raising the revision would get a
+     * quicker answer, but would also make such a copy look up to date.
      */
     private void requireAllBrokersOnCatalogue(ClusterRecord cluster, Brokers brokers) {
         Set<BrokerHeartbeat> earlier = Set.copyOf(administration().heartbeats(clusterId()));
@@ -133,7 +140,7 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
         }
         MetadataTopic topic = brokers.metadataTopic()
                 .orElseThrow(() -> CommandException.refused("the brokers do not know the topic yet"));
-        // The new revision ends a rollback that is still running although a failover has lost its record.
+        // Raise the revision. This stops any rollback that is still running although a failover has lost its record.
         ClusterRecord own = session.store()
                 .clusters()
                 .move(cluster, ClusterState.READY, "shelfmark repair: marking the topic as out of date");
@@ -144,7 +151,10 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
         });
     }
 
-    /** The number of partitions that the topic had: a cutover leaves a checkpoint for each. */
+    /**
+     * Returns the number of partitions that the topic had, which we know because a cutover leaves a checkpoint for
+     * each.
+     */
     private int importedPartitions() {
         return Collections.max(administration().checkpoints(clusterId()).keySet()) + 1;
     }

@@ -27,15 +27,21 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Deletes the objects of a plan. Just before a segment is deleted, three things are checked again: every cluster is
- * ready, no cluster has a live row or a quarantine for the segment, and its objects have not changed.
+ * Deletes the objects in a plan, after checking again that it is safe to do so.
+ *
+ * <p>Once for each batch of up to 200 segments, we check that every cluster is ready, and read the clusters'
+ * quarantines. For each segment, we then check that no cluster has a live row for it or had quarantined its partition
+ * when the batch began, and finally that its objects have not changed.
  */
 record ObjectDeleter(ConsistencyChecker checker, Bucket bucket, Workers requests) {
 
     /** The number of segments between two checks that all clusters are ready. */
     private static final int BATCH = 200;
 
-    /** Returns the status of each cluster of the catalogue, by id. Fails unless all are ready, and used by their brokers. */
+    /**
+     * Returns the quarantines of every cluster in the catalogue, by cluster id. Fails if a cluster is not ready, or if
+     * its brokers refuse the catalogue.
+     */
     static Map<String, QuarantineStatus> requireReadyClusters(ConsistencyChecker checker) {
         StoreAdministration administration = checker.sources().administration();
         Map<String, QuarantineStatus> statuses = new HashMap<>();
@@ -59,7 +65,7 @@ record ObjectDeleter(ConsistencyChecker checker, Bucket bucket, Workers requests
     }
 
     /**
-     * Deletes the objects of these findings. Skips a segment that has changed since the plan was made.
+     * Deletes the objects of these findings, skipping any segment that has changed since the plan was made.
      *
      * @param deleted receives each finding whose objects were deleted
      */
@@ -77,7 +83,7 @@ record ObjectDeleter(ConsistencyChecker checker, Bucket bucket, Workers requests
         }
     }
 
-    /** Whether a cluster has a live row of a segment, or may have lost that row because the partition is quarantined. */
+    /** Whether a cluster has a live row for a segment, or may have lost that row, as a quarantine would suggest. */
     private boolean mayNeed(String cluster, QuarantineStatus quarantineStatus, SegmentName name) {
         CatalogueListing listing = checker.sources().listing();
         PartitionKey key = new PartitionKey(cluster, name.topicId(), name.partition());
@@ -91,8 +97,8 @@ record ObjectDeleter(ConsistencyChecker checker, Bucket bucket, Workers requests
     }
 
     /**
-     * Deletes a segment's objects, unless an object is new or rewritten: then somebody is uploading or restoring the
-     * segment.
+     * Deletes a segment's objects, unless one of them is new or has been rewritten, which means that somebody is
+     * uploading or restoring the segment.
      */
     private Optional<Finding> deleteUnchanged(Finding finding) {
         List<StoredObject> planned = CleanPlan.entries(finding.objects());

@@ -31,13 +31,13 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * Recovers a catalogue that has lost rows. The repair pauses tiered storage in the whole cluster, restores the rows, verifies
- * that they cover the brokers' logs, and resumes tiered storage. A partition without a leader cannot be verified, so it stays
- * locked until a later {@link PartitionRepair} unlocks it.
+ * Recovers a catalogue that has lost rows. The repair pauses tiered storage in the whole cluster, restores the rows,
+ * verifies that they cover the brokers' logs, and resumes tiered storage. A partition without a leader cannot be
+ * verified, so it stays locked until a later {@link PartitionRepair} unlocks it.
  *
  * @param brokerWait waits for the brokers to see that tiered storage is paused
- * @param reason why a recovery is needed
- * @param modeBefore whether brokers were using the catalogue when the reason was found
+ * @param reason the finding that makes a recovery necessary
+ * @param modeBefore whether brokers were using the catalogue at the time of that finding
  */
 record OfflineRepair(
         CheckSession session,
@@ -102,9 +102,9 @@ record OfflineRepair(
     }
 
     /**
-     * Refuses to pause tiered storage if the repair could not resume it afterwards. Only a successful repair ends
-     * {@code restoring}, whereas in a ready cluster some brokers may still work, and the other brokers may recover once the cause is
-     * gone.
+     * Refuses to pause tiered storage if the repair would be unable to resume it. Only a successful repair ends the
+     * state {@code restoring}, so pausing would make things worse: while the cluster is ready, some brokers may still
+     * work, and the others may recover once the cause is gone.
      */
     private void requireTieringWouldResume(Brokers brokers) {
         Set<PartitionKey> leaderless = leaderlessPartitions();
@@ -132,7 +132,10 @@ record OfflineRepair(
                         .anyMatch(other -> !filter.selects(keyOf(other), other.topic()));
     }
 
-    /** Returns the tiered partitions without a leader, selected or not: the catalogue's new id affects all partitions. */
+    /**
+     * Returns the tiered partitions that have no leader, including those outside the operator's selection, because
+     * giving the catalogue a new id affects all partitions.
+     */
     private Set<PartitionKey> leaderlessPartitions() {
         Brokers brokers = checker.sources().brokers();
         if (brokers == null) {
@@ -172,8 +175,9 @@ record OfflineRepair(
     }
 
     /**
-     * Waits until all running brokers have paused, or one has rejected the catalogue, which pauses all of them. That broker
-     * names the catalogue id that it expects, and the recovery must replace that id.
+     * Waits until all running brokers have paused, or until one has refused the catalogue, which pauses them all. A
+     * broker that refuses also reports the catalogue id that it expects, which the recovery needs in order to replace
+     * that id.
      */
     private void awaitBrokers(Recovery recovery, Brokers brokers) {
         Map<Integer, Boolean> registered = brokers.registeredBrokers();
@@ -210,7 +214,7 @@ record OfflineRepair(
 
     private Optional<String> reasonToStayPaused(RepairPlan plan, Set<PartitionKey> leaderless) {
         PartitionFilter filter = checker.sources().filter();
-        // Whatever paused tiered storage before this run may concern any topic.
+        // If tiered storage was already paused before this run, the cause may be in any topic.
         if (filter.isPartial() && modeBefore == CatalogueMode.PAUSED) {
             return Optional.of("only " + filter + " was checked, so run this again for all topics");
         }

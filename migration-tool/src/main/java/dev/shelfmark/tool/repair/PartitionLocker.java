@@ -23,13 +23,16 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Changes a catalogue's {@link RepairLock}, and waits for the brokers to acknowledge it. */
+/** Locks and unlocks partitions in a catalogue's {@link RepairLock}, and waits for brokers to acknowledge a change. */
 record PartitionLocker(StoreAdministration administration, Brokers brokers, BrokerWait brokerWait) {
 
     private static final int ATTEMPTS = 10;
     private static final Backoff PAUSES = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(1));
 
-    /** Returns the entry that locks a partition. A recounted summary does not end that lock. */
+    /**
+     * Returns the entry that locks a partition. The entry requires a new generation of the partition's version, so
+     * merely recounting the summary does not end the quarantine.
+     */
     static QuarantinedPartition entryOf(CheckedPartition partition) {
         Finding.Place place = partition.place();
         return new QuarantinedPartition(
@@ -48,14 +51,16 @@ record PartitionLocker(StoreAdministration administration, Brokers brokers, Brok
         return replace(added.stream().map(QuarantinedPartition::key).collect(Collectors.toSet()), added);
     }
 
-    /** Unlocks partitions. Brokers still refuse a partition until its version ends the quarantine. */
+    /** Unlocks partitions. Brokers keep refusing a partition until its version is high enough to end the quarantine. */
     void remove(Set<PartitionKey> removed) {
         if (!removed.isEmpty()) {
             replace(removed, List.of());
         }
     }
 
-    /** Idempotent, so an attempt whose answer was lost is simply made again. */
+    /**
+     * Updates the lock, and returns its new revision. This is idempotent, so we can simply retry if a response is lost.
+     */
     private long replace(Set<PartitionKey> removed, List<QuarantinedPartition> added) {
         for (int attempt = 1; ; attempt++) {
             try {
@@ -85,7 +90,9 @@ record PartitionLocker(StoreAdministration administration, Brokers brokers, Brok
                 : brokersYetToAcknowledge(revision);
     }
 
-    /** Asks Kafka each time, because Kafka takes some seconds to notice that a broker has died. */
+    /**
+     * Asks Kafka for the running brokers on every call, because Kafka takes a few seconds to notice that one has died.
+     */
     private Set<Integer> brokersYetToAcknowledge(long revision) {
         Map<Integer, Boolean> registered = brokers.registeredBrokers();
         CoordinationState coordination = coordination();

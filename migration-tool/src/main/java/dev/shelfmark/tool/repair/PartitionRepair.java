@@ -35,16 +35,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Recovers single partitions while brokers keep using all other partitions. For each batch of partitions it
+ * Recovers individual partitions while brokers keep using all other partitions. For each batch of partitions it
  *
  * <ol>
  *   <li>locks the partitions for repair, and waits for the brokers to acknowledge the lock;
  *   <li>repairs their rows;
- *   <li>checks again, to prove that the rows cover the leaders' logs;
- *   <li>resumes each proved partition by beginning a new generation of its version, and unlocks it.
+ *   <li>checks again, to verify that the rows cover the leaders' logs;
+ *   <li>resumes each verified partition by beginning a new generation of its version, and unlocks it.
  * </ol>
  *
- * <p>A partition that cannot be proved complete does not hold up the others.
+ * <p>A partition that cannot be verified does not hold up the others.
  */
 final class PartitionRepair implements Repair {
 
@@ -136,7 +136,9 @@ final class PartitionRepair implements Repair {
                 RenewedClaim.RENEWAL);
     }
 
-    /** An earlier run may have been killed between resuming a partition and unlocking it. */
+    /**
+     * Removes the locks that an earlier run left behind if it was killed between resuming and unlocking a partition.
+     */
     private void unlockResumedPartitions() {
         QuarantineStatus status = readStatus();
         locker.remove(locker.partitions().stream()
@@ -147,8 +149,8 @@ final class PartitionRepair implements Repair {
     }
 
     /**
-     * Returns as many partitions as the lock has room for. Brokers can list only so many quarantines, and list more as
-     * the first ones end.
+     * Returns the next partitions to repair, as many as the lock has room for. Brokers can only list a limited number
+     * of quarantines at a time, so more may appear once earlier ones have ended.
      */
     private List<PartitionKey> nextBatch() {
         boolean areAllNamed = brokerWait.until(() -> {
@@ -207,8 +209,8 @@ final class PartitionRepair implements Repair {
     }
 
     /**
-     * Leaves out the partitions that could not be resumed afterwards: brokers may still be serving them, and a lock would
-     * stop that for good.
+     * Returns the partitions that could be resumed after a repair, and reports the others. We do not lock those,
+     * because brokers may still be serving them, and the lock would stop that indefinitely.
      */
     private List<CheckedPartition> selectProvable(List<PartitionKey> batch, RepairRun run) {
         List<CheckedPartition> provable = new ArrayList<>();
@@ -239,19 +241,20 @@ final class PartitionRepair implements Repair {
                 + " for repair; other partitions are not affected");
         Set<Integer> silent = locker.awaitBrokers(revision);
         if (!silent.isEmpty()) {
-            // It is safe to continue: a commit of these brokers changes the version, and a proof holds for one version
-            // only.
+            // It is safe to continue, because any commit by these brokers changes the partition's version, and the
+            // verification only holds for the version that it has checked.
             session.progress()
                     .warning("some brokers have not acknowledged the repair lock: " + silent
                             + ". If they write to a locked partition, the partition will stay quarantined");
         }
     }
 
-    /** Resumes the partitions that are proved complete, and returns them. */
+    /** Verifies that each partition is complete, resumes those that are, and returns them. */
     private Set<PartitionKey> proveAndResume(List<PartitionKey> keys, RepairExecutor executor) {
-        // The new generation carries this time. Brokers keep relying on later changes, which the proof may not cover.
+        // The new generation is stamped with the start of the verification, so that brokers still insist on any later
+        // changes, which the verification may not have covered.
         Instant proofBegan = checker.now();
-        // The summaries are read first, so a commit during the proof is a conflict afterwards.
+        // Read the summaries first, so that any commit during the verification causes a conflict afterwards.
         Map<PartitionKey, PartitionSummary> summaries = new HashMap<>();
         keys.forEach(key -> readSummary(key).ifPresent(summary -> summaries.put(key, summary)));
         checker.reloadTopics();
@@ -281,12 +284,17 @@ final class PartitionRepair implements Repair {
         return proved;
     }
 
-    /** Says why a partition could not be resumed once its findings are repaired; empty if it could. */
+    /**
+     * Explains why a partition could not be resumed even after its findings were repaired, or returns empty if it
+     * could.
+     */
     private Optional<String> obstacleAfterRepair(CheckedPartition partition) {
         return obstacle(partition, policy, 0);
     }
 
-    /** Says why a partition cannot be resumed as it is; empty if its findings prove it complete. */
+    /**
+     * Explains why a partition cannot be resumed as it is now, or returns empty if the check shows it to be complete.
+     */
     private Optional<String> obstacleNow(CheckedPartition partition) {
         long unrepaired = partition.findings().stream()
                 .filter(finding -> finding.needsRecovery() || policy.retires(finding))
@@ -310,12 +318,12 @@ final class PartitionRepair implements Repair {
         try {
             return Optional.of(checker.sources().listing().summary(key));
         } catch (StoreException.Corrupt | StoreException.PartialCommit e) {
-            // The proof finds the damage too, and names it.
+            // The verification will find the same damage, and report it.
             return Optional.empty();
         }
     }
 
-    /** Returns the version that ends all quarantines of a partition, also those that brokers have not listed. */
+    /** Returns the version that ends all of a partition's quarantines, including any that brokers have not listed. */
     private static long resumingVersion(
             QuarantineStatus status, PartitionKey key, PartitionSummary summary, Instant proofBegan) {
         long version = Generations.begin(summary.version(), proofBegan);
@@ -325,7 +333,10 @@ final class PartitionRepair implements Repair {
         return version;
     }
 
-    /** Reads the quarantines. Fails after a failover, which may have lost rows that are newer than the bucket's listing. */
+    /**
+     * Reads the quarantines. Fails if the database has failed over, because it may then have lost rows that are too new
+     * to appear in our listing of the bucket.
+     */
     private QuarantineStatus readStatus() {
         QuarantineStatus status = checker.readQuarantineStatus();
         if (!status.hasSameHistoryAs(atStart)) {

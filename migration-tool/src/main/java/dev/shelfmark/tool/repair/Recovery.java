@@ -42,7 +42,8 @@ final class Recovery implements AutoCloseable {
         try {
             cluster = records.move(
                     cluster, ClusterState.RESTORING, CatalogueCondition.REPAIR_UNFINISHED, UNFINISHED_NOTE);
-            // Only now: the discarded state may have held quarantines, which this recovery's proof replaces.
+            // Only do this once the cluster is paused, because the unreadable state may have held quarantines. The
+            // recovery's own verification takes their place.
             administration.discardUnreadableCoordination(clusterId);
             identity = new CatalogueIdentity(administration, clusterId);
         } catch (RuntimeException e) {
@@ -56,16 +57,16 @@ final class Recovery implements AutoCloseable {
         return heartbeat.acknowledgedRevision() == cluster.revision();
     }
 
-    /** Fails if tiered storage is no longer paused, or someone else recovers it. */
+    /** Fails if tiered storage is no longer paused, or if someone else has taken over the recovery. */
     void check() {
         claim.check();
     }
 
     /**
-     * Makes sure that no failover loses this recovery's writes unnoticed, by writing a new revision of the cluster's record.
+     * Writes a new revision of the cluster's record, so that a failover cannot lose this recovery's writes unnoticed.
      *
-     * <p>It fails if the database has failed over, or if somebody else has changed the record. If a later failover loses an
-     * earlier write, it also loses this revision, and the next change of the record fails.
+     * <p>The call fails if the database has already failed over, or if somebody else has changed the record. If a later
+     * failover loses any earlier write, it also loses this revision, so our next change of the record will fail.
      */
     void writeBarrier() {
         cluster = records.move(cluster, ClusterState.RESTORING, CatalogueCondition.REPAIR_UNFINISHED, UNFINISHED_NOTE);
@@ -79,10 +80,12 @@ final class Recovery implements AutoCloseable {
     }
 
     /**
-     * Gives the catalogue a new id, and lets the brokers resume tiered storage. The new id makes brokers forget what they have seen of the old
-     * catalogue. It also clears the repair lock and all quarantines that brokers have reported.
+     * Gives the catalogue a new id, and lets the brokers resume tiered storage. The new id makes brokers forget what
+     * they have seen of the old catalogue. It also clears the repair lock and all quarantines that brokers have
+     * reported.
      *
-     * @param unproved the partitions that stay quarantined. They are locked for repair under the new id
+     * @param unproved the partitions that could not be verified, which are locked again under the new id so that they
+     *     stay quarantined
      */
     void resume(Refusals refusals, List<QuarantinedPartition> unproved, PartitionLocker locker) {
         writeBarrier();
@@ -92,7 +95,7 @@ final class Recovery implements AutoCloseable {
         if (!unproved.isEmpty()) {
             locker.add(unproved);
         }
-        // The new id and the lock must not be lost either.
+        // A second barrier protects the new id and the lock.
         writeBarrier();
         cluster = records.move(cluster, ClusterState.READY, CatalogueCondition.RECONCILED, RECONCILED_NOTE);
     }

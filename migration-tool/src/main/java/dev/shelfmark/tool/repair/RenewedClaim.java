@@ -10,7 +10,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** The claim that lets one repair of a cluster run at a time. It is renewed in the background until it is closed. */
+/**
+ * The claim that ensures that only one repair runs in a cluster at a time. It is renewed in the background until it is
+ * closed.
+ */
 final class RenewedClaim implements AutoCloseable {
 
     static final Duration RENEWAL = Duration.ofSeconds(10);
@@ -25,7 +28,7 @@ final class RenewedClaim implements AutoCloseable {
     RenewedClaim(String clusterId, BulkLoader claim, Duration renewal) {
         this.clusterId = clusterId;
         this.claim = claim;
-        // Nothing is written while a large partition is read from the bucket.
+        // Renew on a timer, because there may be no commits for a long time while a large partition is being read.
         long ms = renewal.toMillis();
         Future<?> unused = renewals.scheduleWithFixedDelay(this::renew, ms, ms, TimeUnit.MILLISECONDS);
     }
@@ -34,12 +37,15 @@ final class RenewedClaim implements AutoCloseable {
         try {
             claim.renew();
         } catch (StoreException e) {
-            // The next commit finds out whether someone else took the claim meanwhile.
+            // Make the check before the next commit find out whether someone else has taken the claim.
             nextCheck = Deadline.in(Duration.ZERO);
         }
     }
 
-    /** Fails if the cluster's state has changed, or someone else has the claim. Asks at most once a second. */
+    /**
+     * Fails if the cluster's state has changed, or if someone else holds the claim. Normally asks the store at most
+     * once a second.
+     */
     synchronized void check() {
         if (nextCheck.passed()) {
             if (claim.renew() != BulkLoader.LoadResult.LOADED) {

@@ -8,6 +8,6 @@ interface Repair {
     /** Prints what {@link #apply} would do, and changes nothing. */
     ExitCode preview();
 
-    /** Changes the rows. Can be repeated after a failure. */
+    /** Changes the rows. It is safe to call this again after a failure. */
     ExitCode apply();
 }

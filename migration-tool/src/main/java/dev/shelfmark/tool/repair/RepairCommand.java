@@ -116,8 +116,8 @@ public final class RepairCommand extends ToolCommand {
     }
 
     /**
-     * A process outside the cluster may refuse the catalogue under a broker's id. The real broker's next poll reveals
-     * such a process, so this waits for the poll.
+     * Waits to find out whether the process that refuses the catalogue really is one of the brokers. It could be a
+     * process outside the cluster that uses a broker's id, in which case the real broker's next poll will reveal it.
      */
     private static void awaitIdentityOfRefusingProcess(
             CheckSession session, ConsistencyChecker checker, BrokerWait brokerWait) {
@@ -127,7 +127,10 @@ public final class RepairCommand extends ToolCommand {
         }
     }
 
-    /** A copy of a cluster has the ids of its original, and nothing in the bucket tells them apart. */
+    /**
+     * Warns if the bucket's objects may belong to another cluster. A copy of a cluster has the same ids as the
+     * original, so nothing in the bucket tells the two apart.
+     */
     private static void warnIfObjectsMayBeForeign(CheckSession session, ConsistencyChecker checker) {
         BucketIndex index = checker.bucketIndex();
         if (index != null
@@ -144,7 +147,7 @@ public final class RepairCommand extends ToolCommand {
     }
 
     private void validate() {
-        // These options confirm what the command line names, so the configuration file must not add brokers or a
+        // These options vouch for what is on the command line, so the configuration file must not add brokers or a
         // bucket.
         if (unknownTopics) {
             options.brokers.ignoreFile();

@@ -45,9 +45,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes rows as brokers do: it reads, decides, and commits on the version that it has read. After a conflict or an
- * unknown outcome it reads again, so a broker's change is never overwritten. All steps of a segment are in one commit,
- * so a run that is killed leaves no segment half repaired.
+ * Applies repairs with optimistic concurrency, as brokers do: it reads the rows, decides what to change, and commits
+ * only if the partition's version is still the same. After a conflict or an unknown outcome it reads again, so a
+ * broker's change is never overwritten. All steps for one segment go into the same commit, so a run that is killed
+ * never leaves a segment half repaired.
  */
 final class RepairExecutor {
 
@@ -68,12 +69,15 @@ final class RepairExecutor {
         this.beforeCommit = beforeCommit;
     }
 
-    /** Returns how many actions are known to have applied. Thread-safe. */
+    /** Returns how many actions are known to have been applied. Thread-safe. */
     long changes() {
         return changes.get();
     }
 
-    /** Carries out the actions of one partition's findings, summaries first. Returns the findings whose action was not applied. */
+    /**
+     * Carries out the actions of one partition's findings, changing the summary before the rows. Returns the findings
+     * whose action could not be applied.
+     */
     Set<Finding> apply(List<Finding> findings) {
         Set<Finding> failed = new HashSet<>();
         List<Finding> rows = new ArrayList<>();
@@ -96,7 +100,8 @@ final class RepairExecutor {
             changes.incrementAndGet();
         }
         Lists.partition(rows, store.maxSegmentsPerCommit()).forEach(batch -> putRows(batch, failed));
-        // Kafka has given up this deletion, so we end it as the broker would have.
+        // Kafka has abandoned the deletion that follows when tiering is switched off, so finish it as the broker would
+        // have, by withdrawing the partition's highest offsets.
         rows.stream()
                 .filter(finding -> finding.cause() == FindingCause.TIERING_OFF)
                 .findFirst()
@@ -119,11 +124,11 @@ final class RepairExecutor {
             send(key, new PartitionCommit(put.expectedVersion(), summary, List.of(), List.of()));
             commitNothingAfter(key, summary);
         });
-        // A conflict may come from an earlier attempt whose answer was lost, so only a read shows the outcome.
+        // A conflict may be caused by our own earlier attempt, if its response was lost, so read back the result.
         try {
             return store.listing().summary(key).version() > summary.version();
         } catch (StoreException.Corrupt | StoreException.PartialCommit e) {
-            // The partition is still damaged, and is reported. Other partitions are repaired all the same.
+            // The partition is still damaged. Report it, and carry on with the other partitions.
             return false;
         }
     }
@@ -131,19 +136,19 @@ final class RepairExecutor {
     /**
      * Adds an empty commit after a recounted summary, so that the partition can be read again.
      *
-     * <p>DynamoDB detects a half-visible commit by counting: the rows with a version above that of the previous summary must
-     * be exactly those that the last commit has written. A recount writes no rows, but rows that have outlived their summary
-     * have such versions, so the count would never match. No row is newer than the recounted summary, so for the empty
-     * commit the count does match.
+     * <p>The DynamoDB store detects a partly visible commit by counting: the rows that are newer than the previous
+     * summary must be exactly those that the last commit wrote. A recount writes no rows, but any rows that survived
+     * the loss of their summary do look newer, so the count would never match. No row is newer than the recounted
+     * summary, however, so after one more empty commit the count is right.
      */
     private void commitNothingAfter(PartitionKey key, PartitionSummary recounted) {
         send(key, advance(recounted, Map.of()));
     }
 
     /**
-     * Makes a partition's version jump, which tells brokers that the partition is complete.
+     * Moves a partition's version to a new generation, which tells brokers that the partition is complete.
      *
-     * @param proved the summary at which the partition was proved complete
+     * @param proved the summary as it was when the partition was verified
      * @return false if the partition has changed since
      */
     boolean beginGeneration(Finding.Place place, PartitionSummary proved, long version) {
@@ -154,7 +159,7 @@ final class RepairExecutor {
                 proved.maxOffsetSpan(),
                 proved.deletion(),
                 Collections.emptyNavigableMap());
-        // A conflict may come from an earlier attempt whose answer was lost, so only a read shows the outcome.
+        // A conflict may be caused by our own earlier attempt, if its response was lost, so read back the result.
         retry(() -> send(place.key(), new PartitionCommit(proved.lastCommit(), next, List.of(), List.of())));
         return store.listing().summary(place.key()).version() >= version;
     }
@@ -200,7 +205,7 @@ final class RepairExecutor {
             return;
         }
         rows.replaceAll((id, row) -> DeletionMark.applyTo(row, summary));
-        // Kafka's rules do not let a deleted segment come back, so a retired row is hidden from them.
+        // Hide retired rows from Kafka's state rules, which do not allow a deleted segment to come back.
         PartitionUpdate update = new PartitionUpdate(summary, id -> live(rows.get(id)) ? rows.get(id) : null);
         for (Finding finding : batch) {
             SegmentRecord after = put(finding).after();
@@ -210,7 +215,8 @@ final class RepairExecutor {
                 done = events(row, after).stream()
                         .allMatch(event -> update.apply(place.topic(), event) instanceof WriteOutcome.Done);
             } else {
-                // The row has changed. That is a success if an earlier attempt, whose answer was lost, changed it.
+                // The row has changed since the check. If it is already as we want it, for example because the response
+                // to an earlier attempt was lost, that counts as success.
                 done = row != null
                         && row.state() == after.state()
                         && Objects.equals(row.customMetadata(), after.customMetadata());
@@ -231,7 +237,9 @@ final class RepairExecutor {
         return row != null && row.state().live();
     }
 
-    /** Returns the events with which a broker would bring a row to its repaired state. A missing row is null. */
+    /**
+     * Returns the events with which a broker would bring a row to its repaired state. A missing row is passed as null.
+     */
     private static List<MetadataEvent> events(@Nullable SegmentRecord row, SegmentRecord after) {
         Function<SegmentState, MetadataEvent> to = state -> new MetadataEvent.UpdateSegment(
                 after.segmentId(), state, after.customMetadata(), after.brokerId(), after.eventTimestampMs());
@@ -246,7 +254,7 @@ final class RepairExecutor {
         return List.of(to.apply(DELETE_SEGMENT_STARTED), to.apply(DELETE_SEGMENT_FINISHED));
     }
 
-    /** Makes a commit replace retired rows, instead of declaring their segments new. */
+    /** Rewrites a commit's state changes so that a segment with a retired row is recorded as restored, not as new. */
     private static PartitionCommit replacingRetiredRows(Set<UUID> existing, PartitionCommit commit) {
         List<StateChange> changes = new ArrayList<>();
         for (StateChange change : commit.changes()) {

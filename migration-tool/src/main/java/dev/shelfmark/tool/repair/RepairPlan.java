@@ -16,13 +16,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What follows from the findings of one run: whether tiered storage must be paused to repair them, what is left
- * afterwards, and whether tiered storage may then resume.
+ * The conclusions from one pass over the findings: whether tiered storage must be paused for the repair, which problems
+ * remain afterwards, and whether tiered storage may then resume.
  *
- * @param reasonToRecover the first finding that can be repaired only while tiered storage is paused, or null
- * @param topicsToRetire the topics with rows that wait for {@code --retire}
- * @param losses the causes of loss that are left after the repair
- * @param notApplied how many changes the store has refused
+ * @param reasonToRecover the first finding that can only be repaired while its partition is locked or tiered storage is
+ *     paused, or null
+ * @param topicsToRetire the topics with rows that will only be repaired with {@code --retire}
+ * @param losses the causes of data loss that remain after the repair
+ * @param notApplied how many changes could not be applied
  */
 record RepairPlan(
         RepairPolicy policy,
@@ -42,7 +43,7 @@ record RepairPlan(
                 && (losses.isEmpty() || policy.permits(Permission.LOSE_HISTORY));
     }
 
-    /** Says why tiered storage must remain paused after the repair; empty if it may resume. */
+    /** Explains why tiered storage must remain paused after the repair, or returns empty if it may resume. */
     Optional<String> reasonToStayPaused(String clusterId) {
         String omissions = String.join("; ", summary.warnings());
         if (losses.stream().anyMatch(cause -> cause.remedy() == Remedy.RETIRE)) {
@@ -59,7 +60,7 @@ record RepairPlan(
         }
         String howToAccept =
                 ". To accept the permanent loss of the missing records, add --yes-lose-history-of " + clusterId;
-        // An incomplete listing matters only if records are missing, because their objects may exist all the same.
+        // An incomplete listing only matters if records are missing, because it may have overlooked their objects.
         if (summary.omitted(Unexamined.COVERAGE) || (summary.omitted(Unexamined.OBJECTS) && !losses.isEmpty())) {
             return Optional.of(omissions + howToAccept);
         }
@@ -74,7 +75,7 @@ record RepairPlan(
         return Optional.empty();
     }
 
-    /** Returns this plan with a loss that was found outside its run. */
+    /** Returns a copy of this plan with an additional loss that was found by a separate check. */
     RepairPlan withLoss(FindingCause cause) {
         List<FindingCause> all =
                 Stream.concat(losses.stream(), Stream.of(cause)).distinct().toList();
@@ -104,7 +105,8 @@ record RepairPlan(
             }
             if (findings.stream()
                     .anyMatch(finding -> finding.cause() == FindingCause.UNREADABLE_ROW && policy.rewrites(finding))) {
-                // The gaps that unreadable rows leave mean nothing until the rows are rewritten.
+                // Ignore the partition's other findings, because gaps are expected until its unreadable rows are
+                // rewritten.
                 return;
             }
             for (Finding finding : findings) {

@@ -19,7 +19,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Chooses how a catalogue is repaired, and refuses if it cannot be. Changes nothing.
+ * Chooses the kind of {@link Repair} that a catalogue needs, or fails if it cannot be repaired. The planner itself
+ * changes nothing.
  *
  * @param brokerWait waits for the brokers to acknowledge a repair lock, or that tiered storage is paused
  */
@@ -35,7 +36,7 @@ record RepairPlanner(CheckSession session, ConsistencyChecker checker, RepairPol
             return new OfflineRepair(session, checker, policy, brokerWait, alreadyPaused.get(), CatalogueMode.PAUSED);
         }
 
-        // Everything is checked first: a catalogue that has lost something must not be changed while brokers use it.
+        // Check everything first, because rows that were lost must not be repaired while brokers are using them.
         RepairPlan.Builder builder = new RepairPlan.Builder(policy);
         Set<PartitionKey> damaged = new LinkedHashSet<>();
         CheckSummary summary = checker.checkPartitions(findings -> {
@@ -61,7 +62,7 @@ record RepairPlanner(CheckSession session, ConsistencyChecker checker, RepairPol
     }
 
     private void requireRepairable(List<Finding> ofCluster) {
-        // The state of a catalogue that brokers refuse may be that of a backup, so it does not count.
+        // If brokers refuse the catalogue, it may have come from a backup, so the state that it records means nothing.
         if (!checker.refusals().isCatalogueRefused() && checker.state() != ClusterState.RESTORING) {
             checker.requireReady();
         }
@@ -76,8 +77,7 @@ record RepairPlanner(CheckSession session, ConsistencyChecker checker, RepairPol
         session.requireRightBucket(checker, ofCatalogue);
         Sources sources = checker.sources();
         Brokers brokers = sources.brokers();
-        // Without brokers a recovery cannot verify the catalogue, so the operator must expect tiered storage to stay
-        // paused.
+        // Without brokers we cannot verify the catalogue, so only go ahead if the operator expects it to stay paused.
         boolean mayStayPaused =
                 sources.bucketOwnership() == BucketOwnership.ALL_TOPICS || checker.state() == ClusterState.RESTORING;
         boolean lacksBrokers = brokers == null && !mayStayPaused;

@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What the operator permits {@code repair} to do. It decides which findings are repaired.
+ * Decides which findings are repaired, based on what the operator has permitted.
  *
- * @param retirableTopics the topics of {@code --retire}: names, patterns or ids
+ * @param retirableTopics the topics given in {@code --retire}, as names, patterns or ids
  */
 record RepairPolicy(List<String> retirableTopics, Set<Permission> permissions) {
 
-    /** What {@code repair} does only on request. */
+    /** Things that {@code repair} only does when explicitly asked. */
     enum Permission {
         /** Overwrite rows that are unreadable or contradict their objects: {@code --rewrite}. */
         REWRITE_ROWS,
@@ -41,10 +41,10 @@ record RepairPolicy(List<String> retirableTopics, Set<Permission> permissions) {
         return new RepairPolicy(retirableTopics, remaining);
     }
 
-    /** Of one partition's findings, returns the findings to repair. */
+    /** Returns those of a partition's findings that should be repaired. */
     List<Finding> select(List<Finding> findings, CatalogueMode mode) {
         if (findings.stream().anyMatch(finding -> finding.cause() == FindingCause.UNREADABLE_ROW)) {
-            // The store changes nothing else in a partition that it cannot read.
+            // The store accepts no other changes to a partition until its unreadable rows are gone.
             return findings.stream().filter(this::rewrites).toList();
         }
         return findings.stream()
@@ -62,12 +62,12 @@ record RepairPolicy(List<String> retirableTopics, Set<Permission> permissions) {
         };
     }
 
-    /** Whether a finding is repaired only while its partition is locked for repair, or tiered storage is paused. */
+    /** Whether a finding can only be repaired while its partition is locked or tiered storage is paused. */
     boolean needsRecovery(Finding finding) {
         return finding.needsRecovery() || rewrites(finding);
     }
 
-    /** Whether a finding's row is removed, to be restored from its objects. */
+    /** Whether a finding's row will be removed and then restored from its objects. */
     boolean rewrites(Finding finding) {
         return permits(Permission.REWRITE_ROWS)
                 && finding.cause().remedy() == Remedy.REWRITE
@@ -79,7 +79,7 @@ record RepairPolicy(List<String> retirableTopics, Set<Permission> permissions) {
         return finding.cause().remedy() == Remedy.RETIRE && finding.action() != null && !isRetirable(finding.place());
     }
 
-    /** Whether a finding's row is retired, because the operator has named its topic. */
+    /** Whether a finding's row will be retired, because the operator has named its topic. */
     boolean retires(Finding finding) {
         return finding.cause().remedy() == Remedy.RETIRE && finding.action() != null && isRetirable(finding.place());
     }

@@ -23,13 +23,21 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Applies or previews the repairs of one run of {@code repair}, scope after scope, and prints them in one table. */
+/**
+ * Checks partitions, repairs the findings that the {@link RepairPolicy} selects, and prints every finding with its
+ * outcome. A preview does the same without writing anything.
+ *
+ * <p>One run may cover several sets of partitions, each given as a {@link CheckScope}, and prints them all in a single
+ * table. For example, {@link PartitionRepair} calls {@link #run(CheckScope)} for each batch of locked partitions, again
+ * for the rest of the cluster, and then calls {@link #complete}. If a run that applies repairs is closed before it is
+ * complete, it reports how far it got instead of the totals.
+ */
 final class RepairRun implements AutoCloseable {
 
-    /** How many partitions are written while the next one is read. */
+    /** How many partitions are repaired in parallel while the next one is being checked. */
     private static final int WRITERS = 4;
 
-    /** A partition with more findings is written before the next one is read, to limit the memory. */
+    /** To limit memory use, a partition with more findings than this is repaired before the next one is checked. */
     private static final int MAX_QUEUED_FINDINGS = 10_000;
 
     private final CheckSession session;
@@ -66,7 +74,7 @@ final class RepairRun implements AutoCloseable {
         return new RepairRun(session, checker, policy, executor);
     }
 
-    /** Runs over one scope, and closes this run. */
+    /** Runs over a single scope, then completes and closes this run. */
     RepairPlan runOnce(CheckScope scope) {
         try {
             RepairPlan plan = run(scope);
@@ -77,7 +85,10 @@ final class RepairRun implements AutoCloseable {
         }
     }
 
-    /** Runs over some partitions, and returns what follows from their findings. */
+    /**
+     * Checks and repairs the partitions in a scope, and returns the conclusions from their findings. With
+     * {@code --rewrite}, damaged rows are removed first, so that the main pass finds them missing and restores them.
+     */
     RepairPlan run(CheckScope scope) {
         if (executor == null) {
             return run(scope, policy, selected -> Set.of(), Outcome.WOULD_REPAIR);
@@ -85,17 +96,18 @@ final class RepairRun implements AutoCloseable {
         if (scope.mode() == CatalogueMode.PAUSED && policy.permits(Permission.REWRITE_ROWS)) {
             long unreadablePartitions = removeDamagedRows(scope, executor);
             if (unreadablePartitions > 0) {
-                // Only now does the store accept changes to the other rows of these partitions.
+                // Go round again, because the store only now accepts changes to the other rows of these partitions.
                 removeDamagedRows(scope, executor);
             }
             repaired += unreadablePartitions;
         }
-        // This restores the removed rows from their objects. What is still damaged is only reported.
+        // This pass restores the removed rows from their objects. Rows that are still damaged are only reported.
         return run(scope, policy.without(Permission.REWRITE_ROWS), executor::apply, Outcome.REPAIRED);
     }
 
     /**
-     * Discards each partition's unreadable rows, or if it has none, retires the rows that contradict their objects.
+     * Removes the rows that are to be rewritten. In each partition, this discards the unreadable rows if there are any,
+     * and otherwise retires the rows that contradict their objects.
      *
      * @return the number of partitions that had unreadable rows
      */
@@ -106,7 +118,7 @@ final class RepairRun implements AutoCloseable {
                     .filter(finding -> finding.action() instanceof Finding.DiscardUnreadable)
                     .findFirst();
             if (unreadable.isPresent()) {
-                // One action covers the partition.
+                // A single action discards all of the partition's unreadable rows.
                 writer.apply(List.of(unreadable.get()));
                 unreadablePartitions.incrementAndGet();
             } else if (findings.stream().anyMatch(policy::rewrites)) {
@@ -120,10 +132,10 @@ final class RepairRun implements AutoCloseable {
     }
 
     /**
-     * Checks the partitions, and prints their findings.
+     * Checks the partitions, passes the findings that are to be repaired to {@code writer}, and prints all findings.
      *
-     * @param writer gets the selected findings of a partition, and returns those that did not apply
-     * @param success the outcome of the findings that were applied
+     * @param writer repairs the selected findings of one partition, and returns those that could not be applied
+     * @param success the outcome to show for the findings that were applied
      */
     private RepairPlan run(
             CheckScope scope, RepairPolicy permitted, Function<List<Finding>, Set<Finding>> writer, Outcome success) {
@@ -132,7 +144,8 @@ final class RepairRun implements AutoCloseable {
         try (Workers writers = new Workers(WRITERS, WRITERS, session.context().stopped())) {
             summary = checker.checkPartitions(scope, findings -> {
                 builder.add(findings);
-                // A quarantine here is newer than the plan. Its partition is not locked, so its rows are left alone.
+                // This partition was quarantined after the repair was planned, so it is not locked and must be left
+                // alone.
                 boolean isQuarantined = findings.stream().anyMatch(Finding::isQuarantine);
                 List<Finding> selected = isQuarantined ? List.of() : permitted.select(findings, scope.mode());
                 writers.start(() -> writer.apply(selected), failed -> {
@@ -166,7 +179,7 @@ final class RepairRun implements AutoCloseable {
         return policy.needsRetireOption(finding) ? Outcome.NEEDS_RETIRE : Outcome.LEFT;
     }
 
-    /** Prints the findings of a partition that is not touched. */
+    /** Prints the findings of a partition that we are not going to repair. */
     void showUnrepaired(List<Finding> findings) {
         table.add(findings, this::outcomeOfUnrepaired);
         findings.stream()
@@ -174,7 +187,7 @@ final class RepairRun implements AutoCloseable {
                 .forEach(finding -> topicsToRetire.add(finding.place().topic()));
     }
 
-    /** Prints the findings of a scope in which nothing is touched, and what would repair them. */
+    /** Checks a scope without repairing it, and prints its findings along with hints on how to repair them. */
     void showUnrepaired(CheckScope scope) {
         table.complete(List.of(checker.checkPartitions(scope, this::showUnrepaired)));
         printHints();
@@ -187,7 +200,7 @@ final class RepairRun implements AutoCloseable {
         }
     }
 
-    /** Records that every scope has run, so that closing prints the totals. */
+    /** Marks the run as complete, so that {@link #close} prints the totals. */
     void complete() {
         table.complete(summaries);
         isComplete = true;

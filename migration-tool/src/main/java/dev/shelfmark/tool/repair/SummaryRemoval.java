@@ -27,13 +27,16 @@ import org.jspecify.annotations.Nullable;
  * commits. So a topic's summaries are removed only if all of this holds:
  *
  * <ul>
- *   <li>The brokers say that no topic has this topic's id.
+ *   <li>The brokers confirm that the topic's id no longer exists.
  *   <li>None of its partitions has a row, live or deleted, an entry in the history, a quarantine or a listed object.
- *   <li>None of its partitions has begun a new generation lately, which the topic's deletion does.
+ *   <li>None of its partitions has begun a new generation in the last day. Deleting a topic begins one.
  * </ul>
  */
 record SummaryRemoval(CheckSession session, ConsistencyChecker checker) {
-    /** Longer than a broker's journal keeps a deletion, with a margin for clock skew. */
+    /**
+     * How old a partition's generation must be. This is longer than a broker's journal keeps a deletion, with a margin
+     * for clock skew.
+     */
     private static final Duration JOURNAL_HORIZON = Duration.ofDays(1);
 
     /** The page size. One item would do, but the store filters out expired entries, and may have to skip many. */
@@ -63,7 +66,9 @@ record SummaryRemoval(CheckSession session, ConsistencyChecker checker) {
                 + partition.topicName() + " (" + TextualId.of(partition.key().topicId()) + ")";
     }
 
-    /** Returns the partitions of each topic whose summaries may go. A topic is selected as a whole or not at all. */
+    /**
+     * Returns the partitions of each topic whose summaries can be removed. A topic qualifies as a whole or not at all.
+     */
     private Collection<List<ListedPartition>> removableTopics() {
         Topics topics = checker.topics();
         Map<UUID, List<ListedPartition>> byTopic = topics.listed().values().stream()
@@ -82,7 +87,7 @@ record SummaryRemoval(CheckSession session, ConsistencyChecker checker) {
         return generation.plus(JOURNAL_HORIZON).isBefore(checker.now());
     }
 
-    /** Whether a partition has a row or history. An unreadable row counts too. */
+    /** Whether a partition has any rows or history entries. Unreadable rows count too. */
     private boolean hasRecords(PartitionKey key) {
         checker.requireRunning();
         CatalogueListing listing = checker.sources().listing();
