@@ -37,12 +37,14 @@ public final class BrokerOptions {
         usesFile = false;
     }
 
-    /** Whether the command line names no address, so that any address is the file's. */
+    /**
+     * Whether {@code --bootstrap-server} was omitted, so that the address, if any, comes from the configuration file.
+     */
     public boolean isLeftToFile() {
         return bootstrapServer == null;
     }
 
-    /** Whether the command line names brokers, and the file names others. */
+    /** Whether the command line and the configuration file both name brokers, but different ones. */
     public boolean differFromFile() {
         return address().isPresent()
                 && addressInFile().isPresent()
@@ -66,7 +68,7 @@ public final class BrokerOptions {
         return usesFile ? ConfigOption.of(spec).setting(CommandKeys.BOOTSTRAP_SERVERS) : Optional.empty();
     }
 
-    /** The connection; empty if no brokers are named. */
+    /** Returns the connection, or empty if no brokers are configured. */
     public Optional<KafkaConnection> connection() {
         if (commandConfig != null && address().isEmpty()) {
             throw CommandException.usage("--command-config needs --bootstrap-server HOST:PORT, too");
@@ -79,9 +81,9 @@ public final class BrokerOptions {
     }
 
     /**
-     * Connects; returns null if no brokers are named.
+     * Connects to the brokers, or returns null if none are configured.
      *
-     * @param clusterId the cluster that they must form, or null for any
+     * @param clusterId the cluster to which the brokers must belong, or null to accept any
      */
     public @Nullable Brokers connect(ToolContext context, @Nullable String clusterId) {
         Brokers brokers = connection().map(context.brokers()::connect).orElse(null);
@@ -99,7 +101,7 @@ public final class BrokerOptions {
         return brokers;
     }
 
-    /** The connection, for commands that need brokers. */
+    /** Returns the connection, and fails if no brokers are configured. */
     public KafkaConnection required() {
         return connection()
                 .orElseThrow(() -> CommandException.usage(

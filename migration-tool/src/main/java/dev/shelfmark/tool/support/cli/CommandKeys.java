@@ -13,10 +13,12 @@ import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
 
-/** The keys that a configuration file may have beside those of its store. Each stands for an option. */
+/**
+ * The keys that a configuration file may contain besides the store's. Each one corresponds to a command-line option.
+ */
 public final class CommandKeys {
 
-    /** Comes before each setting of the Kafka client. */
+    /** The prefix of the Kafka client's settings. */
     static final String CLIENT_PREFIX = "kafka.";
 
     static final String BOOTSTRAP_SERVERS = CLIENT_PREFIX + "bootstrap.servers";
@@ -30,7 +32,9 @@ public final class CommandKeys {
     public static final String BUCKET_CUSTOM_METADATA = "bucket.aiven.custom.metadata";
     public static final String BROKER_CONFIG = "broker.config";
 
-    /** The value of {@code --bootstrap-server} and {@code --bucket} that sets aside what the file names. */
+    /**
+     * The value of {@code --bootstrap-server} or {@code --bucket} that means "ignore what the file says, and use none".
+     */
     public static final String NONE = "none";
 
     private static final Set<String> OWN = Set.of(
@@ -44,14 +48,14 @@ public final class CommandKeys {
             BUCKET_CUSTOM_METADATA,
             BROKER_CONFIG);
 
-    /** Kafka's own settings that may stand beside the plugin's. */
+    /** The prefixes of Kafka's own settings, which may appear alongside the plugin's. */
     private static final List<String> KAFKAS_PREFIXES = List.of("remote.log.", "rsm.config.", "config.providers");
 
     private static final Pattern LOOKS_LIKE_A_KEY = Pattern.compile("[a-z][a-z0-9._-]*");
 
     private CommandKeys() {}
 
-    /** Whether a key is the prefix and a setting of one of Kafka's clients. */
+    /** Whether a key consists of {@link #CLIENT_PREFIX} and a setting of Kafka's admin client, consumer or producer. */
     static boolean isClientSetting(String key) {
         return key.startsWith(CLIENT_PREFIX) && clientKeys().anyMatch(key::equals);
     }
@@ -63,10 +67,11 @@ public final class CommandKeys {
     }
 
     /**
-     * Refuses the first key that nothing reads. The keys of a store are checked when that store is opened.
+     * Fails at the first key that would be ignored, such as a misspelt one. A store's own keys are checked later, when
+     * the store is opened.
      *
-     * @param file names the file in the error
-     * @param prefix comes before each of the plugin's settings in this file; may be empty
+     * @param file the file's name, for the error message
+     * @param prefix the prefix of the plugin's settings in this file, which may be empty
      */
     static void refuseUnknown(String file, Map<String, String> settings, String prefix, List<StoreProvider> providers) {
         Set<String> stores = new TreeSet<>(

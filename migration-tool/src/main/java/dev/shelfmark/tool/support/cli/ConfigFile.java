@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.utils.Utils;
 
-/** A configuration file, read as brokers do. */
+/** A configuration file, parsed in the same way as a broker's {@code server.properties}. */
 public final class ConfigFile {
 
     /** A file with one of these keys belongs to a broker. */
@@ -35,9 +35,9 @@ public final class ConfigFile {
     private final SettingsFile plugin;
 
     /**
-     * Wraps the content of a file that was read before.
+     * Wraps the contents of a file that has already been read.
      *
-     * @param name names the file in messages
+     * @param name the file's name, for messages
      */
     public ConfigFile(String name, Map<String, String> settings) {
         this.name = name;
@@ -45,7 +45,9 @@ public final class ConfigFile {
         this.plugin = new SettingsFile(name, settings);
     }
 
-    /** Reads a file. Its placeholders stay until somebody {@linkplain #resolve asks} for the settings that have them. */
+    /**
+     * Reads a file. Placeholders are not {@linkplain #resolve resolved} until the setting that contains them is needed.
+     */
     public static ConfigFile read(Path path) {
         return new ConfigFile(path.toString(), Utils.propsToStringMap(properties(path)));
     }
@@ -55,7 +57,10 @@ public final class ConfigFile {
         return plugin;
     }
 
-    /** Refuses a key that nothing reads, except in a broker's file, most of whose keys only Kafka knows. */
+    /**
+     * Fails if the file has an unknown key. In a broker's file we only check the bucket's keys, because most of the
+     * others are known only to Kafka.
+     */
     void refuseUnknownKeys(List<StoreProvider> providers) {
         Map<String, String> checked = new HashMap<>(settings);
         if (!Collections.disjoint(settings.keySet(), BROKER_KEYS)) {
@@ -92,7 +97,7 @@ public final class ConfigFile {
         }
     }
 
-    /** Returns the file's name, because its content has secrets. */
+    /** Returns only the file's name, because its contents may include secrets. */
     @Override
     public String toString() {
         return name;
@@ -126,7 +131,7 @@ public final class ConfigFile {
         } catch (IOException e) {
             throw CommandException.usage("the file " + path + " cannot be read: " + FileErrors.reason(e), e);
         } catch (IllegalArgumentException e) {
-            // The message for a malformed escape quotes nothing from the file.
+            // This message is safe to show, because the error for a malformed escape does not quote the file.
             throw CommandException.usage("the file " + path + " cannot be read as properties: " + e.getMessage(), e);
         }
         return properties;

@@ -8,10 +8,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The option that names the configuration file, in which other options find their defaults. */
+/** The {@code --config} option. Other options take their defaults from the file that it names. */
 public final class ConfigOption {
 
-    /** The option's name. */
     public static final String NAME = "--config";
 
     /** The environment variable that holds the option's default. */
@@ -28,7 +27,7 @@ public final class ConfigOption {
                     + " environment variable " + VARIABLE + ".")
     private @Nullable Path path;
 
-    /** Kept, because the file may be a pipe, which can be read only once. */
+    /** Cached, because the file may be a pipe, which can only be read once. */
     private @Nullable ConfigFile file;
 
     /**
@@ -44,7 +43,7 @@ public final class ConfigOption {
                 .orElseGet(ConfigOption::new);
     }
 
-    /** Returns where the file is; empty if none is named. */
+    /** Returns the file's path, or empty if no file was given. */
     public Optional<Path> path() {
         return Optional.ofNullable(path);
     }

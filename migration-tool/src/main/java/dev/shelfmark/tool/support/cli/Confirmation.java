@@ -5,7 +5,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The options of a command that changes or deletes something, and so is a dry run unless it is confirmed. */
+/** The options {@code --yes} and {@code --dry-run}, for commands that only make their changes when confirmed. */
 public final class Confirmation {
 
     @Spec(Spec.Target.MIXEE)

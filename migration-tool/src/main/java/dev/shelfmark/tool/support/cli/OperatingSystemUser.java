@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The user who runs the command, as the catalogue records it with a change. */
+/** Identifies the user who runs the command, so that the catalogue can record who made a change. */
 public final class OperatingSystemUser {
 
     /** Java's name for a user id that has no account, which is common in containers. */

@@ -13,12 +13,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects partitions.
+ * Selects partitions by cluster, topic and number.
  *
- * @param cluster the cluster's id; null for all
- * @param topic the topic's id in Kafka's textual form, or its name, in which {@code *} stands for any characters and
- *     {@code ?} for one; null for all
- * @param partitions the partitions' numbers; empty for all
+ * @param cluster the cluster's id, or null for all clusters
+ * @param topic the topic's id as Kafka prints it, or its name, which may contain the wildcards {@code *} and {@code ?},
+ *     or null for all topics
+ * @param partitions the partition numbers, or empty for all partitions
  */
 public record PartitionFilter(
         @Nullable String cluster, @Nullable String topic, Set<Integer> partitions) {
@@ -31,9 +31,9 @@ public record PartitionFilter(
     }
 
     /**
-     * The ids of the clusters to include: the one that the filter names, or all registered clusters.
+     * Returns the ids of the clusters to include: the one that the filter names, or else all registered clusters.
      *
-     * @throws CommandException if no cluster is registered, or not the one that the filter names
+     * @throws CommandException if the named cluster is not registered, or if no cluster is registered at all
      */
     public List<String> clusters(CatalogueListing listing) {
         List<ClusterRecord> registered = listing.clusters();
@@ -41,7 +41,7 @@ public record PartitionFilter(
         if (cluster != null && !ids.contains(cluster)) {
             throw ClusterRecords.notRegistered(cluster, registered);
         } else if (ids.isEmpty()) {
-            // Most likely the configuration names the wrong database, so "nothing found" would mislead.
+            // The configuration most likely points to the wrong database, so "nothing found" would be misleading.
             throw CommandException.refused(ClusterRecords.NO_CLUSTER);
         }
         return cluster == null ? ids : List.of(cluster);
@@ -54,12 +54,12 @@ public record PartitionFilter(
                 && (partitions.isEmpty() || partitions.contains(key.partition()));
     }
 
-    /** Returns whether it selects only some topics or partitions of a cluster. */
+    /** Returns whether the filter selects only some of a cluster's topics or partitions. */
     public boolean isPartial() {
         return topic != null || !partitions.isEmpty();
     }
 
-    /** Returns the failure for a filter that selects nothing. It suggests the closest of these topic names. */
+    /** Returns the error for a filter that selects nothing, suggesting the closest of the given topic names. */
     public CommandException noMatch(Set<String> topicNames) {
         String hint = topic == null || topicNames.contains(topic)
                 ? "; run 'shelfmark topics --by-partition' to list the partitions"

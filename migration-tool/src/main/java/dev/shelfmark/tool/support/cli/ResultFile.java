@@ -19,16 +19,16 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /**
- * A file that a command writes. Create this object before doing any work: the constructor fails if the file cannot be
- * written.
+ * An output file of a command. The constructor fails if the file cannot be written, so create this object before doing
+ * any work.
  *
- * @param option the option that names the file
+ * @param option the option that names the file, for error messages
  */
 public record ResultFile(String option, Path file) {
 
-    /** Writes what a file holds, and leaves the stream open. */
+    /** Produces the contents of a file. */
     public interface Content {
-        /** Writes the whole content. */
+        /** Writes all of the contents, and leaves the stream open. */
         void writeTo(OutputStream out) throws IOException;
     }
 
@@ -36,7 +36,7 @@ public record ResultFile(String option, Path file) {
         if (Files.isDirectory(file)) {
             throw CommandException.usage(option + ": " + file + " is a directory; give the path of a file");
         }
-        // Results are moved into place, which would replace the link or the device itself.
+        // We write by renaming a temporary file, which would replace the link or the device itself.
         if (Files.isSymbolicLink(file) || (Files.exists(file) && !Files.isRegularFile(file))) {
             throw CommandException.usage(
                     option + ": " + file + " is a link, a device or a pipe; give the path of a regular file");
@@ -52,8 +52,8 @@ public record ResultFile(String option, Path file) {
     }
 
     /**
-     * Replaces the file atomically, so that nobody reads a part of it. The new file grants no more access than the old
-     * file did.
+     * Replaces the file atomically, so that nobody sees it half written. The new file grants no more access than the
+     * old one did.
      */
     public void write(Content content) {
         replace(content, "rw-rw-rw-");
@@ -64,7 +64,10 @@ public record ResultFile(String option, Path file) {
         replace(content, "rw-------");
     }
 
-    /** With another group, the same permissions would let other people read the file. */
+    /**
+     * Gives the new file the same group as the old one, because the same permissions with a different group would let
+     * other people read it.
+     */
     private void keepGroup(Path next) throws IOException {
         if (!Files.exists(file)) {
             return;
@@ -99,7 +102,7 @@ public record ResultFile(String option, Path file) {
                 content.writeTo(Channels.newOutputStream(channel));
                 channel.force(true);
                 if (Files.exists(file)) {
-                    // The umask must not lock out those who could read the old file.
+                    // Set the permissions again, because the umask may have locked out readers of the old file.
                     Files.setPosixFilePermissions(next, mode);
                 }
                 Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);

@@ -62,12 +62,12 @@ public final class SelectionOptions {
         if (rowsPerSecond != null && !(listing instanceof TopicCopy)) {
             return PacedListing.of(listing, rowsPerSecond);
         }
-        // No broker needs the capacity of a paused catalogue, and all brokers wait for its recovery.
+        // If every cluster is paused, read at full speed: no broker is using the store, and all are waiting for us.
         boolean closed = listing.clusters().stream().allMatch(cluster -> cluster.state() == ClusterState.RESTORING);
         return closed ? listing : paced(listing);
     }
 
-    /** Reads a catalogue at a pace that leaves capacity for the brokers. A copy in memory needs no pauses. */
+    /** Throttles a listing, to leave capacity for the brokers. An in-memory copy does not need throttling. */
     public static CatalogueListing paced(CatalogueListing listing) {
         return listing instanceof TopicCopy ? listing : PacedListing.of(listing);
     }

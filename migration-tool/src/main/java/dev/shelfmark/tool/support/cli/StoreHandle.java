@@ -24,8 +24,8 @@ import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store that a configuration file names, or the {@link TopicCopy} that stands in for it. It is opened once, at the
- * first call, and stays open until the command ends: callers close nothing. Not thread-safe.
+ * The store that a configuration file names, or the {@link TopicCopy} that stands in for it. The store is opened on
+ * first use and stays open until the command ends, so callers must not close anything. Not thread-safe.
  */
 public final class StoreHandle {
 
@@ -91,8 +91,8 @@ public final class StoreHandle {
     }
 
     /**
-     * Says once in a command which catalogues are refused by their brokers or read-only, and fails if a broker is too old for
-     * the command.
+     * Prints a warning for each cluster whose catalogue is refused by its brokers or read-only, and fails if a broker
+     * is too old for this command. Only the first call has any effect.
      */
     public void warnOfRefusals() {
         if (!warned) {
@@ -113,7 +113,7 @@ public final class StoreHandle {
     }
 
     /**
-     * Reads the status of each cluster. The caller shows the problems, in place of {@link #warnOfRefusals}.
+     * Reads the status of each cluster. This turns off {@link #warnOfRefusals}, so the caller must show the problems.
      *
      * @throws CommandException if a broker is too old for the command
      */
@@ -124,14 +124,14 @@ public final class StoreHandle {
         return statuses;
     }
 
-    /** Returns the cluster records, whose changes carry the command's user and time. */
+    /** Returns access to the cluster records, which stamps each change with the command's user and the time. */
     public ClusterRecords clusters() {
         return new ClusterRecords(administration(), context.clock(), context.user());
     }
 
     /**
-     * Returns the store, whose commits need a broker's privileges. Like a broker's, they keep deleted segments and history for
-     * the file's {@code deleted.segments.retention.ms} and {@code history.retention.ms}, or their defaults.
+     * Returns the store, whose commits need a broker's privileges. As on a broker, they keep deleted segments and
+     * history for as long as the file's {@code deleted.segments.retention.ms} and {@code history.retention.ms} say.
      */
     public CatalogueStore store() {
         if (store == null) {
@@ -154,7 +154,7 @@ public final class StoreHandle {
         return copy == null ? store().listing() : copy;
     }
 
-    /** Closes the store. Only the one who has created the handle calls this. */
+    /** Closes the store. Only the code that created the handle should call this. */
     public void close() {
         Optional.ofNullable(copy).ifPresent(TopicCopy::close);
         Optional.ofNullable(store).ifPresent(CatalogueStore::close);

@@ -21,14 +21,19 @@ import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that name a store. None takes the password itself, because other users can read command lines. */
+/**
+ * The options for logging in to a store. There is no option for the password itself, because other users can see
+ * command lines.
+ */
 final class StoreOptions {
 
     private static final String PASSWORD_VARIABLE = "SHELFMARK_PASSWORD";
     private static final String NEEDS_CATALOGUE = "this command needs Shelfmark's catalogue, but ";
     private static final Duration BROKERS_RETENTION = Duration.ofDays(7);
 
-    /** What the JVM makes of a byte in the environment that the locale's character set does not have. */
+    /**
+     * The character that the JVM substitutes for bytes in the environment that are invalid in the locale's encoding.
+     */
     private static final char UNDECODABLE = '\uFFFD';
 
     @Option(
@@ -45,8 +50,8 @@ final class StoreOptions {
     private @Nullable Path passwordFile;
 
     /**
-     * Returns whether the operator means to use a store. A file that describes one counts even if its key {@code store} is
-     * missing or misspelt, so that the mistake is reported.
+     * Returns whether the operator intends to use a store. A file with a store's settings counts even if the key
+     * {@code store} is missing or misspelt, so that the mistake is reported.
      */
     boolean namesStore(ConfigOption config, ToolContext context) {
         Set<String> keys = config.file()
@@ -60,7 +65,7 @@ final class StoreOptions {
     }
 
     /** Returns the store that the options name, without connecting. */
-    // --config is checked here: as a required option, picocli would demand it twice for a command with subcommands.
+    // We check --config here, because picocli would demand a required option twice in a command with subcommands.
     StoreHandle target(ConfigOption config, Role role, ToolContext context, Messages err) {
         ConfigFile file = config.file()
                 .orElseThrow(() -> CommandException.usage(NEEDS_CATALOGUE
@@ -77,7 +82,7 @@ final class StoreOptions {
         }
     }
 
-    /** Returns the settings that the options and the environment override. */
+    /** Returns the user and password from the options and the environment, which override those in the file. */
     private Map<String, String> login(StoreProvider provider, ToolContext context) {
         Map<String, String> login = new TreeMap<>();
         if (user != null) {

@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** The base of the commands that use a store. */
+/** The base class of commands that use a store. */
 public abstract class ToolCommand implements Callable<Integer> {
 
     @Mixin
@@ -77,8 +77,8 @@ public abstract class ToolCommand implements Callable<Integer> {
     }
 
     /**
-     * For a command that only reads: if brokers are named and no store is, {@link #target} becomes a copy of Kafka's
-     * metadata topic. Call it before {@link #target}.
+     * Makes {@link #target} a copy of Kafka's metadata topic if brokers are configured but no store is. This is only
+     * for commands that read, and must be called before {@link #target}.
      */
     protected final void useMetadataTopicIfNoStore(BrokerOptions brokers) {
         if (namesStore()) {
@@ -95,7 +95,7 @@ public abstract class ToolCommand implements Callable<Integer> {
         target = new StoreHandle(copy, context(), err());
     }
 
-    /** Whether the operator means to use a store, rather than Kafka's metadata topic. */
+    /** Whether the operator intends to use a store, rather than Kafka's metadata topic. */
     protected final boolean namesStore() {
         return targetOptions.namesStore(config, context());
     }

@@ -17,11 +17,11 @@ import picocli.CommandLine.Model.CommandSpec;
  *
  * @param providers the available stores
  * @param brokers connects to Kafka clusters
- * @param clock dates changes to the catalogue
+ * @param clock provides the current time, for example to timestamp changes to the catalogue
  * @param environment the environment variables
  * @param user the user who runs the command, as recorded with a change of a cluster's state
- * @param terminal whether the error stream is a terminal
- * @param stopped true once the command was asked to stop
+ * @param terminal whether standard error is a terminal
+ * @param stopped becomes true when the command is asked to stop
  * @param keyboard empty unless an operator can answer questions
  */
 public record ToolContext(
@@ -46,7 +46,7 @@ public record ToolContext(
         this(providers, brokers, clock, environment, user, terminal, stopped, Optional.empty());
     }
 
-    /** The top command, from which all others take their context. */
+    /** Implemented by the top-level command, from which all subcommands get their context. */
     public interface Root {
         /** Returns the context of this run. */
         ToolContext context();
@@ -68,7 +68,7 @@ public record ToolContext(
         return clock.instant();
     }
 
-    /** Fails once the command was asked to stop. */
+    /** Throws if the command has been asked to stop. */
     public void requireRunning() {
         if (stopped.getAsBoolean()) {
             throw CommandException.refused("stopped before the end");

@@ -11,18 +11,18 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * A copy of Kafka's metadata topic in memory, which stands in for the catalogue when a command works without a database.
- * Like a catalogue, it answers with everything that brokers had reported when it was asked, so commands can treat both
- * alike. It has no history, and of the deleted segments only those that the checks need.
+ * An in-memory copy of Kafka's metadata topic, which stands in for the catalogue when a command runs without a
+ * database. Like a catalogue, it includes everything that brokers had written by the time of a request, so commands can
+ * treat both alike. However, it has no history, and only keeps those deleted segments that the checks need.
  */
 public interface TopicCopy extends CatalogueListing {
 
-    /** Returns the listing as a copy of the metadata topic; empty if it is a catalogue's. */
+    /** Returns the listing as a {@code TopicCopy}, or empty if it belongs to a real catalogue. */
     static Optional<TopicCopy> of(CatalogueListing listing) {
         return listing instanceof TopicCopy copy ? Optional.of(copy) : Optional.empty();
     }
 
-    /** Returns the store in memory that holds the copy. Unlike this listing, it does not look for new events. */
+    /** Returns the in-memory store that holds the copy. Unlike this listing, the store does not look for new events. */
     CatalogueStore store();
 
     /** Imports the records that are not in the copy yet. The first call imports the whole topic. */
@@ -31,24 +31,28 @@ public interface TopicCopy extends CatalogueListing {
     /** Returns the reasons why the copy may be incomplete, as sentences without the last full stop. */
     List<String> problems();
 
-    /** Returns the {@link #problems} of what has been read, without asking the brokers. */
+    /** Returns the {@link #problems} that are known so far, without asking the brokers. */
     List<String> problemsSoFar();
 
     /**
-     * Returns when Kafka first tried to delete each segment whose deletion has not finished, in milliseconds since 1970
-     * by segment id. A catalogue has this in its history.
+     * Returns when Kafka first tried to delete each segment whose deletion has not finished, in milliseconds since the
+     * epoch by segment id. A real catalogue has this information in its history.
      */
     Map<UUID, Long> firstDeletionAttemptsMs();
 
     /**
-     * Keeps a copy that lives long from growing, by dropping most of the segments that were deleted since it was made.
-     * A comparison with an earlier listing of the bucket would then take their objects for orphans.
+     * Drops most of the segments that were deleted since the copy was made, so that a long-lived copy does not keep
+     * growing. Do not compare the copy with an earlier listing of the bucket afterwards, because the objects of those
+     * segments would look like orphans.
      */
     void forgetDeletions(Instant now);
 
-    /** Implemented by the top command, so that this package need not depend on the {@code migrate} package. */
+    /** Implemented by the top-level command, so that this package need not depend on the {@code migrate} package. */
     interface Opener {
-        /** Checks that the topic can be read. The first request for segments or partitions then reads it. */
+        /**
+         * Checks that the topic can be read, and returns a copy that reads it on the first request for segments or
+         * partitions.
+         */
         TopicCopy copyMetadataTopic(Brokers kafka, ProgressDisplay progress);
     }
 }

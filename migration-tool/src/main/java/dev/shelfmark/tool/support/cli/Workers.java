@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Runs tasks in parallel for one calling thread. That thread receives the results and failures in the order of the
- * tasks, so it needs no locks. Each task must have a time limit of its own.
+ * Runs tasks in parallel on behalf of a single calling thread. Results and failures are delivered on that thread, in
+ * the order in which the tasks were started, so the caller needs no locks. Each task must enforce its own timeout.
  */
 public final class Workers implements AutoCloseable {
 
@@ -27,8 +27,8 @@ public final class Workers implements AutoCloseable {
     /**
      * Creates a pool with a fixed number of threads.
      *
-     * @param backlog how many tasks and results may be in memory
-     * @param stopped becomes true when the command was asked to stop
+     * @param backlog how many tasks and results may be in memory at once
+     * @param stopped becomes true when the command is asked to stop
      */
     public Workers(int threads, int backlog, BooleanSupplier stopped) {
         this.pool = Executors.newFixedThreadPool(threads);
@@ -60,7 +60,7 @@ public final class Workers implements AutoCloseable {
                 results.element().get(200, TimeUnit.MILLISECONDS).run();
                 Future<Runnable> unused = results.remove();
             } catch (TimeoutException stillRunning) {
-                // The command may have been stopped meanwhile.
+                // Go round again, to see whether the command has been stopped in the meantime.
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             } catch (ExecutionException e) {
@@ -73,7 +73,10 @@ public final class Workers implements AutoCloseable {
         throw CommandException.refused("stopped; run the same command again to continue");
     }
 
-    /** Interrupts the tasks that still run after a failure, and waits for them, so that they change nothing later. */
+    /**
+     * Interrupts any tasks that are still running after a failure, and waits up to a minute for them to end, so that
+     * they do not change anything later.
+     */
     @Override
     public void close() {
         pool.shutdownNow();

@@ -6,7 +6,9 @@ public final class Actor {
     /** Marks changes made by {@code shelfmark repair}. */
     public static final int REPAIR = -2;
 
-    /** Marks a deletion that a broker began and {@code shelfmark repair} ended. Its segment never comes back. */
+    /**
+     * Marks a deletion that a broker began and {@code shelfmark repair} completed. Such a segment is never restored.
+     */
     public static final int REPAIR_OF_DELETION = -3;
 
     private Actor() {}

@@ -20,8 +20,9 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Reads and writes clusters' records. Each write names the next revision, so only one of two concurrent writers
- * succeeds. If the answer to a write is lost, the record is read back to find out whether the write was applied.
+ * Reads and writes the records that hold each cluster's state. Every write specifies the next revision, so only one of
+ * two concurrent writers succeeds. If the response to a write is lost, we read the record back to find out whether the
+ * write was applied.
  */
 public final class ClusterRecords {
 
@@ -32,7 +33,10 @@ public final class ClusterRecords {
     /** The message for a catalogue without clusters. */
     public static final String NO_CLUSTER = "the catalogue has no clusters. " + HOW_TO_REGISTER;
 
-    /** Longer than any step of an import. A killed command blocks the next for this time. */
+    /**
+     * How long a claim lasts without renewal. It must be longer than any step of an import, but a command that is
+     * killed blocks the next one for this long.
+     */
     private static final Duration CLAIM_TERM = Duration.ofSeconds(60);
 
     private static final int ATTEMPTS = 10;
@@ -73,14 +77,14 @@ public final class ClusterRecords {
     }
 
     /**
-     * Writes the next revision of a record, and fails if somebody else was faster. The mark of an unfinished repair is
-     * kept.
+     * Writes the next revision of a record, and fails if somebody else has changed it first. If the record says that a
+     * repair is unfinished, the new revision says so too.
      */
     public ClusterRecord move(ClusterRecord from, ClusterState to, String note) {
         return move(from, to, from.condition().afterOtherChange(), note);
     }
 
-    /** Like {@link #move(ClusterRecord, ClusterState, String)}, for a change that decides the catalogue's condition. */
+    /** Like {@link #move(ClusterRecord, ClusterState, String)}, but also sets the catalogue's condition. */
     public ClusterRecord move(ClusterRecord from, ClusterState to, CatalogueCondition condition, String note) {
         return put(from.clusterId(), to, condition, from.revision() + 1, note)
                 .orElseThrow(() -> CommandException.refused(
@@ -89,10 +93,10 @@ public final class ClusterRecords {
     }
 
     /**
-     * Registers a cluster unless the store has a record of it, in whatever state.
+     * Registers a cluster unless the store already has a record of it, in any state.
      *
-     * @return whether this call registered it
-     * @throws CommandException if someone else registered it at the same time, or as {@link #put}
+     * @return whether this call registered the cluster
+     * @throws CommandException if someone else registered it at the same time, or if {@link #put} fails
      */
     public boolean registerIfUnknown(String clusterId, ClusterState state, CatalogueCondition condition, String note) {
         if (find(clusterId).isPresent()) {
@@ -106,20 +110,20 @@ public final class ClusterRecords {
     }
 
     /**
-     * Writes a record unless somebody else has written this revision.
+     * Writes a record, unless somebody else has already written this revision.
      *
-     * @param revision one more than that of the record that was read, or 1 for a new cluster
-     * @return the record as written, or empty if somebody else was faster
+     * @param revision one more than the revision that was read, or 1 for a new cluster
+     * @return the record as written, or empty if somebody else got there first
      * @throws CommandException if the outcome is still unknown after several attempts
      */
     public Optional<ClusterRecord> put(
             String clusterId, ClusterState state, CatalogueCondition condition, long revision, String note) {
-        // Stores keep milliseconds, and the record must equal itself when it is read back.
+        // Stores only keep milliseconds, and the record must compare equal when it is read back.
         ClusterRecord next = new ClusterRecord(
                 clusterId, state, revision, clock.instant().truncatedTo(ChronoUnit.MILLIS), user, note, condition);
         for (int attempt = 1; ; attempt++) {
             try {
-                // False may also mean that an earlier attempt was applied and its answer was lost.
+                // putCluster also returns false if our own earlier attempt was applied but its response was lost.
                 boolean written =
                         administration.putCluster(next) || find(clusterId).equals(Optional.of(next));
                 return written ? Optional.of(next) : Optional.empty();
@@ -137,9 +141,9 @@ public final class ClusterRecords {
     }
 
     /**
-     * Claims the right to import or recover a cluster's rows while it is in a state. If another command holds the
-     * claim, waits for the claim to expire, because that command may have been killed. Fails if that command renews the
-     * claim.
+     * Claims the exclusive right to import or recover a cluster's rows while the cluster is in the state
+     * {@code during}. If another command holds the claim, we wait for it to expire, because that command may have been
+     * killed. If the claim is renewed instead, we fail.
      *
      * @param checkCancelled throws to end the wait
      */

@@ -27,21 +27,21 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Compares what brokers count as tiered with the segments of the catalogue. If the catalogue lacks such offsets, brokers
- * raise log start offsets permanently, or consumers skip the records.
+ * Finds offsets that brokers consider tiered, but for which the catalogue has no segment. Such gaps are dangerous,
+ * because brokers would raise the log start offset permanently, or consumers would skip the records.
  */
 public final class Coverage {
     /** Where a gap lies in its partition's log. */
     public enum Position {
-        /** At the beginning or the end of what is in the remote storage only. */
+        /** At the beginning or the end of the range that exists only in the remote storage. */
         AT_AN_END,
-        /** Between two segments, in what is in the remote storage only. */
+        /** Between two segments, within the range that exists only in the remote storage. */
         BETWEEN_SEGMENTS,
         /** On the leader's disk: the records can be read until local retention deletes them. */
         LOCAL
     }
 
-    /** Offsets that no readable segment of the catalogue holds. */
+    /** A range of offsets, including {@code end}, that is not in any readable segment of the catalogue. */
     public record Gap(TopicIdPartition partition, long start, long end, Position position) {
         @Override
         public String toString() {
@@ -52,26 +52,26 @@ public final class Coverage {
     private Coverage() {}
 
     /**
-     * Finds what the catalogue lacks, up to each leader's latest tiered offset. A partition whose rows are damaged
-     * lacks everything.
+     * Finds the gaps in all tiered partitions, up to each leader's latest tiered offset. A partition with corrupt rows
+     * is treated as having no segments at all.
      */
     public static List<Gap> gaps(Brokers brokers, CatalogueStore store) {
         return gaps(brokers, store, all -> true);
     }
 
-    /** Finds what the catalogue lacks of the wanted partitions, each of which must have a leader. */
+    /** Finds the gaps in the wanted partitions, each of which must have a leader. */
     public static List<Gap> gaps(Brokers brokers, CatalogueStore store, Predicate<TopicIdPartition> wanted) {
         return gaps(brokers, store, brokers.tieredOffsets(wanted));
     }
 
-    /** Finds what the catalogue lacks of the offsets that the leaders have just reported. */
+    /** Finds the gaps, given the offsets that the leaders have just reported. */
     public static List<Gap> gaps(Brokers brokers, CatalogueStore store, Map<TopicIdPartition, TieredOffsets> tiered) {
         SegmentCatalogue catalogue =
                 new SegmentCatalogue(store, CatalogueSettings.defaults(), CatalogueListener.NONE, unused -> {});
 
         String clusterId = brokers.clusterId();
-        // The catalogue loads a leader's partitions in sets. Each partition is needed only once, so it is released
-        // after its listing to make room for the next sets.
+        // Act as the leader, so that the catalogue loads the partitions in bulk. We only need each partition once, so
+        // we release it after listing it, to make room for the next ones.
         catalogue.onBecomeLeader(tiered.keySet().stream()
                 .map(partition -> KafkaMapping.key(clusterId, partition))
                 .collect(Collectors.toCollection(LinkedHashSet::new)));
@@ -82,7 +82,7 @@ public final class Coverage {
         });
     }
 
-    /** Finds everything that brokers count as tiered. */
+    /** Returns all offsets that brokers consider tiered, as the gaps that an empty catalogue would have. */
     public static List<Gap> allTiered(Brokers brokers) {
         return find(brokers, brokers.tieredOffsets(all -> true), key -> Collections.emptyIterator());
     }
@@ -93,8 +93,8 @@ public final class Coverage {
     }
 
     /**
-     * Returns a leader's offsets as they will be once it has asked the catalogue: a leader that knows no tiered offset
-     * takes the summary's highest offset.
+     * Returns a leader's offsets as they will be once it has consulted the catalogue. A leader that does not know any
+     * tiered offset yet adopts the highest offset from the partition summary.
      */
     public static TieredOffsets expectedBy(TieredOffsets ofLeader, PartitionSummary summary, LogRange log) {
         Map.Entry<Integer, Long> highest = summary.highestOffsets().lastEntry();
@@ -106,8 +106,8 @@ public final class Coverage {
     }
 
     /**
-     * Brokers upload and delete meanwhile. So that neither looks like a gap, the tiered offsets are read before the
-     * catalogue, and the log start offsets after it.
+     * Brokers keep uploading and deleting while we compare. To keep either from looking like a gap, the tiered offsets
+     * must be read before the catalogue, and the log start offsets after it.
      */
     private static List<Gap> find(
             Brokers brokers,
@@ -136,10 +136,10 @@ public final class Coverage {
     }
 
     /**
-     * Finds what segments lack between a partition's log start and the last offset that its leader counts as tiered.
+     * Finds the gaps between a partition's log start offset and the last offset that its leader considers tiered.
      *
-     * @param tiered asked for before the segments were read
-     * @param log asked for after the segments were read, or else retention may pass for a gap
+     * @param tiered must have been fetched before the segments were read
+     * @param log must have been fetched after the segments were read, or else retention may look like a gap
      * @param segments ordered by start offset; only the finished ones count
      */
     public static List<Gap> gaps(
@@ -165,7 +165,7 @@ public final class Coverage {
         return gaps;
     }
 
-    /** Returns the parts of a range before and from the first local offset; none if the range is empty. */
+    /** Splits an inclusive range at the first local offset, and returns the parts that are not empty. */
     public static List<Gap> splitAt(long localStart, TopicIdPartition partition, long start, long end) {
         List<Gap> parts = new ArrayList<>();
         long remoteEnd = Math.min(end, localStart - 1);
@@ -180,7 +180,7 @@ public final class Coverage {
         return parts;
     }
 
-    /** Leaves out what retention has deleted, and what an unclean election has cut off. */
+    /** Clips a gap to the log, leaving out what retention has deleted or an unclean election has truncated. */
     private static List<Gap> within(LogRange log, Gap gap) {
         long start = Math.max(gap.start(), log.start());
         long end = Math.min(gap.end(), log.end() - 1);

@@ -14,12 +14,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Keeps Kafka's own manager from using the metadata topic while the catalogue is the source of truth. The cutover marker is one
- * record of plain text in each partition. Kafka's manager stops reading there and never becomes ready, so a broker that
- * starts with its old settings neither answers from outdated metadata nor deletes by it.
+ * Keeps Kafka's own manager from using the metadata topic while the catalogue is the source of truth. The cutover
+ * marker is one plain-text record in each partition. Kafka's manager cannot parse it and never becomes ready, so a
+ * broker that starts with its old settings cannot serve reads or delete data on the basis of outdated metadata.
  */
 public final class CutoverMarker {
-    /** Kafka takes the first letter for a version, and logs "unknown frame version 83". The pages quote that. */
+    /**
+     * Kafka reads the first letter as a version, and logs "unknown frame version 83". Our documentation quotes that.
+     */
     private static final String MARK = "Shelfmark fence: ";
 
     private static final String TEXT = MARK
@@ -28,7 +30,7 @@ public final class CutoverMarker {
             + " brokers would delete tiered data. Start the broker with the Shelfmark plugin. To return to Kafka's"
             + " manager, run 'shelfmark rollback'.";
 
-    /** Tells the operator that the cutover marker stands. */
+    /** The message that tells the operator that the cutover marker is in place. */
     public static final String IN_PLACE =
             MetadataTopic.NAME + " is marked as out of date: Kafka's own manager cannot use it any more";
 
@@ -106,8 +108,8 @@ public final class CutoverMarker {
         try {
             return kafka.metadataTopic().isPresent();
         } catch (CommandException e) {
-            // Describing the topic fails while only some brokers know it. The caller's next request reports a lasting
-            // failure.
+            // Describing the topic fails until all brokers know it. If the failure lasts, the caller's next request
+            // will report it.
             return false;
         }
     }

@@ -24,7 +24,7 @@ import java.util.concurrent.ThreadLocalRandom;
 public final class DeletionMarks {
     private DeletionMarks() {}
 
-    /** Whether a partition was marked when it was listed. */
+    /** Whether a partition had the deletion mark when it was listed. */
     public static boolean isOn(ListedPartition partition) {
         return partition.deletion() == PartitionDeletion.ALL_SEGMENTS_IN_DELETION;
     }
@@ -35,10 +35,10 @@ public final class DeletionMarks {
     }
 
     /**
-     * Lifts a partition's mark, if it has one. It can be interrupted and repeated at any point.
+     * Lifts a partition's mark, if it has one. This can be interrupted and repeated at any point.
      *
-     * @param beforeCommit throws to stop
-     * @throws StoreException.Unavailable also if a broker is writing to the partition
+     * @param beforeCommit called before each commit, and may throw to stop
+     * @throws StoreException.Unavailable if the store is unavailable, or a broker is writing to the partition
      */
     public static void lift(CatalogueStore store, PartitionKey key, Runnable beforeCommit) {
         Map<UUID, SegmentRecord> rows = new HashMap<>();

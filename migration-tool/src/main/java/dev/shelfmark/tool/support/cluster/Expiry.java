@@ -30,23 +30,24 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Distinguishes expired offsets at the beginning of a log from lost offsets. Kafka saves log starts once a minute, so
- * after a kill a log may start at offsets that retention has deleted, until its leader has asked the catalogue.
+ * Tells whether missing offsets at the start of a log have expired or were lost. Kafka only checkpoints log start
+ * offsets once a minute. After a broker is killed, its log may therefore start at offsets that retention has already
+ * deleted, until the leader has consulted the catalogue.
  *
- * <p>Offsets before the first readable segment are expired if a broker has deleted them by retention, or if the topic's
- * retention would delete them now. That verdict only withdraws findings. Objects are deleted only once the log start offset
- * has passed them too.
+ * <p>Offsets before the first readable segment count as expired if a broker has deleted them because of retention, or
+ * if the topic's retention would delete them now. This conclusion is only used to suppress findings. We do not delete
+ * objects until the log start offset has passed them too.
  *
- * @param log as the leader reports it
- * @param onDisk the leader's local log; null if it is not known, and retention by size then explains nothing
+ * @param log the log's offsets, as the leader reports them
+ * @param onDisk the leader's local log, or null if it is unknown, in which case size-based retention is not considered
  */
 public record Expiry(
         TopicInfo topic, LogRange log, @Nullable PartitionLog onDisk, Instant now) {
 
     /**
-     * Returns the first offset that is not proved to be expired, from the log start up to {@code localStart}.
+     * Returns the first offset between the log start and {@code localStart} that is not known to have expired.
      *
-     * @param rows all rows of the partition, the deleted ones too
+     * @param rows all rows of the partition, including deleted ones
      * @param readable the segments that consumers can read, with or without a row
      * @param localStart an offset at or before the first one on the leader's disk
      */
@@ -59,7 +60,7 @@ public record Expiry(
         if (isFullWith(inLineage(readable, epochStarts))) {
             return limit;
         }
-        // A failed upload is deleted too, and its records are uploaded again.
+        // Ignore failed uploads, whose deletion says nothing about retention.
         List<SegmentRecord> uploaded = inLineage(rows, epochStarts).stream()
                 .filter(row -> row.finishedVersion() != 0)
                 .toList();
@@ -85,7 +86,7 @@ public record Expiry(
         return starts;
     }
 
-    /** Sorts segments by start offset, without those that an unclean election has cut off: they are not of this log. */
+    /** Sorts segments by start offset, leaving out those that an unclean election has truncated from this log. */
     private static List<SegmentRecord> inLineage(
             Collection<SegmentRecord> segments, NavigableMap<Integer, Long> epochStarts) {
         return segments.stream()
@@ -122,9 +123,9 @@ public record Expiry(
     }
 
     /**
-     * Returns the offset after what retention has deleted: Kafka moves the log start before it reports a deletion. Only
-     * a deletion that has spared a finished segment counts. Turning tiering off deletes all segments, and expires no
-     * local record.
+     * Returns the first offset after the segments that retention has deleted. We can rely on the rows, because Kafka
+     * moves the log start offset before it reports a deletion. However, a deletion only counts if it left a finished
+     * segment in place, because turning tiering off deletes all segments without expiring any local records.
      */
     private long afterDeletedSegments(List<SegmentRecord> uploaded) {
         List<SegmentRecord> finished = uploaded.stream()
@@ -142,7 +143,7 @@ public record Expiry(
                 next = Math.max(next, row.endOffset() + 1);
             }
         }
-        // The leader takes the first finished row for the log start, and sends consumers there.
+        // Stop at the first finished row, because the leader treats it as the log start and sends consumers there.
         return Math.max(log.start(), Math.min(next, firstOffsetOf(finished)));
     }
 
@@ -160,7 +161,7 @@ public record Expiry(
         return next;
     }
 
-    /** Returns what is left of gaps without their expired offsets. Every finished row counts as readable. */
+    /** Removes the expired offsets from gaps, and returns what remains. Every finished row counts as readable. */
     public static List<Coverage.Gap> leaveOut(
             List<Coverage.Gap> gaps, Brokers brokers, CatalogueListing listing, Instant now) {
         Set<TopicPartition> partitions = gaps.stream()
@@ -198,7 +199,7 @@ public record Expiry(
                 listing.segments(key, kept).forEach(rows::add);
             }
         } catch (StoreException.Corrupt damaged) {
-            // Damaged rows prove nothing, and the gap reports them.
+            // Corrupt rows cannot prove that anything has expired, so the gap stays and is reported.
             return log.start();
         }
         List<SegmentRecord> finished = rows.stream()

@@ -16,11 +16,12 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a cluster has the {@link CutoverMarker} that it needs, for {@code check}, {@code state} and {@code repair}. Every ready
- * cluster needs the marker. However, if there is neither a metadata topic nor a trace of an import, the marker may never have
- * been written, for example because {@code init} ran before the first broker. That case is only a note.
+ * Says whether a cluster has the {@link CutoverMarker} that it needs, for {@code check}, {@code state} and
+ * {@code repair}. Every ready cluster needs the marker. However, if there is neither a metadata topic nor any trace of
+ * an import, the marker may never have been written, for example because {@code init} ran before the first broker
+ * started. We report that case only as a note.
  *
- * @param text a sentence without a full stop; empty if the marker is fine
+ * @param text a sentence without a full stop, or empty if the marker is fine
  */
 public record MarkerStatus(Kind kind, String text) {
 
@@ -28,13 +29,13 @@ public record MarkerStatus(Kind kind, String text) {
     public enum Kind {
         /** The marker is in place, or is not needed. */
         FINE,
-        /** A broker that starts with Kafka's own manager would delete tiered data. */
+        /** The marker is missing, so a broker that starts with Kafka's own manager would delete tiered data. */
         MISSING,
         /** Reading the topic has failed. */
         UNREADABLE,
         /** There is no metadata topic, and nothing shows that there ever was one. {@code init} writes the marker. */
         NEVER_WRITTEN,
-        /** The command was not given what it needs to tell, such as the brokers or a login that may read the topic. */
+        /** We cannot tell, because the command lacks the brokers' address or a login that may read the topic. */
         NOT_CONFIGURED
     }
 
@@ -48,15 +49,18 @@ public record MarkerStatus(Kind kind, String text) {
     private static final MarkerStatus HISTORY_HIDDEN = notConfigured(
             "a broker's database login cannot see whether the cluster was migrated; use the auditor's login");
 
-    /** Whether the marker has to stand in this state. A rollback writes after the marker, and finally deletes it. */
+    /**
+     * Whether a cluster should have the marker. It is not expected during a rollback, which appends records after the
+     * marker and finally deletes it.
+     */
     public static boolean isExpected(ClusterRecord cluster) {
         return cluster.state() == ClusterState.READY && !cluster.preparingRollback();
     }
 
     /**
-     * Examines the marker of a cluster in which it {@linkplain #isExpected is expected}; all others are fine.
+     * Examines a cluster's marker, or reports it as fine if none {@linkplain #isExpected is expected}.
      *
-     * @param brokers null if none are named, or if they form another cluster
+     * @param brokers null if none are configured, or if they belong to another cluster
      */
     public static MarkerStatus read(
             StoreAdministration administration, ClusterRecord cluster, @Nullable Brokers brokers) {
@@ -98,7 +102,10 @@ public record MarkerStatus(Kind kind, String text) {
         }
     }
 
-    /** Only an import leaves checkpoints, so they tell whether the cluster was migrated. Empty if this login cannot see them. */
+    /**
+     * Whether the cluster was migrated, which we can tell because only an import leaves checkpoints. Returns empty if
+     * this login may not read them.
+     */
     private static Optional<Boolean> wasImported(StoreAdministration administration, String clusterId) {
         try {
             return Optional.of(!administration.checkpoints(clusterId).isEmpty());
@@ -120,7 +127,7 @@ public record MarkerStatus(Kind kind, String text) {
             return missing("the topic " + MetadataTopic.NAME + " was deleted");
         }
         boolean mayRead = described.allowed().contains(AclOperation.READ);
-        // Offsets alone show an empty partition, as after retention, or in a topic that was created again.
+        // Without Read, we can still spot empty partitions, as left by retention or by recreating the topic.
         long unmarked = mayRead
                 ? topic.partitions().size() - CutoverMarker.count(brokers, topic)
                 : topic.partitions().stream()

@@ -4,7 +4,7 @@ import dev.shelfmark.store.SegmentRecord;
 import java.time.Instant;
 
 /**
- * A topic's total retention. A negative limit is none.
+ * A topic's total retention limits. A negative value means unlimited.
  *
  * @param ms the value of {@code retention.ms}
  * @param bytes the value of {@code retention.bytes}
@@ -12,7 +12,8 @@ import java.time.Instant;
 public record RetentionLimits(long ms, long bytes) {
 
     /**
-     * Returns whether Kafka deletes a log's oldest segment. It never leaves less than {@code retention.bytes}.
+     * Returns whether Kafka would delete a log's oldest segment. Size-based retention only deletes a segment if at
+     * least {@code retention.bytes} would remain.
      *
      * @param bytesWithout the size of the log without that segment
      */

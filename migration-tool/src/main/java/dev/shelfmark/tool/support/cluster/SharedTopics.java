@@ -11,17 +11,18 @@ import java.util.UUID;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Topics that two clusters of a catalogue have, as after one cluster was restored to replace the other. Each cluster's
- * retention would delete objects that the other cluster needs.
+ * Detects topics that belong to two clusters of the same catalogue, as happens when one cluster is restored to replace
+ * another. Each cluster's retention would then delete objects that the other one needs.
  */
 public final class SharedTopics {
 
     private SharedTopics() {}
 
     /**
-     * Fails if another cluster has one of this cluster's topics. Call it before a cluster is set to ready.
+     * Fails if another cluster has one of this cluster's topics. Call this before setting a cluster to ready.
      *
-     * @param ofBrokers the ids of the topics that its brokers have, because its rows may have been deleted
+     * @param ofBrokers the topic ids that this cluster's brokers report, which we need in case its rows have been
+     *     deleted
      */
     public static void requireNone(CatalogueListing listing, String clusterId, Set<Uuid> ofBrokers) {
         Map<UUID, String> own = topics(listing, clusterId);

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the reader of an audit that the catalogue is not the brokers' source of truth, so its rows may be outdated. */
+/**
+ * The notice that read-only commands print when the catalogue is not the brokers' source of truth, so that its rows may
+ * be outdated.
+ */
 public final class SourceOfTruthNotice {
 
     private SourceOfTruthNotice() {}
@@ -47,9 +50,9 @@ public final class SourceOfTruthNotice {
     }
 
     /**
-     * Returns the notices of registered clusters.
+     * Returns the notices for registered clusters.
      *
-     * @param only the id of the one cluster to look at; null for all
+     * @param only the id of the only cluster to consider, or null for all
      */
     public static List<String> ofAll(List<ClusterRecord> clusters, @Nullable String only, Instant now) {
         return clusters.stream()

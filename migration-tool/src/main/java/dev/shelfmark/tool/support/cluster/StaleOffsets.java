@@ -15,9 +15,9 @@ import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Withdraws the highest offsets that a partition has kept although its tiering was turned off and its segments are gone.
- * If tiering came back, the leader would take these offsets for tiered, and never upload the records that it still has on
- * disk. A broker with the plugin withdraws them by itself, but Kafka's own manager does not.
+ * Withdraws the highest offsets that remain in a partition's summary after its tiering was turned off and its segments
+ * were deleted. If tiering were turned on again, the leader would consider these offsets tiered, and never upload the
+ * records that it still has on disk. The plugin withdraws them automatically, but Kafka's own manager does not.
  */
 public final class StaleOffsets {
     private StaleOffsets() {}
@@ -30,13 +30,13 @@ public final class StaleOffsets {
     /**
      * Withdraws a partition's stale offsets, if it has any. This can be interrupted and repeated at any point.
      *
-     * <p>A store never refuses a withdrawal, so one that does not fit into a transaction has no effect. We therefore read
-     * the result, and try half as many epochs if necessary. The newest epoch goes last, because {@code check} reports the
-     * partition as long as that epoch has an offset.
+     * <p>If a withdrawal does not fit into one transaction, the store ignores it rather than rejecting the commit. We
+     * therefore read back the result, and try again with half as many epochs if necessary. The newest epoch goes last,
+     * because {@code check} reports the partition for as long as that epoch has an offset.
      *
-     * @param offAt a time at which the brokers said that the topic's tiering is off
-     * @param beforeCommit throws to stop
-     * @throws StoreException.Unavailable also if somebody else is writing to the partition
+     * @param offAt a time at which the brokers reported that the topic's tiering was off
+     * @param beforeCommit called before each commit, and may throw to stop
+     * @throws StoreException.Unavailable if the store is unavailable, or somebody else is writing to the partition
      */
     public static void withdraw(CatalogueStore store, PartitionKey key, Instant offAt, Runnable beforeCommit) {
         PartitionSummary summary = read(store, key);

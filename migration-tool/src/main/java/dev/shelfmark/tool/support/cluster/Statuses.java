@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Adds what Kafka knows to a cluster's status, and words a status for the console. */
+/** Helpers that add information from Kafka to a {@link ClusterStatus}, and print its problems. */
 public final class Statuses {
 
     private Statuses() {}
@@ -26,7 +26,7 @@ public final class Statuses {
     /**
      * Reads a cluster's status.
      *
-     * @param brokers null if none are named, or if they form another cluster
+     * @param brokers null if none are configured, or if they belong to another cluster
      */
     public static ClusterStatus read(
             StoreAdministration store, String clusterId, @Nullable Brokers brokers, Instant now) {
@@ -38,7 +38,8 @@ public final class Statuses {
     public static ClusterStatus withKafka(ClusterStatus stored, Brokers brokers) {
         Map<Integer, Boolean> known = new HashMap<>(brokers.registeredBrokers());
         if (!stored.withKafkaBrokers(known).foreignBrokers().isEmpty()) {
-            // Kafka 3.9 does not list a broker that is down. Only then is it worth describing every topic.
+            // A broker may only look foreign because Kafka 3.9 does not list brokers that are down. The replica
+            // assignments would show it, but describing every topic is expensive, so we only do so in this case.
             brokers.layout().knownBrokers().forEach(id -> known.putIfAbsent(id, false));
         }
         return stored.withKafkaBrokers(known);
@@ -60,7 +61,10 @@ public final class Statuses {
                 .forEach(step -> messages.next(clusterId + ": " + step));
     }
 
-    /** Returns which of these {@link Brokers#registeredBrokers} are active, but have no heartbeat that matches {@code such}. */
+    /**
+     * Returns those {@link Brokers#registeredBrokers} that are active, but have no heartbeat that matches the
+     * predicate.
+     */
     public static Set<Integer> brokersWithout(
             Map<Integer, Boolean> brokers, List<BrokerHeartbeat> heartbeats, Predicate<BrokerHeartbeat> such) {
         Map<Integer, Boolean> left = new TreeMap<>(brokers);

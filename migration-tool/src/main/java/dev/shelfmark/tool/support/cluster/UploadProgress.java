@@ -58,9 +58,9 @@ public final class UploadProgress {
     public record Stall(Cause cause, @Nullable Integer broker, Instant since, String detail, String advice) {}
 
     /**
-     * What we knew when we first saw an offset waiting. Kafka closes a segment at the first record that is more than
-     * {@code segment.ms} newer than the segment's first batch, and that batch was not newer than {@code newestMs}. The
-     * first record's own timestamp would not do, because a mirror's batch can span days.
+     * A snapshot from when we first saw an offset waiting for upload. Kafka closes a segment at the first record that
+     * is more than {@code segment.ms} newer than the segment's first batch, and {@code newestMs} is an upper bound for
+     * that batch's timestamp. We cannot use the first record's own timestamp, because a mirror's batch can span days.
      */
     public record FirstWaiting(long offset, long newestMs, long segmentMs) {}
 
@@ -161,7 +161,7 @@ public final class UploadProgress {
         return stallOfAttempts(lastAttempt, dueMs);
     }
 
-    /** Describes a stall that the caller has watched since some time, and that no attempt explains. */
+    /** Describes a stall that the caller has observed since the given time, and that no upload attempt explains. */
     public Stall stallSince(Instant since) {
         return notStarted(Objects.requireNonNull(log), since, describeWaiting());
     }
@@ -188,10 +188,10 @@ public final class UploadProgress {
     }
 
     /**
-     * Returns about the last offset that the leader should upload now, because its segment is closed and any delay that
-     * the topic asks for has passed. Returns -1 unless it is certain that there is such a segment.
+     * Estimates the last offset that the leader should have uploaded by now, because its segment is closed and any
+     * delay that the topic configures has passed. Returns -1 unless it is certain that there is such a segment.
      *
-     * @param brokers asked for an offset only if the topic delays its uploads by time
+     * @param brokers only asked for an offset if the topic delays its uploads by time
      */
     public long lastDueOffset(Instant now, @Nullable FirstWaiting first, Brokers brokers) {
         if (log == null || !log.topic().uploadsEnabled() || !recordsWait()) {
@@ -217,7 +217,7 @@ public final class UploadProgress {
             dueBytes = waitingBytes() - segmentBytes;
         } else if (waitingBytes() > 2 * segmentBytes
                 && !isInTheFuture(log.newestMs(), now)
-                // Asking for a time that the tiered segments reach would cause a remote read.
+                // Looking up a timestamp that lies within the tiered segments would cause a remote read.
                 && max(tiered, SegmentRecord::maxTimestampMs) <= dueMs) {
             long offset = brokers.firstOffsetSince(log.partition(), dueMs + 1);
             // With a delay, a healthy partition is always close to the limit, so the estimate needs a margin.
@@ -226,7 +226,7 @@ public final class UploadProgress {
         return Math.max(closedByTime ? nextOffset() : -1, offsetAfter(dueBytes, log));
     }
 
-    /** Estimates the offset that this many waiting bytes reach, from the records' average size; -1 for no bytes. */
+    /** Estimates the offset at which this many waiting bytes end, from the average record size, or -1 for no bytes. */
     private long offsetAfter(double bytes, PartitionLog log) {
         return bytes <= 0 ? -1 : nextOffset() + (long) (bytes / waitingBytes() * (log.end() - nextOffset()));
     }
@@ -352,7 +352,7 @@ public final class UploadProgress {
         return attempts.isEmpty() ? null : attempts.get(attempts.size() - 1);
     }
 
-    /** Whether records are waiting, but the leader has not told their size, without which a backlog cannot be seen. */
+    /** Whether records are waiting, but the leader has not reported their size, so that we cannot see a backlog. */
     public boolean lacksSize() {
         return log != null && log.topic().uploadsEnabled() && recordsWait() && log.bytes() < 0;
     }

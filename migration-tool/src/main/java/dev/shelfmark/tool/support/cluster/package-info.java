@@ -1,4 +1,7 @@
-/** What commands must know of a cluster: its record, what its brokers report, and whether its tiered storage may resume. */
+/**
+ * What commands need to know about a cluster: its record, what its brokers report, and whether its tiered storage may
+ * resume.
+ */
 @NullMarked
 package dev.shelfmark.tool.support.cluster;
 

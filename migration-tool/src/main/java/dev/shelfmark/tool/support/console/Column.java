@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A column of a {@link Table}.
  *
- * @param name its name in JSON, in CSV and for {@code --columns}, such as {@code changedBy}
- * @param title its heading in text output
- * @param getter takes its value from a row. Null is printed as nothing
+ * @param name the column's name in JSON, in CSV and for {@code --columns}, such as {@code changedBy}
+ * @param title the column's heading in text output
+ * @param getter extracts the value from a row. A null value is printed as an empty cell
  */
 public record Column<R>(String name, String title, Function<R, @Nullable Object> getter, Set<Form> forms) {
 
@@ -40,7 +40,7 @@ public record Column<R>(String name, String title, Function<R, @Nullable Object>
         FOR_SCRIPTS
     }
 
-    /** A column whose heading follows from its name: {@code CHANGED BY} from {@code changedBy}. */
+    /** Creates a column whose heading is derived from its name, such as {@code CHANGED BY} from {@code changedBy}. */
     public static <R> Column<R> of(String name, Function<R, @Nullable Object> getter, Form... forms) {
         String words = name.replaceAll("(?<=[a-z])(?=[A-Z])", " ").toUpperCase(Locale.ROOT);
         Set<Form> all = Set.of(forms);
@@ -62,7 +62,7 @@ public record Column<R>(String name, String title, Function<R, @Nullable Object>
         return Objects.equals(getter.apply(one), getter.apply(other));
     }
 
-    /** The value for JSON. All but lists, numbers and booleans become strings. */
+    /** The value for JSON output. Everything except lists, numbers, booleans and null is converted to a string. */
     @Nullable
     Object json(R row) {
         Object value = getter.apply(row);
@@ -78,7 +78,7 @@ public record Column<R>(String name, String title, Function<R, @Nullable Object>
                 : Objects.toString(value, "");
     }
 
-    /** The value for people. */
+    /** The value in human-readable form, which may be rounded. */
     String rounded(R row) {
         Object value = getter.apply(row);
         if (value instanceof Instant instant) {

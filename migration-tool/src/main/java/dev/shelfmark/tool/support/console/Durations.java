@@ -32,7 +32,10 @@ public final class Durations {
                         + LONGEST.toDays() + " days: write 30m, 6h or 7d"));
     }
 
-    /** Parses a date with or without a time and a zone (UTC, as in tables), or a duration before now. */
+    /**
+     * Parses a date with an optional time and zone, or a duration before now. The default zone is UTC, as in our
+     * tables.
+     */
     public static Instant moment(String text, Instant now) {
         return switch (text) {
             case "now" -> now;

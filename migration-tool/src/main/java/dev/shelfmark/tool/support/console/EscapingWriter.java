@@ -4,20 +4,20 @@ import java.io.PrintWriter;
 import java.util.HexFormat;
 
 /**
- * Prints text that may contain names from outside, such as object keys. Characters that control a terminal or reorder
- * text are printed as Unicode escapes, which JSON strings allow too. Line ends and tabs pass.
+ * A writer for text that may contain untrusted names, such as object keys. Characters that could control a terminal or
+ * reorder text are printed as Unicode escapes, which are also valid in JSON strings. Newlines and tabs are unchanged.
  */
 public sealed class EscapingWriter extends PrintWriter permits MessageWriter {
 
     private final PrintWriter target;
 
     public EscapingWriter(PrintWriter target) {
-        // Flushes after printf, which the target cannot tell from other writes.
+        // Enable auto-flush, because the target cannot tell printf from other writes, and so would not flush after it.
         super(target, true);
         this.target = target;
     }
 
-    /** Escapes line ends and tabs too, for a text that must stay on its line. */
+    /** Escapes a text that must stay on one line, including its newlines and tabs. */
     public static String oneLine(String text) {
         return escape(text, false);
     }
@@ -59,7 +59,7 @@ public sealed class EscapingWriter extends PrintWriter permits MessageWriter {
         write(String.valueOf((char) c));
     }
 
-    /** Leaves it to the target whether a line is flushed. */
+    /** Delegates to the target, so that the target decides whether to flush the line. */
     @Override
     public void println() {
         target.println();

@@ -67,9 +67,11 @@ public final class Formats {
     }
 
     /**
-     * Prints a label and its text, unless that is empty, in lines of 120 characters or as wide as a narrower terminal.
+     * Prints a label followed by its text, wrapped at 120 characters or the terminal's width, whichever is smaller.
+     * Prints nothing if the text is empty.
      *
-     * @param gap where lines may break. What stands between two gaps is never cut, so a line may be longer
+     * @param gap the separator at which lines may break. The text between two separators is never split, so a line may
+     *     exceed the width
      */
     public static void wrap(PrintWriter out, String label, int indent, String gap, String text) {
         int width = Math.min(WIDTH, Terminal.widthOf(out));

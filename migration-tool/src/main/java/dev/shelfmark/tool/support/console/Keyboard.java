@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
-/** Reads the answers of an operator who sits at a terminal. */
+/** Reads an operator's answers from the terminal. */
 public final class Keyboard {
 
     private final BufferedReader in;
@@ -22,7 +22,7 @@ public final class Keyboard {
     /** Returns the next line; empty if the input ends, the time is up, or the command is stopped. */
     public Optional<String> readLine(Duration limit, BooleanSupplier stopped) {
         CompletableFuture<Optional<String>> line = new CompletableFuture<>();
-        // A read from a terminal cannot be interrupted, so it gets a thread that does not keep the process alive.
+        // Use a daemon thread, because a read from a terminal cannot be interrupted.
         Thread reader = new Thread(() -> line.complete(read()), "shelfmark-keyboard");
         reader.setDaemon(true);
         reader.start();

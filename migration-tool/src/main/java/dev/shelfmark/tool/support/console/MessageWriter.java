@@ -5,8 +5,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * Prints messages for people on the error stream. On a {@link Terminal}, a long message is broken between its words. In a
- * log it stays on one line, so that it can be searched for.
+ * Prints human-readable messages to standard error. On a {@link Terminal}, long messages are word-wrapped. In a log,
+ * each message stays on one line, so that it can be searched for.
  */
 public final class MessageWriter extends EscapingWriter implements Messages {
 
@@ -19,7 +19,7 @@ public final class MessageWriter extends EscapingWriter implements Messages {
         super(target);
     }
 
-    /** Prints a message. One that is indented is never broken, because it is something to copy, such as a command. */
+    /** Prints a message. An indented message is never wrapped, because it is meant to be copied, such as a command. */
     @Override
     public void println(String message) {
         if (message.startsWith(" ")) {
@@ -34,7 +34,7 @@ public final class MessageWriter extends EscapingWriter implements Messages {
         println(text);
     }
 
-    /** Prints a message with an indentation, which each of its lines gets. */
+    /** Prints a message, indenting each line into which it is wrapped. */
     public void paragraph(String indent, String message) {
         int width = Terminal.widthOf(this);
         EscapingWriter lines = new EscapingWriter(target());

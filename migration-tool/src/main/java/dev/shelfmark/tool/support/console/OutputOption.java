@@ -40,12 +40,15 @@ public final class OutputOption {
         return format == Format.TABLE;
     }
 
-    /** Whether the layout may omit and move values to fit the line length. */
+    /** Whether columns may be hidden or moved to make the table fit the width of a line. */
     boolean fitsToWidth() {
         return isTable() && !wide && columns.isEmpty();
     }
 
-    /** Returns the columns to show, and fails if {@code --columns} names another. Call it before long work. */
+    /**
+     * Returns the columns to show, and fails if {@code --columns} names an unknown one. Call this before any lengthy
+     * work, so that a mistake is reported early.
+     */
     public <R> List<Column<R>> require(List<Column<R>> all) {
         if (columns.isEmpty()) {
             return all.stream()

@@ -6,8 +6,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Shows a command's progress on a terminal, where it is redrawn in place. A log, such as that of a Kubernetes Job, gets the
- * messages, and the bar as a new line every 30 seconds.
+ * Shows a command's progress. On a terminal, the progress bar is redrawn in place. In a log, such as that of a
+ * Kubernetes Job, it is printed as a new line every 30 seconds.
  */
 public final class ProgressDisplay implements Messages {
 
@@ -39,7 +39,7 @@ public final class ProgressDisplay implements Messages {
         startBar(records, "reading " + Formats.count(records, "record"));
     }
 
-    /** Begins a bar for this many records, below a line of the caller's. */
+    /** Prints an announcement, and begins a bar for this many records below it. */
     public void startBar(long records, String announcement) {
         total = records;
         done = 0;
@@ -78,7 +78,10 @@ public final class ProgressDisplay implements Messages {
                 left);
     }
 
-    /** Shows the progress of work of unknown length. Evaluates the text only when it is time to print. */
+    /**
+     * Shows a status line for work of unknown length, on a terminal only. The text is not computed until a redraw is
+     * due.
+     */
     public void showStatus(Supplier<String> text) {
         if (isRedrawDue()) {
             show(text.get());
@@ -91,7 +94,7 @@ public final class ProgressDisplay implements Messages {
 
     private void show(String text) {
         shownAt = nanoTime.getAsLong();
-        // A line that the terminal wraps could not be drawn over.
+        // Truncate the line, because we could not overwrite it if the terminal wrapped it.
         String line = EscapingWriter.oneLine(text);
         err.print("\r" + line.substring(0, Math.min(line.length(), Terminal.widthOf(err) - 1)) + "\u001b[K");
         err.flush();

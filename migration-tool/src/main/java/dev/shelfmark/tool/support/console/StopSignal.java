@@ -5,7 +5,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** Handles Ctrl-C and SIGTERM: asks the command to stop, and delays the exit of the process until it has. */
+/** Handles Ctrl-C and SIGTERM by asking the command to stop, and delaying the process's exit until it has done so. */
 public final class StopSignal implements BooleanSupplier {
 
     private final Duration timeout;
@@ -13,9 +13,9 @@ public final class StopSignal implements BooleanSupplier {
     private volatile boolean stopped;
 
     /**
-     * Creates a signal that is not yet raised.
+     * Installs the shutdown hook.
      *
-     * @param timeout how long the exit of the process is delayed at most
+     * @param timeout the longest time for which the exit is delayed
      */
     public StopSignal(Duration timeout) {
         this.timeout = timeout;

@@ -14,11 +14,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prints a table of any length row by row, in bounded memory. Text output fits its columns to the first rows and widens
- * them when wider values follow.
+ * Prints a table of any length row by row, in bounded memory. Text output fits its columns to the first rows, and
+ * widens them when wider values follow.
  *
- * <p>Call {@link #complete()} after the last row. Without it, {@link #close()} leaves JSON unterminated and prints no
- * headings for an empty table, so that a partial result does not pass for a complete one.
+ * <p>Call {@link #complete()} after the last row. Otherwise, {@link #close()} leaves JSON unterminated and prints no
+ * headings for an empty table, so that a partial result cannot be mistaken for a complete one.
  */
 public final class Table<R> implements AutoCloseable {
 
@@ -55,7 +55,7 @@ public final class Table<R> implements AutoCloseable {
     /** Adds a row, which must not change afterwards. */
     public void add(R row) {
         rows++;
-        // PrintWriter throws nothing, so a long listing would continue after its reader has gone.
+        // PrintWriter swallows errors, so without this check a long listing would continue after its reader has gone.
         if (rows % ALIGNED_TOGETHER == 0 && out.checkError()) {
             throw CommandException.outputLost();
         }
@@ -96,7 +96,10 @@ public final class Table<R> implements AutoCloseable {
         return rows;
     }
 
-    /** Values that all rows of a section share are printed once above it. Other values start a new section. */
+    /**
+     * Prints the buffered rows as text. Values that all rows share are printed once, above a {@link TextSection}, and a
+     * new section begins whenever one of those values changes.
+     */
     private void printAligned() {
         if (order != null) {
             buffered.sort(order);

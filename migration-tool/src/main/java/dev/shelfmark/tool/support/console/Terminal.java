@@ -9,8 +9,8 @@ import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
 /**
- * An output stream that a person is watching, with its width and whether it shows colours. Any other stream may be read by
- * a program, so it gets no colours, and the same lines on every machine.
+ * An output stream that a person is watching, with its width and whether it supports colours. Any other stream may be
+ * read by a program, so its output has no colours, and does not depend on the terminal's width.
  */
 public final class Terminal extends PrintWriter {
 
@@ -33,7 +33,7 @@ public final class Terminal extends PrintWriter {
         return new Terminal(stream, new UsageMessageSpec().autoWidth(true).width(), Ansi.AUTO.enabled());
     }
 
-    /** Returns a terminal like this one, for the other output stream. */
+    /** Returns a terminal with the same width and colours, for another output stream. */
     public Terminal alike(Writer stream) {
         return new Terminal(stream, width, colours);
     }
@@ -50,7 +50,7 @@ public final class Terminal extends PrintWriter {
         return behind(out).map(terminal -> terminal.width).orElse(Integer.MAX_VALUE);
     }
 
-    /** Prints a line of text for people. If the stream has colours, the first severity in the line gets its colour. */
+    /** Prints a human-readable line. If the stream supports colours, the first severity in the line is coloured. */
     static void show(PrintWriter out, String line) {
         behind(out)
                 .filter(terminal -> terminal.colours)
@@ -59,7 +59,7 @@ public final class Terminal extends PrintWriter {
                         () -> out.println(line));
     }
 
-    /** The line is not given to picocli as markup, because it may contain names from outside. */
+    /** Only the severity is passed to picocli as markup, because the rest of the line may contain untrusted names. */
     private static String coloured(String line) {
         return SEVERITY.matcher(line).replaceFirst(severity -> {
             String style = switch (severity.group()) {

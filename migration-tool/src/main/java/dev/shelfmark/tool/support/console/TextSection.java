@@ -12,7 +12,19 @@ import java.util.StringJoiner;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** A section of text output: rows under one heading, with numbers aligned to the right. */
+/**
+ * Lays out and prints one section of a {@link Table} in text form, which is a run of rows under one line of headings.
+ * To keep the rows narrow, each column goes to one of four places:
+ *
+ * <ul>
+ *   <li>A <em>shared</em> column has the same value in every row, and is printed once above the headings.
+ *   <li>An ordinary column is printed in each row.
+ *   <li>An <em>overflow</em> column does not fit the terminal, and is printed with a label below each row.
+ *   <li>A <em>note</em> is long text, and is wrapped on lines of its own below each row.
+ * </ul>
+ *
+ * <p>With {@code --wide} or {@code --columns}, all columns stay in the rows. Numbers are aligned to the right.
+ */
 final class TextSection<R> {
 
     private static final String GAP = "  ";
@@ -24,7 +36,7 @@ final class TextSection<R> {
     private final List<Column<R>> shared = new ArrayList<>();
     private final List<Column<R>> notes = new ArrayList<>();
 
-    /** The columns for which a terminal has no room. They are printed with their labels, below each row. */
+    /** The columns that do not fit the terminal's width. They are printed with their labels, below each row. */
     private final List<Column<R>> overflow = new ArrayList<>();
 
     private final List<Column<R>> numbers = new ArrayList<>();
@@ -32,9 +44,9 @@ final class TextSection<R> {
     private boolean begun;
 
     /**
-     * Lays out a table's columns.
+     * Decides where each column goes.
      *
-     * @param rows the first rows, at least one, which decide the layout
+     * @param rows the section's first rows, which determine the layout. There must be at least one
      */
     TextSection(OutputOption options, List<Column<R>> columns, List<R> rows, PrintWriter out) {
 
@@ -60,7 +72,10 @@ final class TextSection<R> {
         }
     }
 
-    /** Moves the widest columns of text out of the rows until these fit. The first column identifies a row, so it stays. */
+    /**
+     * Moves columns to the overflow until the rows fit, starting with the widest text column and leaving numbers until
+     * last. The first column always stays, because it identifies the row.
+     */
     private void fitTo(int lineWidth) {
         List<Column<R>> inOrder = List.copyOf(widths.keySet());
         while (widths.size() > 1 && rowWidth() > lineWidth) {
@@ -86,14 +101,14 @@ final class TextSection<R> {
     }
 
     private boolean isShared(Column<R> column, List<R> rows) {
-        // A count or size above the rows would look like their total.
+        // Keep non-zero counts and sizes in the rows, because above them they would look like a total.
         boolean measure = (column.is(Form.COUNT) || column.is(Form.BYTES))
                 && !column.exact(first).equals("0");
         return (column.json(first) == null || column.is(Form.GROUP) || (rows.size() > 1 && !measure))
                 && rows.stream().allMatch(row -> column.same(first, row));
     }
 
-    /** Whether a row has the values that the section prints once for all its rows. */
+    /** Whether a row can be added to this section, because it has the shared values that were printed above it. */
     boolean holds(R row) {
         return shared.stream().allMatch(column -> column.same(first, row));
     }

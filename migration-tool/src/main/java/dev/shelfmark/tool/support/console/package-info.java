@@ -1,4 +1,4 @@
-/** The terminal, for all commands: tables, progress, and signals. */
+/** Console input and output for all commands: tables, messages, progress and signals. */
 @NullMarked
 package dev.shelfmark.tool.support.console;
 

@@ -17,7 +17,7 @@ public final class CommandException extends RuntimeException {
         this.exitCode = exitCode;
     }
 
-    /** The command refuses, and an operator has to decide. */
+    /** The command refuses to continue, and an operator has to decide what to do. */
     public static CommandException refused(String message) {
         return new CommandException(ExitCode.REFUSED, message, null);
     }
@@ -52,7 +52,7 @@ public final class CommandException extends RuntimeException {
         return new CommandException(ExitCode.INTERNAL, message, cause);
     }
 
-    /** A failure with the exit code of another one and a more detailed message. */
+    /** Wraps a failure in a more detailed message, keeping its exit code. */
     public static CommandException as(Exception failure, String message) {
         return new CommandException(ExitCode.of(failure), message, failure);
     }
@@ -62,7 +62,10 @@ public final class CommandException extends RuntimeException {
         return usage(OUTPUT_LOST);
     }
 
-    /** The end of a message about an unknown name: the nearest known one, or else the given text. */
+    /**
+     * Returns the end of a message about an unknown name, which suggests a similar known name if there is one, and is
+     * {@code otherwise} if not.
+     */
     public static String didYouMean(String name, Collection<String> known, String otherwise) {
         return NearestName.of(name, known)
                 .map(nearest -> "; did you mean '" + nearest + "'?")
@@ -74,7 +77,6 @@ public final class CommandException extends RuntimeException {
         return OUTPUT_LOST.equals(getMessage());
     }
 
-    /** Returns how the process ends. */
     public ExitCode exitCode() {
         return exitCode;
     }

@@ -7,7 +7,9 @@ import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 
-/** Describes file errors. For the most common ones, the message of Java's exception is only the file's name. */
+/**
+ * Describes file errors in words, because the message of Java's most common file exceptions is just the file's name.
+ */
 public final class FileErrors {
 
     private FileErrors() {}

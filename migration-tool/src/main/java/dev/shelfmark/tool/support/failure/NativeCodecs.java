@@ -5,7 +5,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** Zstandard and Snappy unpack a native library into Java's temporary directory, which may not allow that. */
+/**
+ * Recognises failures to load a compression codec. Zstandard and Snappy unpack a native library into Java's temporary
+ * directory, which fails if that directory is read-only or mounted noexec.
+ */
 public final class NativeCodecs {
 
     /** What to do if such a library does not load. */
@@ -18,8 +21,8 @@ public final class NativeCodecs {
     private NativeCodecs() {}
 
     /**
-     * Returns the error to report if a failure, or one of its causes, is that a codec's library does not load. Neither
-     * the brokers nor the records are to blame then.
+     * Returns the error to report if a failure was caused by a codec's library not loading, so that we do not blame the
+     * brokers or the records. Returns empty for any other failure.
      */
     public static Optional<CommandException> notLoaded(Throwable failure) {
         if (Throwables.getCausalChain(failure).stream().noneMatch(NativeCodecs::isLoadError)) {

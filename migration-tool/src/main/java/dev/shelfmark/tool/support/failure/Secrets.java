@@ -14,8 +14,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the credentials of object storages and proxies out of texts that others have written: the errors and logs of libraries, and
- * the answers of servers. It knows their values, and the forms that they have in URLs and connection strings.
+ * Redacts the credentials of object storages and proxies from text that we do not control, such as the errors and logs
+ * of libraries and the responses of servers. Secrets are recognised by their known values, and by the parameter names
+ * that they have in URLs and connection strings.
  */
 public final class Secrets {
 
@@ -27,18 +28,26 @@ public final class Secrets {
     private static final Pattern PARAMETER =
             Pattern.compile("(?i)\\b(sig|X-(?:Amz|Goog)-Signature|X-Amz-Security-Token|AccountKey)=[^\\s&;]+");
 
-    /** A library may quote a value without its quotation marks, or with its parts in another order. */
+    /**
+     * We also hide each part of a value, because a library may print it without its quotes, or in a different order.
+     */
     private static final Pattern BETWEEN_PARTS = Pattern.compile("[\\s\"'&;]+");
 
-    /** Shorter texts are in every message. */
+    /** Shorter parts are not hidden, because they would match ordinary text. */
     private static final int SHORTEST_PART = 8;
 
     private static final Pattern PROXY_VARIABLE = Pattern.compile("(?i)\\w+_proxy");
 
-    /** Takes everything up to the last {@code @} for the password, because operators forget to escape it. */
+    /**
+     * Treats everything up to the last {@code @} as the password, because operators often forget to escape that
+     * character.
+     */
     private static final Pattern PROXY_PASSWORD = Pattern.compile("(?s)(?:\\w+://)?+[^:]*:(.+)@.*");
 
-    /** Where a parser of URLs cuts such a password, before it quotes a piece as a bad port or an unknown host. */
+    /**
+     * The characters at which a URL parser may split an unescaped password, and then quote one piece as a bad port or
+     * an unknown host.
+     */
     private static final Pattern URL_DELIMITERS = Pattern.compile("[#/?@:]");
 
     private final List<String> texts;
@@ -64,8 +73,8 @@ public final class Secrets {
     }
 
     /**
-     * Hides the credential variables of the clouds' SDKs, and the passwords in proxy variables. A variable that should name a file, but names no existing
-     * file, is hidden too: it may hold the file's content.
+     * Hides the values of the cloud SDKs' credential variables, and the passwords in proxy variables. A variable that
+     * should name a file is hidden too if there is no such file, because it may hold the file's contents by mistake.
      */
     public static Secrets inEnvironment(Map<String, String> environment) {
         List<String> credentials = environment.entrySet().stream()
@@ -99,7 +108,7 @@ public final class Secrets {
         }
     }
 
-    /** Returns the text with {@code [hidden]} in the place of each secret. */
+    /** Returns the text with each secret replaced by {@code [hidden]}. */
     public String hide(String text) {
         String safe = text;
         for (String secret : texts) {
@@ -111,7 +120,10 @@ public final class Secrets {
         return PARAMETER.matcher(safe).replaceAll("$1=" + HIDDEN);
     }
 
-    /** Returns a stream for loggers, which print each message and each line of a stack trace as one text. */
+    /**
+     * Wraps a stream so that it hides secrets. This only covers text that is printed as a whole string, which is how
+     * loggers print messages and the lines of stack traces.
+     */
     public PrintStream hiding(PrintStream log) {
         return new PrintStream(log, true) {
             @Override

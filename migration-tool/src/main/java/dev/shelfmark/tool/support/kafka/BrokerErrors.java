@@ -67,7 +67,7 @@ final class BrokerErrors {
     private static String describe(KafkaConnection connection, String action, Throwable cause) {
         String brokers = "the brokers at " + connection;
         if (cause instanceof SslAuthenticationException) {
-            // The innermost cause alone, such as "Signature does not match", may not mention the certificate.
+            // Mention the certificate, because the innermost cause, such as "Signature does not match", may not.
             String rejected =
                     Causes.first(cause, CertificateException.class) == null ? "" : "their certificate was rejected: ";
             return "no TLS connection to " + brokers + ": " + rejected
@@ -87,7 +87,10 @@ final class BrokerErrors {
                 + (cause.getCause() == null ? "" : " (" + Causes.describeRoot(cause) + ")");
     }
 
-    /** Kafka's client only says that its time is up, so this method finds out how far a connection gets. */
+    /**
+     * Kafka's client only reports that it timed out, so we probe the brokers to find out which step of connecting
+     * fails.
+     */
     private static String describeTimeout(KafkaConnection connection, String action, Throwable cause) {
         String noAnswer = "no answer from the brokers at " + connection + ": ";
         List<BrokerProbe> bootstrap = BrokerProbe.ofEach(connection.bootstrapServers());
@@ -123,7 +126,9 @@ final class BrokerErrors {
                         : "; this machine cannot reach " + list(unreachable));
     }
 
-    /** Says what an address speaks, if a client without TLS gets an answer that cannot be a broker's. */
+    /**
+     * Explains the mismatch if a client without TLS gets a response that cannot come from a plaintext Kafka listener.
+     */
     private static Optional<String> otherProtocol(BrokerProbe open, String protocol) {
         if (protocol.toUpperCase(Locale.ROOT).contains("SSL")) {
             return Optional.empty();
@@ -142,7 +147,10 @@ final class BrokerErrors {
         return brokers.stream().map(BrokerProbe::toString).collect(Collectors.joining(", "));
     }
 
-    /** Kafka's error does not name the operation, so the action's first word does. */
+    /**
+     * Names the missing ACL. Kafka's error does not say which operation was denied, so we infer it from the action's
+     * verb.
+     */
     private static String neededAcl(String action, Throwable refusal) {
         String verb = action.split(" ", 2)[0];
         if (refusal instanceof TopicAuthorizationException && TOPIC_ACLS.containsKey(verb)) {
@@ -153,19 +161,20 @@ final class BrokerErrors {
     }
 
     /**
-     * Translates the failure to create a client. No broker was contacted yet, so the cause is mostly a wrong setting.
+     * Translates a failure to create a client. No broker has been contacted yet, so the cause is usually a wrong
+     * setting.
      */
     static CommandException translateCreationFailure(KafkaConnection connection, Throwable failure) {
         Throwable cause = cause(failure);
         String message = String.valueOf(cause.getMessage());
         Optional<String> missing = missingClass(connection.clientProperties(), failure);
         if (missing.isPresent()) {
-            // Without the cause, which may quote sasl.jaas.config.
+            // Leave out the cause, which may quote sasl.jaas.config.
             return CommandException.usage("the Kafka client's settings" + WHERE + " cannot be used: this command"
                     + " lacks the class " + missing.get() + "; name its jars in the environment variable CLASSPATH");
         }
         if (cause instanceof ConfigException && message.startsWith("No resolvable bootstrap urls")) {
-            // Kafka's client calls this a configuration error, but the cause may be the name service.
+            // Kafka's client calls this a configuration error, but the cause may be DNS.
             return CommandException.kafka(
                     "cannot resolve any host in " + connection.bootstrapServers()
                             + "; check the host names and this machine's DNS",
@@ -212,7 +221,7 @@ final class BrokerErrors {
                 .findFirst();
     }
 
-    /** Kafka wraps the reason in an exception that says which file could not be loaded. */
+    /** Returns the cause's message, preceded by that of Kafka's wrapper if it says which file could not be loaded. */
     private static String reason(Throwable failure, Throwable cause) {
         String why = cause instanceof IOException trouble ? FileErrors.reason(trouble) : cause.getMessage();
         for (Throwable above = failure; above != cause && above != null; above = above.getCause()) {

@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The result of opening a TCP connection to a broker. Kafka's clients retry until their time is up, and then do not say
- * which address has failed, so the command finds that out for its error message.
+ * The result of opening a TCP connection to a broker. Kafka's clients retry until they time out, and then do not say
+ * which address failed, so we probe the addresses ourselves for the error message.
  *
  * @param failure null if the address accepts connections
  */
@@ -45,7 +45,7 @@ record BrokerProbe(String host, int port, @Nullable IOException failure) {
     private static final int CONNECT_MS = 500;
     private static final int ANSWER_MS = 2_000;
 
-    /** Keeps the wait and the message short in a large cluster. */
+    /** How many advertised addresses are probed. The limit keeps the wait and the message short in a large cluster. */
     private static final int MOST_ADVERTISED = 3;
 
     /** Connects to each well-formed address in a list such as {@code kafka-1:9092,kafka-2:9092}. */
@@ -79,9 +79,9 @@ record BrokerProbe(String host, int port, @Nullable IOException failure) {
     }
 
     /**
-     * Sends a request in plain text, and returns the first four bytes of the answer, if there is one. A broker begins with
-     * the answer's size. Kafka's client allocates that much, so it runs out of memory if anything else answers: a TLS alert
-     * reads as 352 MB, and "HTTP" as 1.2 GB.
+     * Sends a request without TLS, and returns the first four bytes of the response, if there is one. A broker's
+     * response begins with its size. Kafka's client allocates that many bytes, so it may run out of memory if anything
+     * else responds: a TLS alert reads as 352 MB, and "HTTP" as 1.2 GB.
      */
     OptionalInt beginningOfPlaintextAnswer() {
         ByteBuffer request = new ApiVersionsRequest.Builder()
@@ -103,8 +103,8 @@ record BrokerProbe(String host, int port, @Nullable IOException failure) {
     }
 
     /**
-     * Asks this broker for the addresses that the cluster advertises, and connects to the first few. Returns an empty
-     * list if the broker does not answer. The admin client cannot ask this, because it sends even that question to an
+     * Asks this broker for the addresses that the cluster advertises, and probes the first few. Returns an empty list
+     * if the broker does not answer. We cannot use the admin client, because it would send even this request to an
      * advertised address.
      */
     List<BrokerProbe> advertisedBrokers(KafkaConnection connection) {

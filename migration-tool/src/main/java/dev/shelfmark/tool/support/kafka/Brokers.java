@@ -22,8 +22,8 @@ import org.apache.kafka.common.Uuid;
 public interface Brokers extends AutoCloseable {
 
     /**
-     * Limits all later calls, including writes, to this deadline, give or take a second. Readers have only
-     * the client's own limits.
+     * Makes all later calls, including writes, give up at this deadline, give or take a second. A
+     * {@link MetadataReader} is not affected, and only has the client's own timeouts.
      */
     void endBy(Deadline deadline);
 
@@ -37,18 +37,18 @@ public interface Brokers extends AutoCloseable {
     Map<Uuid, TopicInfo> topics();
 
     /**
-     * Like {@link #topics()}, but does not fail if this login may not read the settings of some topics. From then on, this
-     * client treats those topics as hidden. For commands that only read, and that say what they have left out.
+     * Like {@link #topics()}, but does not fail if this login may not read the settings of some topics. From then on,
+     * this client treats those topics as hidden. Use this only in read-only commands that report what they left out.
      *
      * @param denied receives the names of those topics
      */
     Map<Uuid, TopicInfo> topics(Consumer<String> denied);
 
     /**
-     * Returns whether topics exist, as far as this login can tell, and their leaders.
+     * Returns whether each topic exists, as far as this login can tell, along with its leaders.
      *
-     * @param names the topics' names by id. The lookup is by name, because by id a topic that this login may not
-     *     describe looks like a deleted one
+     * @param names the topics' names by id. We look topics up by name, because in a lookup by id, a topic that this
+     *     login may not describe looks like a deleted one
      */
     Map<Uuid, TopicStatus> topicStatuses(Map<Uuid, String> names);
 
@@ -58,7 +58,7 @@ public interface Brokers extends AutoCloseable {
      */
     Map<TopicIdPartition, Long> localStarts(Predicate<TopicIdPartition> wanted);
 
-    /** The partitions that have no leader, of the tiered topics that this login may see. */
+    /** The partitions that have no leader, among the tiered topics that this login may see. */
     Set<TopicIdPartition> leaderlessTieredPartitions();
 
     /**
@@ -68,8 +68,8 @@ public interface Brokers extends AutoCloseable {
     Map<TopicPartition, Long> latestTieredOffsets(Set<TopicPartition> partitions);
 
     /**
-     * Returns the brokers that are older than Kafka 3.9, and so cannot tell their {@link #latestTieredOffsets}. Leaves out
-     * brokers that do not answer, or that lead no partition of the layout.
+     * Returns the brokers that are older than Kafka 3.9, and so cannot report their {@link #latestTieredOffsets}.
+     * Brokers that do not answer, or that lead no partition in the layout, are left out.
      */
     Set<Integer> brokersBefore39(ClusterLayout layout);
 
@@ -97,7 +97,7 @@ public interface Brokers extends AutoCloseable {
         });
     }
 
-    /** What the leaders of the wanted partitions in {@link #localStarts} expect the remote storage to hold. */
+    /** Returns what each leader expects the remote storage to hold, for the same partitions as {@link #localStarts}. */
     default Map<TopicIdPartition, TieredOffsets> tieredOffsets(Predicate<TopicIdPartition> wanted) {
         Map<TopicIdPartition, Long> localStarts = localStarts(wanted);
         Map<TopicPartition, Long> latest = latestTieredOffsets(localStarts.keySet().stream()
@@ -109,18 +109,21 @@ public interface Brokers extends AutoCloseable {
         return offsets;
     }
 
-    /** The logs of all partitions of these topics, without topics that do not exist. Works while tiered storage is paused. */
+    /**
+     * Returns the logs of all partitions of these topics, skipping topics that do not exist. This works even while
+     * tiered storage is paused.
+     */
     Map<TopicIdPartition, PartitionLog> logs(Collection<String> topics);
 
     /**
-     * Returns the size in bytes of each replica of a topic, by broker id. Leaves out brokers that do not answer, and all
-     * if this login lacks Describe on the cluster.
+     * Returns the size in bytes of each replica of a topic, by broker id. Brokers that do not answer are left out, and
+     * the result is empty if this login lacks Describe on the cluster.
      */
     Map<TopicPartition, Map<Integer, Long>> replicaSizes(String topic);
 
     /**
-     * The timestamp of the first record that is not older than a time, in milliseconds since 1970; -1 if there is none,
-     * or if the leader does not answer.
+     * Returns the timestamp of the first record at or after {@code timestampMs}, or -1 if there is no such record or
+     * the leader does not answer.
      */
     long firstTimestampSince(TopicPartition partition, long timestampMs);
 
@@ -129,8 +132,8 @@ public interface Brokers extends AutoCloseable {
 
     /**
      * Asks a partition's leader to read the first record from the remote storage. The read occupies one of the threads
-     * that consumers need, so callers send one probe at a time, and spare a leader that {@linkplain
-     * ReadProbe#mayOccupyLeader may still be occupied}.
+     * that consumers need, so callers should send one probe at a time, and skip any leader that
+     * {@linkplain ReadProbe#mayOccupyLeader may still be busy} with an earlier one.
      *
      * @param spared brokers that must not be asked
      */
@@ -148,18 +151,19 @@ public interface Brokers extends AutoCloseable {
      */
     Map<TopicPartition, Long> earlierEpochEnds(Map<TopicPartition, OffsetAndMetadata> expected);
 
-    /** Where the logs of partitions begin and end, without those of partitions that do not exist any more. */
+    /** Returns where the log of each partition begins and ends, skipping partitions that no longer exist. */
     Map<TopicPartition, LogRange> logRanges(Set<TopicPartition> partitions);
 
     /**
-     * The registered brokers by id, each with whether it is active. Includes brokers that are down until they are
-     * unregistered, if the cluster can list them.
+     * Returns whether each registered broker is active, by broker id. Brokers that are down are included until they are
+     * unregistered, provided that the cluster's Kafka version can list them.
      */
     Map<Integer, Boolean> registeredBrokers();
 
     /**
-     * Returns the settings with which brokers run. A setting that Kafka does not know, such as a plugin's, has no value.
-     * Leaves out brokers that do not answer, and all if this login lacks DescribeConfigs on the cluster.
+     * Returns the brokers' current settings. Settings that Kafka does not know, such as a plugin's, have a null value.
+     * Brokers that do not answer are left out, and the result is empty if this login lacks DescribeConfigs on the
+     * cluster.
      */
     Map<Integer, Config> brokerSettings(Set<Integer> brokers);
 
@@ -179,7 +183,7 @@ public interface Brokers extends AutoCloseable {
      * Writes records without a key to the metadata topic, as Kafka's own manager does, and waits until all in-sync
      * replicas have them.
      *
-     * @param writing passes on each record's partition and value, in the order in which they are to be written
+     * @param writing is called once, and passes the records to the {@link Writer} in the order in which to write them
      */
     void write(Consumer<Writer> writing);
 
@@ -190,7 +194,7 @@ public interface Brokers extends AutoCloseable {
         default void flush() {}
     }
 
-    /** Deletes the metadata topic's records before an offset of each of these partitions, on all live replicas. */
+    /** Deletes the metadata topic's records before the given offset in each partition, on all live replicas. */
     void deleteBefore(Map<Integer, Long> offsets);
 
     /**

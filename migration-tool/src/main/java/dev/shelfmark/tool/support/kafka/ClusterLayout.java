@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * A cluster's brokers and topics, and what this login may do with the topics.
  *
  * @param registeredBrokers see {@link Brokers#registeredBrokers}
- * @param topics those that this login may describe
+ * @param topics the topics that this login may describe
  * @param metadataTopicPresence whether {@link MetadataTopic#NAME} exists, as far as this login can tell
  * @param seesAllTopics whether this login may describe topics of any name
  */
@@ -26,8 +26,8 @@ public record ClusterLayout(
     /**
      * A topic with its replica assignment.
      *
-     * @param internal whether Kafka keeps it for itself, as {@code __consumer_offsets}
-     * @param allowed what this login may do with it
+     * @param internal whether it is one of Kafka's internal topics, such as {@code __consumer_offsets}
+     * @param allowed the operations that this login may perform on the topic
      * @param settings null if this login may not read them
      */
     public record Topic(
@@ -59,7 +59,10 @@ public record ClusterLayout(
                 .findAny();
     }
 
-    /** Returns the brokers that are registered or have a replica. Kafka 3.9 does not list one that is down or frozen. */
+    /**
+     * Returns the brokers that are registered or have a replica. We need both, because Kafka 3.9 does not list brokers
+     * that are down or frozen.
+     */
     public Set<Integer> knownBrokers() {
         Set<Integer> brokers = new TreeSet<>(registeredBrokers.keySet());
         topics.forEach(topic -> topic.partitions().forEach(partition -> brokers.addAll(partition.replicas())));

@@ -60,8 +60,8 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 public final class KafkaBrokers implements Brokers {
 
     /**
-     * The reader asks only for records that exist, so brokers need not wait for any. The consumer also fetches ahead at
-     * the end of each partition, and the next partition waits for that answer.
+     * The reader only asks for records that exist, so brokers never need to wait for new ones. Waiting would slow us
+     * down, because the consumer prefetches at the end of each partition, and that request delays the next partition.
      */
     private static final Map<String, Object> READER = Map.of("max.poll.records", 5_000, "fetch.max.wait.ms", 1);
 
@@ -179,7 +179,7 @@ public final class KafkaBrokers implements Brokers {
     @Override
     public Map<Uuid, TopicStatus> topicStatuses(Map<Uuid, String> names) {
         Map<Uuid, String> known = new HashMap<>(names);
-        // A name that is not known is empty, or the topic's id.
+        // If the caller does not know a topic's name, it passes an empty string or the topic's id.
         known.entrySet()
                 .removeIf(topic -> topic.getValue().isEmpty()
                         || topic.getValue().equals(topic.getKey().toString()));
@@ -200,7 +200,7 @@ public final class KafkaBrokers implements Brokers {
 
     private TopicStatus status(Uuid id, String name, KafkaFuture<TopicDescription> answer) {
         try {
-            // With another id, the topic was deleted, and a new one has its name.
+            // A different id means that the topic was deleted, and a new one was created with the same name.
             return kafka.ifExists("describe the topic " + name, answer)
                     .filter(topic -> topic.topicId().equals(id))
                     .map(topic -> KafkaClients.leaders(List.of(topic)).entrySet().stream()
@@ -269,7 +269,7 @@ public final class KafkaBrokers implements Brokers {
 
     @Override
     public Set<Integer> brokersBefore39(ClusterLayout layout) {
-        // Brokers do not tell clients their release, so each is asked the question that only 3.9 understands.
+        // Brokers do not report their version, so we send each one a request that only 3.9 and later understand.
         Map<Integer, TopicPartition> oneLedByEach = new TreeMap<>();
         for (ClusterLayout.Topic topic : layout.topics()) {
             topic.partitions().stream()
@@ -295,7 +295,10 @@ public final class KafkaBrokers implements Brokers {
         return old;
     }
 
-    /** The admin client cannot ask where an epoch ends, but a consumer does so to validate its position, before it fetches. */
+    /**
+     * Uses a consumer, because the admin client cannot ask where an epoch ends, whereas a consumer does so when it
+     * validates its position before fetching.
+     */
     @Override
     public Map<TopicPartition, Long> earlierEpochEnds(Map<TopicPartition, OffsetAndMetadata> expected) {
         Map<TopicPartition, Long> ends = new HashMap<>();
@@ -313,7 +316,10 @@ public final class KafkaBrokers implements Brokers {
         return ends;
     }
 
-    /** The wait for one partition may be ended by the truncation of any other, but only once for each of them. */
+    /**
+     * Waits until a partition's position has been validated, and records any truncations in {@code ends}. The wait may
+     * be interrupted by the truncation of any other partition, but only once for each, which bounds the loop.
+     */
     private static void awaitValidation(
             KafkaConsumer<?, ?> consumer, TopicPartition partition, int partitions, Map<TopicPartition, Long> ends) {
         for (int attempt = 0; attempt <= partitions; attempt++) {
@@ -403,7 +409,7 @@ public final class KafkaBrokers implements Brokers {
 
             @Override
             public void flush() {
-                // KafkaProducer.flush() does not know the deadline.
+                // We do not call KafkaProducer.flush(), because it would ignore our deadline.
                 unconfirmed.forEach(sent -> kafka.get(action, sent));
                 unconfirmed.clear();
             }
@@ -448,7 +454,8 @@ public final class KafkaBrokers implements Brokers {
             kafka.get("validate the creation of the topic " + MetadataTopic.NAME, validated);
             return true;
         } catch (CommandException e) {
-            // Brokers test the ACL first. What a policy says about these stand-in numbers does not matter.
+            // Brokers check the ACL first, so these errors mean that we are authorised. It does not matter if a policy
+            // rejects our placeholder values.
             if (e.getCause() instanceof PolicyViolationException || e.getCause() instanceof TopicExistsException) {
                 return true;
             }

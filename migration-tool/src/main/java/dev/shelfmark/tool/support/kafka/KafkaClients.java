@@ -41,8 +41,8 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Kafka's own clients, with bounded waits. A request that fails throws a {@link CommandException} of one line, with Kafka's
- * exception as its cause.
+ * Wraps Kafka's admin client, consumer and producer so that every wait is bounded. A request that fails throws a
+ * {@link CommandException} with a one-line message, and with Kafka's exception as its cause.
  */
 public final class KafkaClients implements AutoCloseable {
     /** How many topics, partitions or groups one request should name. */
@@ -51,8 +51,8 @@ public final class KafkaClients implements AutoCloseable {
     static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     /**
-     * The minimum time for a call, so that one made just before the deadline, or to report what is missing at the
-     * deadline, can succeed.
+     * The minimum time that a call is given, so that it can succeed even if it is made just before the deadline, or
+     * afterwards in order to report what is still missing.
      */
     private static final long LEAST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -156,14 +156,14 @@ public final class KafkaClients implements AutoCloseable {
         return described;
     }
 
-    /** Reads the settings of topics, and returns them by name. A topic that does not exist has none. */
+    /** Reads the settings of topics, and returns a lookup by name. A topic that does not exist has empty settings. */
     public Function<String, TopicInfo> settings(Collection<String> topics) {
         return settings(topics, (topic, failure) -> {
             throw failure;
         });
     }
 
-    /** Like {@link #settings(Collection)}, but lets the caller decide about a topic whose settings an ACL protects. */
+    /** Like {@link #settings(Collection)}, but calls {@code denied} for each topic whose settings we may not read. */
     Function<String, TopicInfo> settings(Collection<String> topics, BiConsumer<String, CommandException> denied) {
         Map<String, Config> configs = new HashMap<>();
         for (List<String> batch : batches(topics, PER_REQUEST)) {
@@ -200,8 +200,8 @@ public final class KafkaClients implements AutoCloseable {
     }
 
     /**
-     * Lists offsets. Leaves out partitions that were deleted since the caller listed them: Kafka's client remembers
-     * their leaders, and would ask those brokers until it times out.
+     * Lists offsets, skipping partitions that have been deleted since the caller listed them. Kafka's client remembers
+     * their leaders, and would otherwise keep asking those brokers until it timed out.
      */
     Map<TopicPartition, ListOffsetsResultInfo> offsets(Collection<TopicPartition> partitions, OffsetSpec which) {
         Set<String> topics = partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
@@ -255,7 +255,7 @@ public final class KafkaClients implements AutoCloseable {
         return batches;
     }
 
-    /** Runs something with a consumer that is in no group and has these further settings. */
+    /** Runs {@code reading} with a new consumer that has no group, and uses the additional settings in {@code more}. */
     public void consume(String action, Map<String, Object> more, Consumer<KafkaConsumer<byte[], byte[]>> reading) {
         try (KafkaConsumer<byte[], byte[]> consumer = connection.consumer(more)) {
             reading.accept(consumer);
@@ -274,7 +274,8 @@ public final class KafkaClients implements AutoCloseable {
                     Future<?> answer = producer.send(record);
                     sent.add(answer);
                     if (answer.isDone()) {
-                        // If the brokers are away, each further record would wait for them again.
+                        // Fail early, because if the brokers are unreachable, each further send would wait for them
+                        // again.
                         get(action, answer);
                     }
                 }
@@ -288,8 +289,8 @@ public final class KafkaClients implements AutoCloseable {
     }
 
     /**
-     * Runs something with an idempotent producer that has one request in flight, so that it can be stopped at the first
-     * failed batch.
+     * Runs {@code writing} with an idempotent producer that has at most one request in flight, so that it can be
+     * stopped at the first failed batch.
      *
      * @param defaults producer settings that apply unless the operator sets them
      */

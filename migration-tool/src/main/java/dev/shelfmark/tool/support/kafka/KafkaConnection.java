@@ -14,8 +14,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 /**
  * The address of a Kafka cluster, and the settings of its clients.
  *
- * @param bootstrapServers host:port, separated by commas
- * @param clientProperties the operator's settings of the client, as for Kafka's own tools
+ * @param bootstrapServers a comma-separated list of host:port
+ * @param clientProperties the operator's client settings, in the same form as for Kafka's own tools
  */
 public record KafkaConnection(String bootstrapServers, Properties clientProperties) {
 
@@ -23,8 +23,8 @@ public record KafkaConnection(String bootstrapServers, Properties clientProperti
     private static final String CALL_TIMEOUT = "default.api.timeout.ms";
 
     /**
-     * Short enough to try another broker within one call. A broker that accepts connections but never answers, such as
-     * a suspended one, is given up only after twice this time.
+     * Short enough that a call has time to try another broker. The client only gives up on a broker that accepts
+     * connections but never answers, such as a suspended one, after twice this time.
      */
     private static final int REQUEST_TIMEOUT_MS = 5_000;
 
@@ -39,7 +39,10 @@ public record KafkaConnection(String bootstrapServers, Properties clientProperti
      */
     private static final int FETCH_WAIT_MS = 20;
 
-    /** Lets the socket's buffer grow. With Kafka's 64 KiB, a fetch cannot arrive while the last one is being decoded. */
+    /**
+     * Lets the operating system size the receive buffer. With Kafka's default of 64 KiB, the next fetch cannot arrive
+     * while the previous one is being decoded.
+     */
     private static final int BUFFER_OF_OPERATING_SYSTEM = -1;
 
     /**
@@ -58,7 +61,7 @@ public record KafkaConnection(String bootstrapServers, Properties clientProperti
         settings.putIfAbsent("client.id", "shelfmark-command");
         // Do not send client metrics to the brokers.
         settings.put("enable.metrics.push", false);
-        // Nobody reads a command's metrics by JMX, and registering them slows its start.
+        // Nobody reads a command's metrics through JMX, and registering them slows down its start.
         settings.putIfAbsent("metric.reporters", "");
         return settings;
     }
@@ -76,7 +79,7 @@ public record KafkaConnection(String bootstrapServers, Properties clientProperti
         return create(() -> Admin.create(settings));
     }
 
-    /** Creates a consumer without a group, which reads only where it is told to. */
+    /** Creates a consumer that has no group, and only reads from the offsets to which the caller seeks. */
     KafkaConsumer<byte[], byte[]> consumer(Map<String, Object> more) {
         Map<String, Object> settings = settings();
         settings.remove("group.id");
@@ -96,7 +99,7 @@ public record KafkaConnection(String bootstrapServers, Properties clientProperti
         settings.put("acks", "all");
         settings.put("enable.idempotence", true);
         settings.putIfAbsent(LINGER, LINGER_MS);
-        // Kafka refuses a shorter delivery.timeout.ms.
+        // Kafka rejects a delivery.timeout.ms below this sum.
         int least = number(REQUEST_TIMEOUT, REQUEST_TIMEOUT_MS) + number(LINGER, LINGER_MS);
         settings.putIfAbsent("delivery.timeout.ms", Math.max(DELIVERY_TIMEOUT_MS, least));
         settings.putIfAbsent("max.block.ms", Math.min(longestBlock.toMillis(), number(CALL_TIMEOUT, CALL_TIMEOUT_MS)));

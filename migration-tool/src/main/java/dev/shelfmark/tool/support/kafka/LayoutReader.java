@@ -20,7 +20,10 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 
-/** Reads a {@link ClusterLayout}. Asks no partition's leader, and nothing that this login may not know. */
+/**
+ * Reads a {@link ClusterLayout}. It sends no requests to partition leaders, so it works while they are down, and it
+ * only asks for the settings that this login may read.
+ */
 final class LayoutReader {
 
     private final KafkaClients kafka;
@@ -45,7 +48,7 @@ final class LayoutReader {
                         allowed(topic),
                         readable.contains(topic.name()) ? settings.apply(topic.name()) : null))
                 .toList();
-        // Brokers say that a topic does not exist only to a login that may describe it.
+        // Ask for a random name. Brokers only admit that a topic does not exist if the login may describe it.
         boolean seesAll = presence("shelfmark-" + UUID.randomUUID()) != Presence.HIDDEN;
         return new ClusterLayout(registeredBrokers, topics, presence(MetadataTopic.NAME), seesAll);
     }

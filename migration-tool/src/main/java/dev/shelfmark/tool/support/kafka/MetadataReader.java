@@ -26,7 +26,7 @@ public final class MetadataReader implements AutoCloseable {
     /**
      * Creates a reader of the metadata topic.
      *
-     * @param stall how long the brokers may send nothing before the end is reached
+     * @param stall how long a read may go without progress before it fails
      */
     MetadataReader(KafkaConnection connection, Consumer<byte[], byte[]> consumer, Duration stall) {
         this.connection = connection;
@@ -35,9 +35,11 @@ public final class MetadataReader implements AutoCloseable {
     }
 
     /**
-     * Reads a partition up to an end offset. The consumer's position decides when the end is reached, because the last offsets may have no records.
+     * Reads a partition up to an end offset. We detect the end from the consumer's position, because the last offsets
+     * may have no records.
      *
-     * @param step receives the records that arrived, possibly none, and the next offset to read, at most the end
+     * @param step called after each poll with the records that arrived, possibly none, and the next offset to read,
+     *     which is at most {@code end}
      * @throws CommandException if the brokers fail, or send nothing for too long
      */
     public void read(int partition, long from, long end, ObjLongConsumer<List<MetadataRecord>> step) {
@@ -47,7 +49,7 @@ public final class MetadataReader implements AutoCloseable {
         long position = from;
         long waited = 0;
         while (position < end) {
-            // Only waiting for the brokers counts, not the time that the step takes.
+            // Only count the time spent waiting for the brokers, not the time spent in the callback.
             long began = System.nanoTime();
             long before = position;
             List<MetadataRecord> records = new ArrayList<>();

@@ -10,7 +10,7 @@ import org.apache.kafka.server.log.remote.metadata.storage.RemoteLogMetadataTopi
 /**
  * The current state of the topic {@code __remote_log_metadata}.
  *
- * @param id its topic id. Offsets are valid only for this id, not for a topic that was created again
+ * @param id the topic id. The offsets are only valid for this id, and not if the topic is recreated
  * @param partitions the offsets of its partitions, by partition number
  */
 public record MetadataTopic(Uuid id, List<Offsets> partitions, TopicInfo settings) {
@@ -29,7 +29,7 @@ public record MetadataTopic(Uuid id, List<Offsets> partitions, TopicInfo setting
         return new RemoteLogMetadataTopicPartitioner(partitions.size()).metadataPartition(partition);
     }
 
-    /** The maximum number of records, because some offsets may have none. */
+    /** An upper bound on the number of records, because some offsets may have no record. */
     public long records() {
         return partitions.stream()
                 .mapToLong(offsets -> offsets.end() - offsets.start())
@@ -50,7 +50,7 @@ public record MetadataTopic(Uuid id, List<Offsets> partitions, TopicInfo setting
         return new MetadataTopic(id, rest, settings);
     }
 
-    /** The number of offsets before the partitions' start offsets. */
+    /** The number of offsets that have been deleted from the start of all partitions. */
     public long removed() {
         return partitions.stream().mapToLong(Offsets::start).sum();
     }

@@ -24,8 +24,8 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Asks the leaders about their logs. A value that a leader does not return is reported as unknown, and does not fail
- * the other values.
+ * Asks partition leaders about their logs. If a leader fails to return one value, that value is reported as unknown,
+ * and the others are still returned.
  */
 final class PartitionLogs {
 
@@ -50,7 +50,7 @@ final class PartitionLogs {
         ListOffsetsResult newest = list(leaders.keySet(), OffsetSpec.maxTimestamp(), IsolationLevel.READ_UNCOMMITTED);
         ListOffsetsResult ends = list(leaders.keySet(), OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED);
         Map<TopicPartition, Map<Integer, Long>> sizes = sizesOn(Set.copyOf(leaders.values()));
-        // After the ends, so that records written in between do not look like an open transaction.
+        // Ask after the end offsets, so that records written in between do not look like an open transaction.
         ListOffsetsResult stable = list(leaders.keySet(), OffsetSpec.latest(), IsolationLevel.READ_COMMITTED);
 
         Map<TopicIdPartition, PartitionLog> logs = new HashMap<>();
@@ -77,8 +77,7 @@ final class PartitionLogs {
 
     /** See {@link Brokers#firstTimestampSince}. */
     Optional<ListOffsetsResultInfo> firstRecordSince(TopicPartition partition, long timestampMs) {
-        // A broker on which tiered storage is paused lets each such request time out, so none is sent after the first
-        // failure.
+        // Give up after the first failure, because every such request times out while tiered storage is paused.
         String action = "look up timestamps";
         if (failed.contains(action)) {
             return Optional.empty();

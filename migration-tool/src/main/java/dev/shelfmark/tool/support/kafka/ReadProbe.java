@@ -20,13 +20,13 @@ public record ReadProbe(TopicPartition partition, int leader, Result result, lon
     public enum Result {
         /** The leader returned a record that is no longer on its disk. */
         READ,
-        /** The leader answered with an error. A busy leader does so too, so one failure proves nothing. */
+        /** The leader answered with an error. So does a leader that is merely busy, so one failure proves nothing. */
         FAILED,
         /** The leader asks us to try again later, or has not loaded the partition's metadata yet. */
         NOT_READY,
-        /** The leader did not answer in time, although it answers other requests. The read may still occupy it. */
+        /** The leader did not answer in time, although it answers other requests. The read may still hold a thread. */
         TIMED_OUT,
-        /** The leader stopped answering altogether during the probe. The read may still occupy it. */
+        /** The leader stopped answering altogether during the probe. The read may still hold a thread. */
         LEADER_LOST,
         /** No tiered record was read, for example because all records are on the disk, or because there is no leader. */
         NOTHING_TO_READ
@@ -42,7 +42,7 @@ public record ReadProbe(TopicPartition partition, int leader, Result result, lon
         return result == Result.FAILED || result == Result.NOT_READY;
     }
 
-    /** Whether another probe could take another of the leader's threads. */
+    /** Whether this probe may still hold one of the leader's threads, so that another probe would tie up one more. */
     public boolean mayOccupyLeader() {
         return result == Result.TIMED_OUT || result == Result.LEADER_LOST;
     }

@@ -29,7 +29,10 @@ final class ReadProber implements AutoCloseable {
     private final KafkaConnection connection;
     private final KafkaClients kafka;
 
-    /** The usual client repeats a slow request, and each repetition would occupy another of the broker's threads. */
+    /**
+     * A separate client, because the usual one retries a slow request, and each retry would tie up another broker
+     * thread.
+     */
     private @Nullable Admin withoutRetries;
 
     ReadProber(KafkaConnection connection, KafkaClients kafka) {
@@ -55,7 +58,7 @@ final class ReadProber implements AutoCloseable {
         if (leader < 0 || spared.contains(leader)) {
             return ReadProbe.of(partition, leader, Result.NOTHING_TO_READ);
         }
-        // This is asked first, because the local log's start only rises. An offset below it was not read from the disk.
+        // Ask for the local start first. It only ever rises, so a record below it cannot have been read from the disk.
         long localStart = offset(partition, OffsetSpec.earliestLocal()).orElse(-1L);
         if (localStart <= 0 || offset(partition, OffsetSpec.earliest()).orElse(localStart) >= localStart) {
             return ReadProbe.of(partition, leader, Result.NOTHING_TO_READ);
@@ -70,7 +73,7 @@ final class ReadProber implements AutoCloseable {
             if (e.getCause() instanceof AuthorizationException || e.getCause() instanceof AuthenticationException) {
                 throw e;
             }
-            // Without retries, Kafka's client reports every retriable error as a timeout, so only the time tells.
+            // Without retries, Kafka's client reports every retriable error as a timeout, so we go by the elapsed time.
             boolean waited = System.nanoTime() - began > ReadProbe.TIMEOUT.toNanos() / 2;
             Result result = waited ? afterTimeout(partition) : afterError(partition, leader, e);
             return ReadProbe.of(partition, leader, result);
@@ -109,7 +112,7 @@ final class ReadProber implements AutoCloseable {
         return KafkaClients.leaders(kafka.describe(List.of(partition.topic()))).getOrDefault(partition, -1);
     }
 
-    /** Returns an offset that the leader knows without any remote read; empty if the leader does not tell. */
+    /** Returns an offset that the leader knows without a remote read, or empty if the leader does not return one. */
     private Optional<Long> offset(TopicPartition partition, OffsetSpec which) {
         ListOffsetsOptions options = new ListOffsetsOptions().timeoutMs(ORDINARY_TIMEOUT_MS);
         try {

@@ -4,9 +4,9 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.TopicConfig;
 
-/** A topic's settings, with those that matter to tiered storage by name. A retention of -1 is unlimited. */
+/** A topic's settings, with accessors for those that matter to tiered storage. A retention of -1 means unlimited. */
 public record TopicInfo(String name, Config config) {
-    /** As a local retention: the same as the total one. */
+    /** The value of a local retention setting that means "the same as the total retention". */
     private static final long AS_TOTAL = -2;
 
     /** Returns {@code remote.storage.enable}. */
@@ -32,20 +32,20 @@ public record TopicInfo(String name, Config config) {
     /** How long a closed segment may stay on the brokers before it is uploaded; -1 if that depends on its size only. */
     public long copyLagMs() {
         String lag = text(TopicConfig.REMOTE_COPY_LAG_MS_CONFIG);
-        // Before 4.4 brokers have no such setting, and upload at once. So they do if one of the two limits is 0.
+        // Brokers upload at once if they do not have these settings (before Kafka 4.4), or if either limit is 0.
         if (lag.isEmpty() || number(TopicConfig.REMOTE_COPY_LAG_BYTES_CONFIG) == 0) {
             return 0;
         }
         return lag.equals("-1") ? localRetentionMs() : Long.parseLong(lag);
     }
 
-    /** How many bytes of newer records make a closed segment due for its upload; -1 if its size plays no part. */
+    /** How many bytes of newer records make a closed segment due for upload, or -1 if size plays no part. */
     public long copyLagBytes() {
         String lag = text(TopicConfig.REMOTE_COPY_LAG_BYTES_CONFIG);
         return lag.equals("-1") ? localRetentionBytes() : number(TopicConfig.REMOTE_COPY_LAG_BYTES_CONFIG);
     }
 
-    /** Returns how many replicas must be in sync for a write that waits for all of them. */
+    /** Returns {@code min.insync.replicas}, or 1 if it is not known. */
     public long minInSyncReplicas() {
         return Math.max(1, number(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG));
     }
@@ -76,18 +76,18 @@ public record TopicInfo(String name, Config config) {
         return number(TopicConfig.RETENTION_MS_CONFIG);
     }
 
-    /** Returns {@code retention.bytes}, which is for each partition. */
+    /** Returns {@code retention.bytes}, which applies to each partition. */
     public long retentionBytes() {
         return number(TopicConfig.RETENTION_BYTES_CONFIG);
     }
 
-    /** Returns {@code local.retention.ms}, or {@code retention.ms} if it refers to that. */
+    /** Returns {@code local.retention.ms}, or {@code retention.ms} if the local value is -2. */
     public long localRetentionMs() {
         long local = number(TopicConfig.LOCAL_LOG_RETENTION_MS_CONFIG);
         return local == AS_TOTAL ? retentionMs() : local;
     }
 
-    /** Returns {@code local.retention.bytes}, or {@code retention.bytes} if it refers to that. */
+    /** Returns {@code local.retention.bytes}, or {@code retention.bytes} if the local value is -2. */
     public long localRetentionBytes() {
         long local = number(TopicConfig.LOCAL_LOG_RETENTION_BYTES_CONFIG);
         return local == AS_TOTAL ? retentionBytes() : local;
@@ -102,7 +102,10 @@ public record TopicInfo(String name, Config config) {
         return text(key).isEmpty() ? -1 : Long.parseLong(text(key));
     }
 
-    /** Returns whether the brokers have said that the topic is not tiered. Settings that are not known do not say so. */
+    /**
+     * Returns whether the topic is known not to be tiered. Unlike {@code !tiered()}, this is false if the settings are
+     * unknown.
+     */
     public boolean isTieringOff() {
         return text(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG).equalsIgnoreCase("false");
     }

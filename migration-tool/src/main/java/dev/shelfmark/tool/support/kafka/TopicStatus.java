@@ -18,7 +18,7 @@ public record TopicStatus(Presence presence, Map<Integer, Integer> leaders) {
     public enum Presence {
         /** The cluster has the topic. */
         PRESENT,
-        /** The cluster has no topic with this id, and the login is allowed to know. */
+        /** The cluster has no topic with this id, and this login would see the topic if it existed. */
         GONE,
         /** Unknown, because this login may not describe the topic or its name is not known. */
         HIDDEN
