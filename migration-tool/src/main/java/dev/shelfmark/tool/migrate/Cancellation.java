@@ -16,7 +16,7 @@ final class Cancellation {
     private final Brokers kafka;
     private final MigrationOptions options;
     private final ToolContext context;
-    private @Nullable Deadline deadline;
+    private volatile @Nullable Deadline deadline;
 
     Cancellation(Brokers kafka, MigrationOptions options, ToolContext context) {
         this.kafka = kafka;

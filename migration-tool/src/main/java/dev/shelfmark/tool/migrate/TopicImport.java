@@ -1,7 +1,9 @@
 package dev.shelfmark.tool.migrate;
 
+import com.google.common.collect.Lists;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.retry.Backoff;
+import dev.shelfmark.store.BatchVersionReader;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.StoreException;
@@ -16,26 +18,30 @@ import dev.shelfmark.tool.support.kafka.MetadataRecord;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import dev.shelfmark.tool.support.kafka.MetadataTopic.Offsets;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * Imports each metadata partition from its checkpoint to a given end offset. After a temporary failure it continues
- * from the checkpoints.
+ * Imports each metadata partition from its checkpoint to a given end offset. After a temporary failure of the
+ * store, it continues from the checkpoints.
  *
- * <p>Reading and writing overlap. The calling thread reads a batch of records, called a <em>window</em>, and computes
- * its <em>loads</em>, each of which is a batch of changes to one partition. A {@link WriteQueue} writes the loads in
- * <em>steps</em>, one after the other, so the loader is never used by two threads at once. While one step is being
- * written, the next step can wait in the queue, and a further window can be read.
+ * <p>Most of an old topic is about segments that were deleted long ago. So if the catalogue does not have a partition
+ * yet, we apply all its events in memory, and write only what is left at the end of the metadata partition. The changes
+ * to other partitions are written after each batch of records, called a <em>window</em>.
+ *
+ * <p>Reading and writing overlap. The calling thread reads, and computes <em>loads</em>, each of which is a batch of
+ * changes to one partition. A {@link WriteQueue} writes the loads in <em>steps</em>, one after the other, so the loader
+ * is never used by two threads at once. The memory holds at most the live segments of the metadata partition that is
+ * being read, and what is still unwritten of the one before it.
  */
 final class TopicImport {
 
@@ -51,6 +57,15 @@ final class TopicImport {
     private LongConsumer loaded = records -> {};
     private BiConsumer<PartitionKey, SegmentRecord> deleted = (key, segment) -> {};
     private int failures;
+
+    /** The partitions that the queued writes change. */
+    private Set<PartitionKey> beingWritten = Set.of();
+
+    /** How many records are left to import. A row that is still in memory counts as one record. */
+    private long left;
+
+    /** The lowest value of {@link #left} so far, or -1. The progress bar stays there if an attempt loses work. */
+    private long shownLeft = -1;
 
     /**
      * The limits of an import.
@@ -105,7 +120,7 @@ final class TopicImport {
     /**
      * Imports the records as {@link #run()} does, with a reader that stays open.
      *
-     * @param progress receives the number of records in each imported window
+     * @param progress receives the number of further records that are imported
      * @param dropped receives each segment whose deletion has finished. After a failure, it may receive a segment twice
      */
     void run(MetadataReader reader, LongConsumer progress, BiConsumer<PartitionKey, SegmentRecord> dropped) {
@@ -119,14 +134,18 @@ final class TopicImport {
             try {
                 attempt(reader);
                 return;
-            } catch (StoreException | CommandException e) {
-                if (!Migration.isRetriable(e) || ++failures > ATTEMPTS_WITHOUT_PROGRESS) {
-                    throw e;
-                }
-                run.progress.line("no answer (" + e.getMessage() + "); trying again");
-                run.cancellation.pause(limits.pauses().pause(failures));
+            } catch (StoreException e) {
+                pauseOrGiveUp(e, ++failures);
             }
         }
+    }
+
+    private void pauseOrGiveUp(RuntimeException failure, int failuresInARow) {
+        if (!Migration.isRetriable(failure) || failuresInARow > ATTEMPTS_WITHOUT_PROGRESS) {
+            throw failure;
+        }
+        run.progress.line("no answer (" + failure.getMessage() + "); trying again");
+        run.cancellation.pause(limits.pauses().pause(failuresInARow));
     }
 
     /**
@@ -134,16 +153,21 @@ final class TopicImport {
      * a write and a later read fail, the write's exception is thrown.
      */
     private void attempt(MetadataReader reader) {
-        ImportedSegments imported = new ImportedSegments(run.store);
+        LoadLimits loadLimits = LoadLimits.of(loader);
         // Read the progress now, because the writing thread owns the loader once the first write is queued.
         Map<Offsets, Map<PartitionKey, Long>> sources = new LinkedHashMap<>();
-        for (Offsets offsets : rest().partitions()) {
+        MetadataTopic rest = rest();
+        for (Offsets offsets : rest.partitions()) {
             if (offsets.start() < offsets.end()) {
                 sources.put(offsets, loader.progress(offsets.partition()));
             }
         }
+        left = rest.records();
+        if (shownLeft < 0) {
+            shownLeft = left;
+        }
         try {
-            sources.forEach((offsets, applied) -> new SourceImport(offsets, applied, imported).readAll(reader));
+            sources.forEach((offsets, applied) -> new SourceImport(offsets, applied, loadLimits).readAll(reader));
         } catch (RuntimeException | Error later) {
             try {
                 writes.awaitAll();
@@ -157,44 +181,57 @@ final class TopicImport {
     }
 
     /**
-     * Imports the rest of one metadata partition. Each load records the offset in the metadata topic up to which its
-     * partition has been imported, so no event is applied twice, even if the process is killed in the middle of a
-     * window.
+     * Imports the rest of one metadata partition, and then moves its checkpoint. Each load records the offset in the
+     * metadata topic up to which its partition has been imported, so no event is applied twice, even if the process is
+     * killed before that.
      */
     private final class SourceImport {
         private final Offsets offsets;
         private final Map<PartitionKey, Long> applied;
-        private final ImportedSegments imported;
-        private final Map<PartitionKey, Queue<Event>> window = new LinkedHashMap<>();
-        private final long windowSize;
+        private final LoadLimits loadLimits;
+        private final Map<PartitionKey, List<Event>> window = new LinkedHashMap<>();
+
+        /** The partitions that are imported for the first time, which stay in memory until the last window. */
+        private final Map<PartitionKey, PartitionReplay> held = new LinkedHashMap<>();
+
+        private long heldRows;
         private long windowBegins;
+        private long position;
 
         /**
          * @param applied the next offset to apply, for each partition that an earlier attempt has imported beyond the
          *     checkpoint
          */
-        SourceImport(Offsets offsets, Map<PartitionKey, Long> applied, ImportedSegments imported) {
+        SourceImport(Offsets offsets, Map<PartitionKey, Long> applied, LoadLimits loadLimits) {
             this.offsets = offsets;
             this.applied = applied;
-            this.imported = imported;
+            this.loadLimits = loadLimits;
             this.windowBegins = offsets.start();
-            // Make the windows equally large, because a short window would leave the store idle.
-            long records = offsets.end() - offsets.start();
-            long windows = 1 + (records - 1) / limits.recordsPerWindow();
-            this.windowSize = 1 + (records - 1) / windows;
+            this.position = offsets.start();
         }
 
+        /** Reads on where it was if the brokers fail, because what is held in memory may have taken long to read. */
         void readAll(MetadataReader reader) {
-            reader.read(offsets.partition(), offsets.start(), offsets.end(), (records, position) -> {
-                run.cancellation.check();
-                records.forEach(this::decode);
-                if (position >= offsets.end() || position - windowBegins >= windowSize) {
-                    loadWindow(position);
-                } else {
-                    writes.collectEnded();
+            int failedReads = 0;
+            while (position < offsets.end()) {
+                long from = position;
+                try {
+                    reader.read(offsets.partition(), from, offsets.end(), this::onRecords);
+                } catch (CommandException e) {
+                    failedReads = position > from ? 1 : failedReads + 1;
+                    pauseOrGiveUp(e, failedReads);
                 }
-            });
-            imported.forgetPartitions();
+            }
+        }
+
+        private void onRecords(List<MetadataRecord> records, long next) {
+            run.cancellation.check();
+            records.forEach(this::decode);
+            position = next;
+            writes.collectEnded();
+            if (position >= offsets.end() || position - windowBegins >= limits.recordsPerWindow()) {
+                endWindow(position);
+            }
         }
 
         private void decode(MetadataRecord record) {
@@ -205,74 +242,138 @@ final class TopicImport {
         private void addToWindow(MetadataRecord record, TopicIdPartition partition, MetadataEvent change) {
             PartitionKey key = run.key(partition);
             if (record.offset() >= applied.getOrDefault(key, 0L)) {
-                Queue<Event> events = window.computeIfAbsent(key, unused -> new ArrayDeque<>());
+                List<Event> events = window.computeIfAbsent(key, unused -> new ArrayList<>());
                 // Share the partition object, because a copy in each event would take a third of the window's memory.
-                Event first = events.peek();
-                TopicIdPartition shared =
-                        first != null && first.partition().equals(partition) ? first.partition() : partition;
-                events.add(new Event(record, shared, change));
+                TopicIdPartition first = events.isEmpty() ? null : events.get(0).partition();
+                events.add(new Event(record, partition.equals(first) ? first : partition, change));
             }
         }
 
-        /** Computes the window's loads, and queues their writes. */
-        private void loadWindow(long end) {
-            awaitEarlierSteps();
-            imported.findEmpty(run.clusterId, window.keySet());
-            List<PartitionLoad> step = new ArrayList<>();
-            for (Map.Entry<PartitionKey, Queue<Event>> partition : window.entrySet()) {
-                Queue<Event> pending = partition.getValue();
-                while (!pending.isEmpty()) {
-                    new PartitionReplay(imported, loader, partition.getKey(), pending)
-                            .fold(skipped, segment -> deleted.accept(partition.getKey(), segment))
-                            .ifPresent(step::add);
-                    // A step may contain a partition only once, so its remaining events go into the next step.
-                    if (!pending.isEmpty()) {
-                        queueStep(step);
-                        awaitEarlierSteps();
-                        step = new ArrayList<>();
-                    }
-                }
+        /** Applies the window's events, and queues the writes that are due. */
+        private void endWindow(long end) {
+            boolean isLast = end >= offsets.end();
+            long heldBefore = heldRows;
+            List<PartitionLoad> loads = applyWindow();
+            skipped.flush();
+            if (isLast) {
+                held.values()
+                        .forEach(replay -> replay.takeLoad()
+                                .ifPresent(load -> loads.addAll(loadLimits.split(load, offsets.start()))));
+                held.clear();
             }
-            queueLastStep(step, end);
+            heldRows = held.values().stream().mapToLong(PartitionReplay::size).sum();
+            if (isLast || !loads.isEmpty()) {
+                queue(loads, isLast);
+            } else if (writes.isEmpty()) {
+                queue(loader::renew, 0);
+            }
+            // The checkpoint counts as one record, like a row.
+            advance(end - windowBegins - (heldRows - heldBefore) - rowsOf(loads) - (isLast ? 1 : 0));
             window.clear();
             windowBegins = end;
         }
 
-        /**
-         * Waits until we can compute further loads. Loads are based on the store's contents plus the last step, so all
-         * earlier steps must have been written.
-         */
-        private void awaitEarlierSteps() {
-            writes.awaitAllButLast();
-            run.cancellation.check();
+        private List<PartitionLoad> applyWindow() {
+            List<PartitionKey> toRead = window.keySet().stream()
+                    .filter(key -> !held.containsKey(key))
+                    .toList();
+            if (toRead.stream().anyMatch(beingWritten::contains)) {
+                writes.awaitAll();
+            }
+            findEmpty(toRead).forEach(key -> held.put(key, PartitionReplay.ofEmpty(key)));
+            List<PartitionLoad> loads = new ArrayList<>();
+            window.forEach((key, events) -> {
+                run.cancellation.check();
+                PartitionReplay replay =
+                        held.containsKey(key) ? held.get(key) : PartitionReplay.read(run.store, key, events);
+                loads.addAll(replay.apply(events, loadLimits, skipped, segment -> deleted.accept(key, segment)));
+                if (replay.isFirst()) {
+                    held.put(key, replay);
+                }
+            });
+            return loads;
         }
 
-        /** Queues a step that is not the last of its window. */
-        private void queueStep(List<PartitionLoad> step) {
-            queue(step, () -> step.isEmpty() ? loader.renew() : loader.load(step), 0);
+        /** Queues loads in steps, after the earlier writes have ended. The last step of all moves the checkpoint. */
+        private void queue(List<PartitionLoad> loads, boolean isLast) {
+            writes.awaitAll();
+            beingWritten = loads.stream().map(PartitionLoad::key).collect(Collectors.toSet());
+            if (loads.stream().anyMatch(load -> load.nextOffset() == offsets.start())) {
+                // These parts record no progress. Without a checkpoint, the next run would take their rows for foreign.
+                queue(() -> loader.checkpoint(offsets.partition(), checkpointAt(offsets.start())), 0);
+            }
+            List<List<PartitionLoad>> steps = inSteps(loads);
+            List<PartitionLoad> last = steps.remove(steps.size() - 1);
+            steps.forEach(step -> queue(() -> loader.load(step), rowsOf(step)));
+            if (isLast) {
+                Checkpoint end = checkpointAt(offsets.end());
+                queue(() -> loader.loadAndCheckpoint(last, offsets.partition(), end), rowsOf(last) + 1);
+            } else {
+                queue(() -> loader.load(last), rowsOf(last));
+            }
         }
 
-        /** Queues the last step of a window, which also moves the checkpoint to the window's end. */
-        private void queueLastStep(List<PartitionLoad> step, long end) {
-            Checkpoint checkpoint = new Checkpoint(topic.id().toString(), end);
-            queue(step, () -> loader.loadAndCheckpoint(step, offsets.partition(), checkpoint), end - windowBegins);
+        /** Divides loads into one or more steps, each short enough to show progress and to stop in time. */
+        private List<List<PartitionLoad>> inSteps(List<PartitionLoad> loads) {
+            int mostRows = Math.min(loadLimits.rows(), limits.recordsPerWindow());
+            List<List<PartitionLoad>> steps = new ArrayList<>(List.of(new ArrayList<>()));
+            long rows = 0;
+            for (PartitionLoad load : loads) {
+                if (rows > 0 && rows + load.size() > mostRows) {
+                    steps.add(new ArrayList<>());
+                    rows = 0;
+                }
+                steps.get(steps.size() - 1).add(load);
+                rows += Math.max(1, load.size());
+            }
+            return steps;
         }
 
-        /** Queues the write of a step. {@code records} is the number of records by which it advances the checkpoint. */
-        private void queue(List<PartitionLoad> step, Supplier<LoadResult> write, long records) {
-            skipped.flush();
+        private Checkpoint checkpointAt(long offset) {
+            return new Checkpoint(topic.id().toString(), offset);
+        }
+
+        private void queue(Supplier<LoadResult> write, long records) {
             writes.add(() -> {
+                run.cancellation.check();
                 require(write.get());
                 return records;
             });
-            imported.record(step);
         }
+    }
+
+    private static long rowsOf(List<PartitionLoad> loads) {
+        return loads.stream().mapToLong(PartitionLoad::size).sum();
+    }
+
+    /**
+     * Returns the partitions that a few batched requests show to be empty, so that we need not read them one by one.
+     * Returns none if the store cannot check many partitions at once.
+     */
+    private List<PartitionKey> findEmpty(List<PartitionKey> keys) {
+        List<PartitionKey> empty = new ArrayList<>();
+        if (run.store instanceof BatchVersionReader reader) {
+            for (List<PartitionKey> batch : Lists.partition(keys, BatchVersionReader.MAX_PARTITIONS)) {
+                Set<PartitionKey> written =
+                        reader.versions(run.clusterId, batch).keySet();
+                batch.stream().filter(key -> !written.contains(key)).forEach(empty::add);
+            }
+        }
+        return empty;
     }
 
     private void countImported(long records) {
         if (records > 0) {
-            loaded.accept(records);
             failures = 0;
+            advance(records);
+        }
+    }
+
+    private void advance(long records) {
+        left -= records;
+        if (left < shownLeft) {
+            loaded.accept(shownLeft - left);
+            shownLeft = left;
         }
     }
 

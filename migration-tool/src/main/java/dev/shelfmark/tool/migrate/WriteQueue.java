@@ -29,7 +29,7 @@ final class WriteQueue {
         this.imported = imported;
     }
 
-    /** Adds a write without waiting. The write returns the number of records by which it advanced a checkpoint. */
+    /** Adds a write without waiting. The write returns the number of records that it stands for. */
     void add(LongSupplier write) {
         CompletableFuture<Long> before = writes.isEmpty() ? CompletableFuture.completedFuture(0L) : writes.getLast();
         writes.add(before.thenApplyAsync(unused -> write.getAsLong(), NEW_THREAD));
@@ -42,11 +42,9 @@ final class WriteQueue {
         }
     }
 
-    /** Waits until all writes have succeeded, except perhaps the last one. */
-    void awaitAllButLast() {
-        while (writes.size() > 1) {
-            awaitOldest();
-        }
+    /** Whether the results of all writes have been collected. */
+    boolean isEmpty() {
+        return writes.isEmpty();
     }
 
     /** Waits until all writes have succeeded. */

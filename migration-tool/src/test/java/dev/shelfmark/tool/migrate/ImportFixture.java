@@ -1,5 +1,7 @@
 package dev.shelfmark.tool.migrate;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.store.CatalogueStore;
@@ -18,6 +20,7 @@ import dev.shelfmark.store.memory.InMemoryCatalogueStore.Database;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
+import dev.shelfmark.tool.support.kafka.MetadataReader;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -26,10 +29,12 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicIdPartition;
 
@@ -41,6 +46,10 @@ final class ImportFixture {
     private static final Duration TERM = Duration.ofSeconds(60);
 
     final CatalogueStore store;
+
+    /** The steps by which the imports have advanced their progress bar. */
+    final List<Long> progress = new ArrayList<>();
+
     private final MemoryBrokers brokers;
     private final Path directory;
 
@@ -62,8 +71,24 @@ final class ImportFixture {
         return new InMemoryCatalogueStore(new Database(Clock.systemUTC()), Retention.NONE, StoreListener.NONE);
     }
 
-    /** All that is kept of a partition. */
-    record Kept(PartitionSummary summary, List<SegmentRecord> segments) {}
+    /** All that is kept of a partition. Only the order of versions matters, so each is replaced with its rank. */
+    record Kept(PartitionSummary summary, List<SegmentRecord> segments) {
+
+        static Kept of(PartitionSummary summary, List<SegmentRecord> segments) {
+            TreeSet<Long> versions = new TreeSet<>(List.of(0L));
+            segments.forEach(segment -> versions.addAll(List.of(segment.version(), segment.finishedVersion())));
+            assertThat(summary.version()).isGreaterThanOrEqualTo(versions.last());
+            List<Long> ranks = List.copyOf(versions);
+            return new Kept(
+                    summary.with(0, summary.storedOffsets()),
+                    segments.stream()
+                            .map(segment -> segment.toBuilder()
+                                    .version(Collections.binarySearch(ranks, segment.version()))
+                                    .finishedVersion(Collections.binarySearch(ranks, segment.finishedVersion()))
+                                    .build())
+                            .toList());
+        }
+    }
 
     BulkLoader claim() {
         return ((LoadClaim.Granted) store.administration().claimLoad(CLUSTER, ClusterState.IMPORTING, "test", TERM))
@@ -72,11 +97,12 @@ final class ImportFixture {
 
     /** Imports up to the end of what the topic is said to hold. Returns what was skipped. */
     List<String> run(MetadataTopic topic, int window, UnaryOperator<BulkLoader> wrapped) {
-        try (BulkLoader loader = claim()) {
+        try (BulkLoader loader = claim();
+                MetadataReader reader = brokers.reader()) {
             SkippedEvents skipped = new SkippedEvents(directory.resolve("skipped.jsonl"));
             var limits = new TopicImport.Limits(window, new Backoff(Duration.ofMillis(1), Duration.ofSeconds(1)));
             new TopicImport(migration(brokers), wrapped.apply(loader), topic, STRICT, skipped, limits)
-                    .runWithProgressBar();
+                    .run(reader, progress::add, (key, segment) -> {});
             return skipped.summary();
         }
     }
@@ -114,7 +140,7 @@ final class ImportFixture {
             List<SegmentRecord> segments = new ArrayList<>();
             PartitionSummary summary = store.read(key, new Selection.All(), segments::add);
             segments.sort(Comparator.comparing(SegmentRecord::segmentId));
-            all.put(key, new Kept(summary, segments));
+            all.put(key, Kept.of(summary, segments));
         }
         return all;
     }

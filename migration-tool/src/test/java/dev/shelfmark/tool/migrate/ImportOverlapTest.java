@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A window is read and decided while the one before it is written, and nothing but time is gained by it. */
+/** Records are read and decided while earlier ones are written, and nothing but time is gained by it. */
 @Timeout(60)
 class ImportOverlapTest {
 
@@ -79,7 +79,7 @@ class ImportOverlapTest {
     }
 
     @Test
-    void twoMoreWindowsAreReadWhileOneIsLoadedAndNoFurther() {
+    void theNextMetadataPartitionIsReadWhileOneIsWrittenAndNoFurther() {
         history(1);
         Thread reading = Thread.currentThread();
         List<Long> readMeanwhile = new ArrayList<>();
@@ -91,10 +91,33 @@ class ImportOverlapTest {
 
         run(new ImportFixture(brokers, directory), loader -> new HeldUp(loader, untilItWaits));
 
-        assertThat(readMeanwhile)
-                .as("records read until it waited: three windows, each as large as the answers that fill it")
-                .singleElement()
-                .satisfies(records -> assertThat(records).isBetween(3L * WINDOW, 4L * WINDOW));
+        List<Long> sizes = sizesOfMetadataPartitions();
+        assertThat(readMeanwhile).containsExactly(sizes.get(0) + sizes.get(1));
+    }
+
+    private List<Long> sizesOfMetadataPartitions() {
+        return brokers.upTo(Long.MAX_VALUE).partitions().stream()
+                .map(Offsets::end)
+                .filter(end -> end > 0)
+                .toList();
+    }
+
+    /** Begins each load only when the thread that created this loader waits for it. */
+    static final class Late extends WatchedLoader {
+        private final Thread reading = Thread.currentThread();
+
+        /** The reader's wait for the load before. It may not have woken from that yet. */
+        private @Nullable Object lastWait;
+
+        Late(BulkLoader loader) {
+            super(loader);
+        }
+
+        @Override
+        public LoadResult load(List<PartitionLoad> loads) {
+            lastWait = awaitAnotherWait(reading, lastWait);
+            return super.load(loads);
+        }
     }
 
     /** Each step reaches the store as late as it can. The partitions are new, or come from an earlier run. */
@@ -106,18 +129,8 @@ class ImportOverlapTest {
         whole.runAll(EVENTS * 2);
         ImportFixture parts = new ImportFixture(brokers, directory);
         parts.run(brokers.upTo(seed % 2 * WINDOW), WINDOW, WatchedLoader::new);
-        Thread reading = Thread.currentThread();
 
-        run(parts, loader -> new WatchedLoader(loader) {
-            /** The reader's wait for the load before. It may not have woken from that yet. */
-            private @Nullable Object lastWait;
-
-            @Override
-            public LoadResult load(List<PartitionLoad> loads) {
-                lastWait = awaitAnotherWait(reading, lastWait);
-                return super.load(loads);
-            }
-        });
+        run(parts, Late::new);
 
         assertThat(parts.kept(history.partitions())).isEqualTo(whole.kept(history.partitions()));
     }
@@ -160,7 +173,7 @@ class ImportOverlapTest {
         CountDownLatch readingFailed = new CountDownLatch(1);
         StoreException.Corrupt corrupt = new StoreException.Corrupt("cannot be read", null);
         brokers.onPoll = () -> {
-            if (brokers.polled.get() > WINDOW + 7) {
+            if (brokers.polled.get() > sizesOfMetadataPartitions().get(0) + 7) {
                 readingFailed.countDown();
                 throw CommandException.kafka("no such topic", null);
             }
@@ -178,9 +191,9 @@ class ImportOverlapTest {
                         .satisfies(later -> assertThat(later).hasMessage("no such topic")));
     }
 
-    /** The record that cannot be read is in the window after the one that is in flight: that one is in. */
+    /** The record that cannot be read is in the metadata partition after the one that is being written. */
     @Test
-    void unreadableRecordEndsTheImportAfterEarlierRecords() {
+    void unreadableRecordEndsTheImportAfterEarlierMetadataPartitions() {
         history(1);
         brokers.write(2, new byte[] {99, 98, 97});
         ImportFixture parts = new ImportFixture(brokers, directory);
@@ -196,7 +209,7 @@ class ImportOverlapTest {
             boolean last = offsets.partition() == 2;
             assertThat(unread)
                     .as("what is left of partition " + offsets.partition())
-                    .isBetween(last ? 1L : 0L, last ? 2L * WINDOW : 0L);
+                    .isEqualTo(last ? offsets.end() : 0L);
         }
     }
 

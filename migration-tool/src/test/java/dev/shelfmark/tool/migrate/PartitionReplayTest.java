@@ -4,6 +4,7 @@ import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.catalogue.rules.MetadataEvent.AddSegment;
 import dev.shelfmark.catalogue.rules.MetadataEvent.UpdateSegment;
@@ -18,10 +19,9 @@ import dev.shelfmark.tool.migrate.PartitionReplay.Event;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.MetadataRecord;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Queue;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
@@ -52,14 +52,13 @@ class PartitionReplayTest {
 
     /** Imports the changes as one load, and returns it. */
     private PartitionLoad load(MetadataEvent... changes) {
-        Queue<Event> pending = new ArrayDeque<>();
-        for (MetadataEvent change : changes) {
-            pending.add(new Event(new MetadataRecord(0, 0, 0, null), PARTITION, change));
-        }
+        List<Event> events = Stream.of(changes)
+                .map(change -> new Event(new MetadataRecord(0, 0, 0, null), PARTITION, change))
+                .toList();
         SkippedEvents skipped = new SkippedEvents(null);
-        PartitionLoad load = new PartitionReplay(new ImportedSegments(fixture.store), loader, KEY, pending)
-                .fold(skipped, dropped -> {})
-                .orElseThrow();
+        PartitionReplay replay = PartitionReplay.read(fixture.store, KEY, events);
+        List<PartitionLoad> loads = replay.apply(events, LoadLimits.of(loader), skipped, dropped -> {});
+        PartitionLoad load = replay.isFirst() ? replay.takeLoad().orElseThrow() : Iterables.getOnlyElement(loads);
         assertThat(skipped.count()).isZero();
         assertThat(loader.load(List.of(load))).isEqualTo(LoadResult.LOADED);
         return load;

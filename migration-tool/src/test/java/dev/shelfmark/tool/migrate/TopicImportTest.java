@@ -89,6 +89,35 @@ class TopicImportTest {
         assertThat(parts.kept(whole.history.partitions())).isEqualTo(whole.kept);
     }
 
+    /** Brokers go on writing between the runs, so a partition that is half written must also lose and change rows. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void importKilledWhileTheTopicGrowsResumesToTheSameRows(long seed) {
+        MemoryBrokers brokers = new MemoryBrokers(ImportFixture.CLUSTER, METADATA_PARTITIONS);
+        RandomHistory history = new RandomHistory(seed, brokers, 3, 2);
+        history.write(EVENTS);
+        Random random = new Random(seed);
+        ImportFixture parts = new ImportFixture(brokers, directory);
+        int kills = 0;
+        for (int run = 0; run < 30; run++) {
+            try {
+                parts.run(
+                        brokers.upTo(Long.MAX_VALUE),
+                        1 + random.nextInt(120),
+                        loader -> new FaultyLoader(loader, random, 8, Killed::new, Killed::new));
+            } catch (Killed e) {
+                kills++;
+            }
+            history.write(30);
+        }
+        parts.runAll(EVENTS);
+
+        ImportFixture whole = new ImportFixture(brokers, directory);
+        whole.runAll(EVENTS);
+        assertThat(kills).isPositive();
+        assertThat(parts.kept(history.partitions())).isEqualTo(whole.kept(history.partitions()));
+    }
+
     @ParameterizedTest
     @MethodSource("seeds")
     void intermittentStoreFailuresAreRetried(long seed) {
@@ -106,6 +135,7 @@ class TopicImportTest {
                         () -> new StoreException.Unavailable("away", null),
                         () -> new StoreException.OutcomeUnknown("lost", null)));
 
+        assertThat(parts.progress.stream().mapToLong(Long::longValue).sum()).isEqualTo(whole.brokers.size());
         assertThat(parts.kept(whole.history.partitions())).isEqualTo(whole.kept);
     }
 

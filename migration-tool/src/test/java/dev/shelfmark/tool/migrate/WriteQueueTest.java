@@ -35,7 +35,7 @@ class WriteQueueTest {
 
         first.complete(10L);
         assertThat(beganAfterFirst.join()).isTrue();
-        writes.awaitAllButLast();
+        writes.collectEnded();
         assertThat(imported).containsExactly(10L);
 
         second.complete(20L);
@@ -54,7 +54,7 @@ class WriteQueueTest {
         });
 
         first.completeExceptionally(away);
-        assertThatThrownBy(writes::awaitAllButLast).isSameAs(away);
+        assertThatThrownBy(writes::awaitAll).isSameAs(away);
         writes.add(() -> 30);
         writes.awaitAll();
 

@@ -240,9 +240,9 @@ public final class PartitionUpdate {
     }
 
     /**
-     * Drops the record that the events produced for a segment, so that later events start from the stored records
-     * again. The summary keeps its version, count and highest offsets. This is for a bulk load, which keeps no deleted
-     * segments and writes {@link #summary} and {@link #segments}. Do not {@link #commit} afterwards.
+     * Hands over the record that the events produced for a segment, so that later events start from the stored records
+     * again. The summary keeps its version, count and highest offsets. This is for a bulk load, which keeps the records
+     * itself and writes them with {@link #summary}. Do not {@link #commit} afterwards.
      *
      * @return the dropped record, or null if no event changed the segment
      */

@@ -49,7 +49,7 @@ public interface BulkLoader extends AutoCloseable {
     }
 
     /**
-     * Applies the loads in order, each of them atomically. A store may apply several loads in one atomic step.
+     * Applies the loads in order, each of them atomically. A partition may have several. A store may apply several loads in one atomic step.
      *
      * @return LOADED if all loads are durable. Otherwise the reason for the failure, in which case the loads before the
      *     one that failed may have been applied

@@ -10,7 +10,8 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * An atomic change to a partition during a bulk load.
+ * An atomic change to a partition during a bulk load. A large partition arrives in several loads, of which only the
+ * last one counts the segments in its summary, so a store must write each summary as it is.
  *
  * @param key the partition
  * @param expectedVersion the version on which the change is based. The change is applied only if the partition still
