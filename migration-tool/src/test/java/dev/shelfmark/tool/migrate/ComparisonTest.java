@@ -255,11 +255,6 @@ final class ComparisonTest {
             return List.of(ofMigrate, counter.get());
         }
 
-        private void assumeNotSkipped(String backEnd) {
-            assumeFalse(List.of(System.getProperty("compat.skip", "").split(",", -1))
-                    .contains(backEnd));
-        }
-
         /** The four are a page of the list of partitions, their summaries, their segments, and their summaries again. */
         @Test
         void onPostgresAThousandSmallPartitionsCostFourStatements() {
@@ -316,10 +311,16 @@ final class ComparisonTest {
         }
 
         /** An emulator on a busy machine is slower than DynamoDB. */
-        private Map<String, String> patient(DynamoDbServer server) {
-            Map<String, String> settings = new HashMap<>(server.settings("shelfmark-" + UUID.randomUUID()));
-            settings.putAll(Map.of("dynamodb.request.timeout.ms", "15000", "dynamodb.call.timeout.ms", "45000"));
-            return settings;
-        }
+    }
+
+    static Map<String, String> patient(DynamoDbServer server) {
+        Map<String, String> settings = new HashMap<>(server.settings("shelfmark-" + UUID.randomUUID()));
+        settings.putAll(Map.of("dynamodb.request.timeout.ms", "15000", "dynamodb.call.timeout.ms", "45000"));
+        return settings;
+    }
+
+    static void assumeNotSkipped(String backEnd) {
+        assumeFalse(
+                List.of(System.getProperty("compat.skip", "").split(",", -1)).contains(backEnd));
     }
 }

@@ -7,20 +7,31 @@ import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.shelfmark.compat.dynamodb.DynamoDbServer;
+import dev.shelfmark.compat.postgres.PostgresDatabase;
 import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.servers.PostgresServer;
+import dev.shelfmark.servers.StoreProviders;
+import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.StoreContext;
+import dev.shelfmark.store.StoreListener;
+import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.PartitionLoad;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteLogMetadataSerde;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -113,8 +124,39 @@ class ImportFoldingTest {
 
     @Test
     void aKilledImportWritesNoRowTwiceUnlessItHasChanged() {
+        killAndResume(new ImportFixture(brokers, directory));
+    }
+
+    @Test
+    @Tag("integration")
+    void aKilledImportResumesOnPostgres() {
+        ComparisonTest.assumeNotSkipped("postgres");
+        try (PostgresServer server = PostgresServer.find();
+                PostgresDatabase database = new PostgresDatabase(server)) {
+            killAndResume("jdbc", database.ownerSettings());
+        }
+    }
+
+    @Test
+    @Tag("dynamodb")
+    void aKilledImportResumesOnDynamoDb() {
+        ComparisonTest.assumeNotSkipped("dynamodb");
+        try (DynamoDbServer server = DynamoDbServer.start()) {
+            killAndResume("dynamodb", ComparisonTest.patient(server));
+        }
+    }
+
+    private void killAndResume(String name, Map<String, String> settings) {
+        StoreProvider provider = StoreProviders.named(name);
+        try (CatalogueStore store = provider.open(
+                new StoreContext(provider.configDef().parse(settings), Retention.NONE, "test", StoreListener.NONE))) {
+            store.administration().migrate();
+            killAndResume(new ImportFixture(brokers, directory, store));
+        }
+    }
+
+    private void killAndResume(ImportFixture fixture) {
         upload(0, 10 * LIVE);
-        ImportFixture fixture = new ImportFixture(brokers, directory);
         killedAfterRows = LIVE / 2;
         assertThatThrownBy(() -> run(fixture)).isInstanceOf(Killed.class);
         assertThat(fixture.store.administration().checkpoints(ImportFixture.CLUSTER))
