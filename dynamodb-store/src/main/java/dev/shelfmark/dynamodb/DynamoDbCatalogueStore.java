@@ -44,7 +44,8 @@ import java.util.function.Consumer;
 final class DynamoDbCatalogueStore implements CatalogueStore {
 
     private final DynamoDbTable table;
-    private final FullyVisibleVersions known = new FullyVisibleVersions();
+    private final TableIdentity identity;
+    private final FullyVisibleVersions known;
     private final ParallelReads parallel;
     private final PartitionWriter writer;
     private final ClusterTable clusters;
@@ -52,6 +53,8 @@ final class DynamoDbCatalogueStore implements CatalogueStore {
 
     DynamoDbCatalogueStore(DynamoDbTable table, Retention retention) {
         this.table = table;
+        this.identity = new TableIdentity(table);
+        this.known = new FullyVisibleVersions(identity::changes);
         this.parallel = new ParallelReads(table.config());
         this.writer = new PartitionWriter(table, retention);
         this.clusters = new ClusterTable(table);
@@ -60,13 +63,25 @@ final class DynamoDbCatalogueStore implements CatalogueStore {
 
     @Override
     public void verify() {
-        known.forget();
         TableSchema.requireWritable(table);
+        identity.watch();
     }
 
     @Override
     public Optional<ClusterRecord> cluster(String clusterId) {
-        return clusters.get(clusterId);
+        // Brokers poll with this method, so it is the one that never misses an outage.
+        identity.confirm();
+        try {
+            return clusters.get(clusterId);
+        } catch (StoreException e) {
+            identity.onOutage();
+            throw e;
+        }
+    }
+
+    @Override
+    public long serverChanges() {
+        return identity.changes();
     }
 
     @Override
@@ -103,6 +118,7 @@ final class DynamoDbCatalogueStore implements CatalogueStore {
 
     @Override
     public CommitResult commit(PartitionKey key, PartitionCommit commit) {
+        identity.confirm();
         CommitResult result = writer.commit(key, commit);
         if (result instanceof CommitResult.Committed) {
             known.add(key, commit.summary().version());

@@ -73,9 +73,7 @@ final class DynamoDbPermissionsTest {
         CatalogueStore store = dynamoDb.store(StoreListener.NONE, called);
         asBroker(store, Commits.partition());
 
-        assertThat(called.names)
-                .as("a missing table is described as well, which DynamoDbAdministrationTest sees")
-                .isEqualTo(without(allowed(AccessPolicy.BROKER), "DescribeTable"));
+        assertThat(called.names).isEqualTo(allowed(AccessPolicy.BROKER));
     }
 
     /** As on PostgreSQL, a broker can change neither a cluster's state, nor the schema, nor an import. */

@@ -12,6 +12,8 @@ import java.time.format.DateTimeParseException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.ToLongFunction;
 import software.amazon.awssdk.awscore.AwsRequest;
@@ -44,6 +46,8 @@ public final class DynamoDbTable implements AutoCloseable {
     private final boolean isBroker;
     private final CountDownLatch closed = new CountDownLatch(1);
 
+    private final AtomicBoolean isMissing = new AtomicBoolean();
+    private final AtomicLong disappearances = new AtomicLong();
     private volatile Duration clockOffset = Duration.ZERO;
 
     /** Creates the client without connecting. */
@@ -103,6 +107,7 @@ public final class DynamoDbTable implements AutoCloseable {
             try {
                 R response = sendOnce(call, request, api);
                 listener.requested(call.operation(), rows.applyAsLong(response), System.nanoTime() - start);
+                isMissing.set(false);
                 if (response instanceof SdkResponse answer) {
                     answer.sdkHttpResponse().firstMatchingHeader("Date").ifPresent(this::compareClocks);
                 }
@@ -142,6 +147,11 @@ public final class DynamoDbTable implements AutoCloseable {
     /** Returns how far DynamoDB's clock was ahead of this machine's clock, according to the latest response. */
     public Duration clockOffset() {
         return clockOffset;
+    }
+
+    /** Returns how many times the table has gone missing. Failures without a success in between count as one. */
+    public long disappearances() {
+        return disappearances.get();
     }
 
     private boolean mayRepeat(Call call, Failure failure, int attempts) {
@@ -206,6 +216,9 @@ public final class DynamoDbTable implements AutoCloseable {
      * one that is still being created, so we look up the table's status to tell them apart.
      */
     StoreException notFound(Call call, Throwable cause) {
+        if (!isMissing.getAndSet(true)) {
+            disappearances.incrementAndGet();
+        }
         try {
             var found = sendOnce(call, DescribeTableRequest.builder().tableName(name()), DynamoDbClient::describeTable);
             String status = found.table().tableStatusAsString();

@@ -4,12 +4,13 @@ import dev.shelfmark.dynamodb.items.SummaryItem;
 import dev.shelfmark.store.PartitionKey;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.LongSupplier;
 
 /**
  * An LRU cache that remembers, for each partition, the latest version whose commit is known to be fully visible. We
  * know this either because a read has checked it with {@link CommitVisibility}, or because DynamoDB has acknowledged
  * our own commit. A read at such a version can skip the check, which is expensive if the commit was large. Evicting an
- * entry only costs another check.
+ * entry only costs another check. All entries are dropped when the table may have been replaced by another one.
  */
 public final class FullyVisibleVersions {
 
@@ -24,8 +25,17 @@ public final class FullyVisibleVersions {
         }
     };
 
+    private final LongSupplier tableChanges;
+    private long changesSeen;
+
+    /** @param tableChanges returns how many times the table may have been replaced */
+    public FullyVisibleVersions(LongSupplier tableChanges) {
+        this.tableChanges = tableChanges;
+    }
+
     /** Records that a version is fully visible. Does nothing if a later version is already recorded. */
     public synchronized void add(PartitionKey key, long version) {
+        forgetOtherTables();
         versions.merge(key, version, Math::max);
     }
 
@@ -34,12 +44,16 @@ public final class FullyVisibleVersions {
      * visible, and otherwise unchanged.
      */
     synchronized SummaryItem withoutVisibleExtent(PartitionKey key, SummaryItem summary) {
+        forgetOtherTables();
         Long version = versions.get(key);
         return version != null && version == summary.version() ? summary.withoutExtent() : summary;
     }
 
-    /** Forgets all versions, because the table may have been replaced by another one. */
-    public synchronized void forget() {
-        versions.clear();
+    private void forgetOtherTables() {
+        long changes = tableChanges.getAsLong();
+        if (changes != changesSeen) {
+            changesSeen = changes;
+            versions.clear();
+        }
     }
 }
