@@ -181,6 +181,15 @@ groups:
           summary: "Broker {{ $labels.broker }} has quarantined {{ $value }} partitions"
           description: "Their tiered data cannot be read, and their uploads wait. 'shelfmark state' names them, and 'shelfmark repair' opens them."
           runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkpartitionsquarantined"
+      - alert: ShelfmarkCacheTooSmall
+        # A broker leads more partitions than usual while another one restarts.
+        expr: shelfmark_cache_demand_ratio > 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Broker {{ $labels.broker }}: the cache is too small"
+          description: "The broker reads whole partitions from the database again and again. Raise cache.max.segments to the value in its log."
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkcachetoosmall"
       - alert: ShelfmarkStaleAnswers
         expr: increase(shelfmark_outage_answers_total[5m]) > 0 or (shelfmark_outage_answers_total unless shelfmark_outage_answers_total offset 5m) > 0
         for: 1m

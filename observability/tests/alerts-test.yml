@@ -170,6 +170,22 @@ tests:
               summary: "Broker 1 cannot write its journal"
               description: "If the broker stops and the database then loses commits, records can be lost. Its log names the file and the cause."
               runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkjournalnotwritable"
+  - name: a cache that is too small, and one that is only while another broker restarts
+    interval: 5m
+    input_series:
+      - series: shelfmark_cache_demand_ratio{broker="1"}
+        values: 0.9 1.25x4
+      - series: shelfmark_cache_demand_ratio{broker="2"}
+        values: 0.8 0.8 0.8 1.2 1.2 0.8
+    alert_rule_test:
+      - eval_time: 21m
+        alertname: ShelfmarkCacheTooSmall
+        exp_alerts:
+          - exp_labels: {severity: warning, broker: "1"}
+            exp_annotations:
+              summary: "Broker 1: the cache is too small"
+              description: "The broker reads whole partitions from the database again and again. Raise cache.max.segments to the value in its log."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkcachetoosmall"
   - name: a quarantine that lasts, and one that a leader ends by itself
     interval: 1m
     input_series:

@@ -9,6 +9,13 @@ public interface CatalogueListener {
     /** A partition was loaded into the cache. */
     default void loaded(long segments, long nanos) {}
 
+    /**
+     * The partitions that this broker leads do not fit into the cache. Called at most once.
+     *
+     * @param needed the capacity that they would need, in segments
+     */
+    default void cacheIsTooSmall(long needed, long capacity) {}
+
     /** A call was answered from the cache, without asking the store. */
     default void answeredFromMemory() {}
 

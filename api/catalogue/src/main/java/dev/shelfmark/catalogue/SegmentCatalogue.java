@@ -56,6 +56,7 @@ public final class SegmentCatalogue {
     private final CatalogueListener listener;
     private final StoreHealth health;
     private final Cache<PartitionKey, CachedPartition> cache;
+    private final CacheDemand demand;
     private final CommitLoop writer;
     private final BatchedVersionCheck batchedCheck;
     private final FollowedPartitions followed;
@@ -118,6 +119,7 @@ public final class SegmentCatalogue {
                 // The cache's maintenance is quick, and should not run on the JVM's common pool.
                 .executor(Runnable::run)
                 .build();
+        this.demand = new CacheDemand(settings.maxCachedSegments(), led.keySet(), ticker, listener);
         this.writer = new CommitLoop(reads, guard, cache, listener);
         this.batchedCheck = new BatchedVersionCheck(reads, settings.leaderMaxStaleness());
         this.followed = new FollowedPartitions(reads);
@@ -317,6 +319,7 @@ public final class SegmentCatalogue {
         for (PartitionKey key : partitions) {
             firstLed.remove(key);
             if (led.remove(key) != null) {
+                demand.forget(key);
                 // If we kept the entry, each commit of the next leader would make this broker reload the partition.
                 cache.invalidate(key);
             }
@@ -355,6 +358,11 @@ public final class SegmentCatalogue {
 
     public int ledPartitions() {
         return led.size();
+    }
+
+    /** Returns which share of the cache the partitions that this broker leads need. Above 1, they do not fit. */
+    public double cacheDemand() {
+        return demand.ratio();
     }
 
     /** Returns the number of segments in the cache, over all partitions. */
@@ -485,6 +493,7 @@ public final class SegmentCatalogue {
     private void onRefreshed(PartitionKey key, CachedPartition cached) {
         health.recordRefresh(key);
         damaged.remove(key);
+        demand.record(key, cached.weight());
         cached.updateWeight(cache);
     }
 

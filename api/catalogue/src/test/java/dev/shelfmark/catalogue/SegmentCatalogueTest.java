@@ -44,6 +44,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -97,6 +98,39 @@ class SegmentCatalogueTest {
         store.asked.clear();
         action.run();
         return List.copyOf(store.asked);
+    }
+
+    @Test
+    void aCacheThatIsTooSmallIsReportedOnceWithTheDemandOfAllLedPartitions() {
+        List<Long> warnings = new ArrayList<>();
+        CatalogueListener listener = new CatalogueListener() {
+            @Override
+            public void cacheIsTooSmall(long needed, long capacity) {
+                warnings.add(needed);
+            }
+        };
+        SegmentCatalogue small = new SegmentCatalogue(store, STRICT, listener, Runnable::run);
+        List<MetadataEvent> uploads = IntStream.range(0, 242)
+                .<MetadataEvent>mapToObj(i -> add(i, i * 10L, i * 10L + 9))
+                .toList();
+        List<PartitionKey> keys = IntStream.range(0, 6)
+                .mapToObj(number -> new PartitionKey(PARTITION.clusterId(), PARTITION.topicId(), number))
+                .toList();
+        keys.forEach(key -> otherBroker.writer().write(key, TOPIC, uploads, Deadline.in(LONG)));
+        small.onBecomeLeader(Set.copyOf(keys.subList(0, 4)));
+        keys.forEach(key -> small.list(key, Function.identity()));
+        assertThat(small.cacheDemand()).as("other partitions do not count").isEqualTo(1);
+        assertThat(warnings).isEmpty();
+
+        small.onBecomeLeader(Set.copyOf(keys));
+        for (int cycle = 0; cycle < 3; cycle++) {
+            keys.forEach(key -> small.list(key, Function.identity()));
+        }
+
+        assertThat(warnings).containsExactly(1_500L);
+        assertThat(small.cacheDemand()).isEqualTo(1.5);
+        small.onBecomeFollower(Set.copyOf(keys.subList(0, 3)));
+        assertThat(small.cacheDemand()).isEqualTo(0.75);
     }
 
     @Nested

@@ -232,6 +232,7 @@ public final class CataloguePlugin {
                 () -> gate.readRefusal(environment.ticker().nanoTime()).isEmpty() ? 1 : 0);
         metrics.gauge("led-partitions", "partitions that this broker leads", catalogue::ledPartitions);
         metrics.gauge("cached-segments", "segments held in memory", catalogue::cachedSegments);
+        metrics.gauge("cache-demand-ratio", "share of the cache that the led partitions need", catalogue::cacheDemand);
         metrics.gauge("waiting-writes", "writes in progress", queues::waiting);
         metrics.gauge("server-changes-total", "how often another database server has answered", store::serverChanges);
         failover.addGauges(metrics);

@@ -1,6 +1,7 @@
 package dev.shelfmark.plugin.metrics;
 
 import dev.shelfmark.catalogue.CatalogueListener;
+import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.StoreListener;
 import java.lang.management.ManagementFactory;
@@ -191,6 +192,18 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
     public void loaded(long segments, long nanos) {
         latency("partition-load", Map.of()).record(nanos);
         count("loaded-segments-total", "segments read into memory", Map.of(), (double) segments);
+    }
+
+    @Override
+    public void cacheIsTooSmall(long needed, long capacity) {
+        LOG.warn(
+                "The cache is too small for the partitions that this broker leads, so some of them are read from the database"
+                        + " again and again. They need room for {} segments, and the cache has {}. Set rlmm.config.{}={},"
+                        + " which leaves room to grow, at about 80 bytes of heap for each segment (logged once)",
+                needed,
+                capacity,
+                RlmmConfig.CACHE_MAX_SEGMENTS,
+                (needed * 3 / 2 + 999) / 1000 * 1000);
     }
 
     @Override
