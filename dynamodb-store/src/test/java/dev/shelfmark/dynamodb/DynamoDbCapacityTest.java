@@ -15,6 +15,9 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.Excerpt;
+import dev.shelfmark.store.admin.PartitionScan;
 import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.BrokerStatus;
@@ -179,6 +182,35 @@ final class DynamoDbCapacityTest {
             assertThat(ofLarge).hasSameSizeAs(ofSmall);
             assertThat(meter.take().requests()).as(selection.toString()).isEqualTo(costOfSmall.requests());
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {30, 3_000})
+    void anExcerptCostsFiveUnitsAndAScanReadsEachRowOnce(int segments) {
+        PartitionKey key = Commits.partition();
+        fill(key, segments);
+        // A broker commits one segment at a time, and a reader has to see all of the last commit.
+        int next = segments + 1;
+        SegmentRecord last = Commits.segment(next, 100L * segments, SegmentState.COPY_SEGMENT_FINISHED, next);
+        commit(key, Commits.commit(segments, next, Map.of(5, last.endOffset()), last));
+        CatalogueListing listing = dynamoDb.store(meter).listing();
+        meter.take();
+
+        Excerpt excerpt = listing.excerpts(List.of(new Excerpt.Request(key, 0, last.startOffset())))
+                .get(0)
+                .orElseThrow();
+
+        assertThat(excerpt.segments()).hasSize(12).contains(last);
+        assertThat(meter.take())
+                .as("two for the summary, both ends, the changes")
+                .isEqualTo(new Cost(5, 5, 0));
+
+        List<SegmentRecord> scanned = new ArrayList<>();
+        new PartitionScan(listing, () -> {}).readAll(List.of(key), partition -> {
+            partition.allSegments().forEach(pages -> pages.forEach(scanned::add));
+            assertThat(partition.summary().liveSegments()).isEqualTo(scanned.size());
+        });
+        assertThat(meter.take().readUnits()).isLessThanOrEqualTo(4 + 0.15 * segments);
     }
 
     @Test

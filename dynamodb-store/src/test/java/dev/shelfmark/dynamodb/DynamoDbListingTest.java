@@ -84,7 +84,7 @@ final class DynamoDbListingTest {
                         partition -> assertThat(partition.summary().version()).isPositive());
 
         assertThat(requests)
-                .as("live segments, deleted ones, and two for the head")
+                .as("the segments, two for the summary, and the registry item")
                 .hasValue(4 * partitions);
     }
 

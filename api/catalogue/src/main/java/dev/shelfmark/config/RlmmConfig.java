@@ -117,7 +117,7 @@ public final class RlmmConfig {
                         ConfigDef.NO_DEFAULT_VALUE,
                         new ConfigDef.NonEmptyString(),
                         HIGH,
-                        "Where the catalogue is kept: the name of a store on the class path, jdbc or dynamodb.")
+                        "Where the catalogue is kept: the name of a store on the class path, jdbc (PostgreSQL, recommended) or dynamodb (experimental).")
                 .define(
                         WRITE_TIMEOUT_MS,
                         LONG,

@@ -24,8 +24,29 @@ public abstract sealed class StoreException extends RuntimeException {
      * to a moment in the middle of the commit.
      */
     public static final class PartialCommit extends Unavailable {
+        private final long summaryVersion;
+        private final long newestVersion;
+
+        /** Creates an exception that tells no versions. */
         public PartialCommit(String message) {
+            this(message, 0, 0);
+        }
+
+        /** Creates an exception with the versions that a repair needs to replace the summary. */
+        public PartialCommit(String message, long summaryVersion, long newestVersion) {
             super(message, null);
+            this.summaryVersion = summaryVersion;
+            this.newestVersion = newestVersion;
+        }
+
+        /** Returns the version of the stored summary; 0 if there is none, or the store does not tell. */
+        public long summaryVersion() {
+            return summaryVersion;
+        }
+
+        /** Returns the highest version of the summary and of the highest offsets; 0 if the store does not tell. */
+        public long newestVersion() {
+            return newestVersion;
         }
     }
 

@@ -4,12 +4,15 @@ import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.shelfmark.catalogue.CatalogueListener;
 import dev.shelfmark.catalogue.CatalogueSettings;
 import dev.shelfmark.catalogue.SegmentCatalogue;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.catalogue.rules.WriteOutcome;
+import dev.shelfmark.compat.dynamodb.DynamoDbBackEnd;
+import dev.shelfmark.compat.dynamodb.TableItems;
 import dev.shelfmark.compat.harness.CorruptibleHarness;
 import dev.shelfmark.compat.store.StoreContract;
 import dev.shelfmark.retry.Deadline;
@@ -20,12 +23,15 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.StateChangeReason;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
+import dev.shelfmark.store.admin.ListedPartition;
+import dev.shelfmark.store.admin.TopicPattern;
 import dev.shelfmark.tool.Shelfmark;
 import dev.shelfmark.tool.check.FindingType;
 import dev.shelfmark.tool.support.cli.ToolContext;
@@ -42,6 +48,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -219,6 +226,94 @@ abstract class RepairContract extends StoreContract {
         assertThat(listed()).containsExactly(0L);
         key = torn;
         assertThat(listed()).containsExactly(0L, 100L);
+    }
+
+    /** The commits that write different kinds of items on DynamoDB. */
+    enum Commit {
+        FIRST_OF_PARTITION,
+        START_OF_UPLOAD,
+        END_OF_UPLOAD,
+        END_OF_DELETION,
+        END_OF_TIERING
+    }
+
+    /** For DynamoDB. Tries every part of a transaction that a restored table can have, from one item to all but one. */
+    final void repairsEveryPartOf(Commit kind) throws IOException {
+        int parts = 2;
+        for (int lost = 1; lost < parts; lost++) {
+            newWorld(directory);
+            Runnable commit = prepare(kind);
+            TableItems before = DynamoDbBackEnd.items(harness(), key.clusterId());
+            commit.run();
+            TableItems after = DynamoDbBackEnd.items(harness(), key.clusterId());
+            // Nothing depends on the history, which may have gaps anyway.
+            List<String> written = after.writtenSince(before).stream()
+                    .filter(name -> !name.startsWith("history#"))
+                    .toList();
+            parts = (1 << written.size()) - 1;
+            assertThat(parts).isGreaterThan(2);
+            List<String> reverted = BitSet.valueOf(new long[] {lost}).stream()
+                    .mapToObj(written::get)
+                    .toList();
+            reverted.forEach(name -> after.revert(name, before));
+            close();
+
+            assertThatCode(() -> assertRepaired(kind))
+                    .as("without %s", reverted)
+                    .doesNotThrowAnyException();
+        }
+    }
+
+    private void assertRepaired(Commit kind) {
+        repair(0, " --trust-bucket");
+        List<Long> finished = new ArrayList<>();
+        CatalogueStore restarted = open();
+        new SegmentCatalogue(restarted, CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run)
+                .list(key, row -> row.finished() ? List.of(row.startOffset()) : List.<Long>of())
+                .forEachRemaining(finished::addAll);
+        assertThat(finished).isEqualTo(kind == Commit.END_OF_TIERING ? List.of() : List.of(100L));
+        assertThat(restarted.listing().partitions(key.clusterId(), new TopicPattern(TOPIC)))
+                .extracting(ListedPartition::key)
+                .containsExactly(key);
+        if (kind != Commit.END_OF_TIERING) {
+            assertThat(restarted.listing().summary(key).highestOffsets()).isEqualTo(Map.of(2, 199L));
+        }
+    }
+
+    /** Writes what comes before a commit, and returns that commit. The bucket is as the broker has left it afterwards. */
+    private Runnable prepare(Commit kind) throws IOException {
+        Files.createDirectories(directory.resolve("bucket"));
+        SegmentRecord old = segment(0);
+        SegmentRecord kept = kind == Commit.END_OF_TIERING ? segment(100) : upload(segment(100));
+        if (kind != Commit.FIRST_OF_PARTITION) {
+            row(old);
+            report(update(old, DELETE_SEGMENT_STARTED));
+        }
+        MetadataEvent deleted = update(old, SegmentState.DELETE_SEGMENT_FINISHED);
+        MetadataEvent started = new MetadataEvent.AddSegment(kept);
+        return switch (kind) {
+            case FIRST_OF_PARTITION -> () -> report(started);
+            case START_OF_UPLOAD -> {
+                report(deleted);
+                yield () -> report(started);
+            }
+            case END_OF_UPLOAD -> {
+                report(deleted, started);
+                yield () -> report(update(kept, COPY_SEGMENT_FINISHED));
+            }
+            case END_OF_DELETION -> {
+                row(kept);
+                yield () -> report(deleted);
+            }
+            case END_OF_TIERING ->
+                () -> report(new MetadataEvent.UpdateSegment(
+                        old.segmentId(),
+                        SegmentState.DELETE_SEGMENT_FINISHED,
+                        null,
+                        1,
+                        System.currentTimeMillis(),
+                        StateChangeReason.TOPIC_DELETION));
+        };
     }
 
     /** For stores whose harness can damage a row. */

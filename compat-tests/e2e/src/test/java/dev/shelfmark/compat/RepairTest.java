@@ -8,6 +8,8 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Repairs on every store. */
 final class RepairTest {
@@ -41,6 +43,13 @@ final class RepairTest {
     @ExtendWith(DynamoDbBackEnd.class)
     @Tag("dynamodb")
     final class DynamoDb extends RepairContract {
+
+        @ParameterizedTest
+        @EnumSource
+        @Tag("long")
+        void everyPartOfATransactionIsRepaired(Commit kind) throws IOException {
+            repairsEveryPartOf(kind);
+        }
 
         @Test
         @Tag("long")

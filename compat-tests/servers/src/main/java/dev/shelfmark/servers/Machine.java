@@ -40,7 +40,7 @@ public final class Machine {
     public static void main(String[] arguments) {
         boolean skipped =
                 List.of(System.getProperty("compat.skip", "").split(",", -1)).contains("dynamodb");
-        if (skipped || dynamoDbEndpoint().isPresent() || wantsDynamoDbInDocker()) {
+        if (skipped || awsRegion().isPresent() || dynamoDbEndpoint().isPresent() || wantsDynamoDbInDocker()) {
             return;
         }
         try {
@@ -54,6 +54,11 @@ public final class Machine {
     /** Returns the user's own DynamoDB for the tests. */
     public static Optional<String> dynamoDbEndpoint() {
         return setting("compat.dynamodb.endpoint");
+    }
+
+    /** Returns the region in which the user wants the store's contracts to run on AWS itself. */
+    public static Optional<String> awsRegion() {
+        return setting("compat.dynamodb.aws.region");
     }
 
     /** Returns whether the user has chosen Amazon's emulator. */

@@ -25,6 +25,12 @@ public final class Query {
         return this;
     }
 
+    /** Reads from the highest sort key downwards. */
+    public Query descending() {
+        request.scanIndexForward(false);
+        return this;
+    }
+
     /** Sets the condition on the sort key. */
     public Query where(String condition, Object... values) {
         request.keyConditionExpression("pk = :pk AND " + placeholders.expression(condition, values));

@@ -19,6 +19,7 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.Excerpt;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.Prefetched;
 import dev.shelfmark.store.admin.Prefetched.Scope;
@@ -46,8 +47,8 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
  * <p>Reads are strongly consistent, because someone may delete data on the basis of a listing. Although that doubles
  * the price, listing a million segments costs only about two cents.
  *
- * <p>This store does not offer {@linkplain #excerpts excerpts}, because they would save nothing. No index contains just
- * the unfinished segments, and DynamoDB bills a filtered query for every item that it examines.
+ * <p>DynamoDB bills a filtered query for every item that it examines. A caller that wants both live and deleted
+ * segments, in any order, therefore gets them {@linkplain #allSegments in one pass} over the table.
  */
 public final class DynamoDbListing implements CatalogueListing {
 
@@ -193,9 +194,26 @@ public final class DynamoDbListing implements CatalogueListing {
             // two listings, whatever its state.
             query.where("begins_with(sk, ?)", ItemKeys.SEGMENT_PREFIX).filter("attribute_not_exists(#position)");
         }
+        return segments(call, query, kept == Kept.LIVE ? ItemKeys.POSITION : ItemKeys.SK);
+    }
+
+    @Override
+    public Page<SegmentRecord> allSegments(PartitionKey key, @Nullable String after, int limit) {
+        Call call = table.reading("list.segments", "listing of the segments of " + key);
+        Query query = page(ItemKeys.partition(key), after, limit).where("begins_with(sk, ?)", ItemKeys.SEGMENT_PREFIX);
+        return segments(call, query, ItemKeys.SK);
+    }
+
+    private static Page<SegmentRecord> segments(Call call, Query query, String sortKey) {
         List<Listed<SegmentRecord>> segments = new ArrayList<>();
         call.page(query).forEach(item -> segments.add(listed(SegmentItem.id(item), item, SegmentItem::parse)));
-        return new Page<>(segments, query.next(kept == Kept.LIVE ? ItemKeys.POSITION : ItemKeys.SK));
+        return new Page<>(segments, query.next(sortKey));
+    }
+
+    @Override
+    public List<Optional<Excerpt>> excerpts(List<Excerpt.Request> requests) {
+        List<Excerpt.Request> leading = requests.subList(0, Math.min(requests.size(), ParallelReads.MAX_THREADS));
+        return parallel.readEach(leading, request -> ExcerptReader.read(store, table, request));
     }
 
     @Override
@@ -205,18 +223,42 @@ public final class DynamoDbListing implements CatalogueListing {
     }
 
     private Prefetched prefetchOne(PartitionKey key, Scope scope) {
+        if (scope == Scope.SEGMENTS_AND_SUMMARY) {
+            Page<SegmentRecord> all = allSegments(key, null, MAX_PAGE);
+            try {
+                return Prefetched.inOnePass(all, all.next() == null ? summary(key) : null);
+            } catch (StoreException.Corrupt | StoreException.PartialCommit reportedWhenReadAlone) {
+                return Prefetched.inOnePass(all, null);
+            }
+        }
         Page<SegmentRecord> live = segments(key, Kept.LIVE, null, MAX_PAGE);
-        if (scope == Scope.LIVE_SEGMENTS || live.next() != null) {
-            return new Prefetched(live, null, null);
-        }
-        Page<SegmentRecord> deleted = segments(key, Kept.DELETED, null, MAX_PAGE);
-        if (scope == Scope.ALL_SEGMENTS || deleted.next() != null) {
-            return new Prefetched(live, deleted, null);
-        }
-        try {
-            return new Prefetched(live, deleted, summary(key));
-        } catch (StoreException.Corrupt | StoreException.PartialCommit reportedWhenReadAlone) {
-            return new Prefetched(live, deleted, null);
+        boolean withDeleted = scope == Scope.ALL_SEGMENTS && live.next() == null;
+        return new Prefetched(live, withDeleted ? segments(key, Kept.DELETED, null, MAX_PAGE) : null, null);
+    }
+
+    /**
+     * Also makes sure that the partition has both its summary and its registry item, or neither. The first commit
+     * writes them together, but a restored table may have only one of them. Brokers never read the registry, so they
+     * would go on using a partition that no listing shows.
+     */
+    @Override
+    public PartitionSummary summary(PartitionKey key) {
+        Call call = table.reading("list.partitions", "registry item of " + key);
+        for (int reads = 1; ; reads++) {
+            PartitionSummary summary = CatalogueListing.super.summary(key);
+            boolean isRegistered = call.get(registry(key.clusterId()), ItemKeys.registered(key))
+                    .isPresent();
+            if (summary.isLost() || isRegistered == (summary.version() > 0)) {
+                return summary;
+            }
+            if (reads == READS_OF_SUMMARIES || !table.pause(call.deadline(), reads + 1)) {
+                String lack = isRegistered ? "has no partition summary" : "is missing from the list of partitions";
+                throw new StoreException.PartialCommit(
+                        "partition " + key + " " + lack + ", as happens if " + table
+                                + " was restored to a moment in the middle of the partition's first commit",
+                        summary.version(),
+                        summary.version());
+            }
         }
     }
 

@@ -1,7 +1,6 @@
 package dev.shelfmark.dynamodb.listing;
 
 import dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig;
-import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +42,7 @@ public final class ParallelReads {
      *
      * @param read must have a time limit of its own
      */
-    <T> List<T> readEach(List<PartitionKey> keys, Function<PartitionKey, T> read) {
+    <K, T> List<T> readEach(List<K> keys, Function<K, T> read) {
         List<T> results = new ArrayList<>();
         readEach(keys, read, (key, result) -> results.add(result));
         return results;
@@ -55,8 +54,7 @@ public final class ParallelReads {
      *
      * @param read must have a time limit of its own
      */
-    public <T> void readEach(
-            List<PartitionKey> keys, Function<PartitionKey, T> read, BiConsumer<PartitionKey, T> results) {
+    public <K, T> void readEach(List<K> keys, Function<K, T> read, BiConsumer<K, T> results) {
         List<Future<T>> reads =
                 keys.stream().map(key -> pool.submit(() -> read.apply(key))).toList();
         try {

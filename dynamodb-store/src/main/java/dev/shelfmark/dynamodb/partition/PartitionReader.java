@@ -59,6 +59,11 @@ public final class PartitionReader {
     private final FullyVisibleVersions known;
     private final Deadline deadline;
 
+    /** The versions of the last summary that was read, and of the newest highest offsets, for an error. */
+    private long summaryVersion;
+
+    private long highestVersion;
+
     public PartitionReader(DynamoDbTable table, FullyVisibleVersions known, PartitionKey key, Deadline deadline) {
         this.table = table;
         this.known = known;
@@ -337,6 +342,7 @@ public final class PartitionReader {
             if (HighestItem.is(item)) {
                 long version = item.number(ItemKeys.VERSION);
                 later |= version > summary.version();
+                highestVersion = Math.max(highestVersion, version);
                 if (version > summary.from()) {
                     ofLastCommit++;
                 }
@@ -345,6 +351,7 @@ public final class PartitionReader {
                 summary = known.withoutVisibleExtent(key, SummaryItem.parse(item));
             }
         }
+        summaryVersion = summary.version();
         return new SummaryAndHighest(summary, highest, !later && ofLastCommit == summary.highest());
     }
 
@@ -379,7 +386,9 @@ public final class PartitionReader {
     private StoreException.Unavailable stillBeingApplied() {
         return new StoreException.PartialCommit(
                 "read of " + key + " in DynamoDB table " + table.name()
-                        + ": the last commit is only partly visible. Either it is still being applied, or the table was restored to a moment in the middle of that commit. If this error persists, see \"Restoring\" in docs/guides/dynamodb.md");
+                        + ": the last commit is only partly visible. Either it is still being applied, or the table was restored to a moment in the middle of that commit. If this error persists, see \"Restoring\" in docs/guides/dynamodb.md",
+                summaryVersion,
+                Math.max(summaryVersion, highestVersion));
     }
 
     private StoreException.Unavailable removedMeanwhile() {

@@ -169,7 +169,7 @@ public final class PartitionWriter {
         String partition = ItemKeys.partition(key);
         long version = commit.summary().version();
         List<Write> writes = new ArrayList<>();
-        if (first) {
+        if (first || isEmpty(commit, removed)) {
             Item registered = Item.of(ItemKeys.registry(key.clusterId()), ItemKeys.registered(key));
             writes.add(Write.put(
                     registered.with(ItemKeys.FIRST_TOPIC_NAME, commit.summary().topicName())));
@@ -195,6 +195,17 @@ public final class PartitionWriter {
         Write summary = Write.put(next.toItem(partition));
         writes.add(0, first ? summary.ifAbsent() : onlyAt(commit.expected(), summary));
         return writes;
+    }
+
+    /**
+     * Whether a commit changes nothing but the summary. A repair ends with such a commit, so we use it to put back a
+     * registry item that a restored table lacks.
+     */
+    private static boolean isEmpty(PartitionCommit commit, Set<UUID> removed) {
+        return commit.segments().isEmpty()
+                && commit.changes().isEmpty()
+                && commit.summary().storedOffsets().isEmpty()
+                && removed.isEmpty();
     }
 
     private static Write onlyAt(CommitId expected, Write summary) {

@@ -192,6 +192,20 @@ final class PartitionPrefetchTest {
     }
 
     @Test
+    void anExcerptHasTheUnfinishedSegmentsInTheMiddle() {
+        PartitionKey key = partitionWith(100, COPY_SEGMENT_FINISHED);
+        database.execute("""
+                update shelfmark.segment s
+                set start_offset = n * 100, end_offset = n * 100 + 99, version = n, state = (n <> 50)::int
+                from (select segment_id, row_number() over () as n from shelfmark.segment) numbered
+                where numbered.segment_id = s.segment_id""");
+
+        assertThat(excerpts(List.of(key)).get(0).orElseThrow().segments())
+                .hasSizeLessThan(20)
+                .anyMatch(segment -> segment.state() == COPY_SEGMENT_STARTED);
+    }
+
+    @Test
     void aSetOfExcerptsEndsBeforeThePartitionThatDoesNotFit() {
         List<PartitionKey> keys = Stream.generate(() -> partitionWith(900, COPY_SEGMENT_STARTED))
                 .limit(7)

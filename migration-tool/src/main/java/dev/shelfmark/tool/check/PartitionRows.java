@@ -6,8 +6,8 @@ import dev.shelfmark.store.SegmentIdOrder;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StoreException;
-import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.store.admin.Excerpt;
+import dev.shelfmark.store.admin.Pages;
 import dev.shelfmark.store.admin.PartitionScan;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param summary read after the rows, so at least as new as the rows
  * @param summaryError why the summary cannot be read or does not match its last commit, or null. If there is an error,
  *     {@code summary} contains only a version
+ * @param partialVersion the highest version that is left of a commit that is only partly there, or 0
  * @param byId the live rows by start offset, then the deleted rows
  * @param byState the same rows in the same order, grouped by state
  * @param unreadable the error for each unreadable row, by segment id. An unreadable summary is listed under the empty
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 public record PartitionRows(
         PartitionSummary summary,
         @Nullable String summaryError,
+        long partialVersion,
         Map<UUID, SegmentRecord> byId,
         Map<SegmentState, List<SegmentRecord>> byState,
         Map<String, String> unreadable,
@@ -46,18 +48,24 @@ public record PartitionRows(
             @Nullable String summaryError,
             Map<UUID, SegmentRecord> byId,
             Map<String, String> unreadable) {
-        this(summary, summaryError, byId, groupByState(byId.values()), unreadable, null);
+        this(summary, summaryError, 0, byId, groupByState(byId.values()), unreadable, null);
     }
 
     /** Returns the rows of an excerpt. */
     static PartitionRows of(Excerpt excerpt) {
+        Map<UUID, SegmentRecord> rows = inOrder(excerpt.segments());
+        rows.replaceAll((id, row) -> DeletionMark.applyTo(row, excerpt.summary()));
+        return new PartitionRows(excerpt.summary(), null, 0, rows, groupByState(rows.values()), Map.of(), excerpt);
+    }
+
+    private static Map<UUID, SegmentRecord> inOrder(Collection<SegmentRecord> segments) {
         Map<UUID, SegmentRecord> rows = new LinkedHashMap<>();
-        excerpt.segments().stream()
+        segments.stream()
                 .sorted(Comparator.comparing((SegmentRecord row) -> !row.state().live())
                         .thenComparingLong(SegmentRecord::startOffset)
                         .thenComparing(SegmentRecord::segmentId, SegmentIdOrder::compare))
-                .forEach(row -> rows.put(row.segmentId(), DeletionMark.applyTo(row, excerpt.summary())));
-        return new PartitionRows(excerpt.summary(), null, rows, groupByState(rows.values()), Map.of(), excerpt);
+                .forEach(row -> rows.put(row.segmentId(), row));
+        return rows;
     }
 
     private static Map<SegmentState, List<SegmentRecord>> groupByState(Collection<SegmentRecord> rows) {
@@ -76,33 +84,40 @@ public record PartitionRows(
      *     read
      */
     public static PartitionRows read(PartitionScan.Partition partition, long listedVersion, Runnable beforeEachPage) {
-        Map<UUID, SegmentRecord> rows = new LinkedHashMap<>();
+        Map<UUID, SegmentRecord> found = new LinkedHashMap<>();
         Map<String, String> unreadable = new LinkedHashMap<>();
-        for (Kept kept : List.of(Kept.LIVE, Kept.DELETED)) {
-            partition
-                    .segments(kept)
-                    .beforeEachPage(beforeEachPage)
+        for (Pages<SegmentRecord> pages : partition.allSegments()) {
+            pages.beforeEachPage(beforeEachPage)
                     .onUnreadable(row -> unreadable.put(row.id(), row.reason()))
-                    .forEach(row -> rows.put(row.segmentId(), row));
+                    .forEach(row -> found.put(row.segmentId(), row));
         }
+        Map<UUID, SegmentRecord> rows = inOrder(found.values());
         String summaryError = null;
+        long version = listedVersion;
+        long partialVersion = 0;
         // Try twice, so that we do not mistake a commit in progress for damage.
         for (int attempt = 0; attempt < 2; attempt++) {
             try {
                 PartitionSummary summary = partition.summary();
                 rows.replaceAll((id, row) -> DeletionMark.applyTo(row, summary));
                 return new PartitionRows(summary, null, rows, unreadable);
-            } catch (StoreException.Corrupt | StoreException.PartialCommit e) {
+            } catch (StoreException.PartialCommit e) {
+                summaryError = String.valueOf(e.getMessage());
+                // The listing may lack the partition, if the part that is missing is its entry in that list.
+                version = Math.max(version, e.summaryVersion());
+                partialVersion = e.newestVersion();
+            } catch (StoreException.Corrupt e) {
                 summaryError = String.valueOf(e.getMessage());
                 // Blame the summary only if all rows were readable. A store may read the last commit's segments
                 // together with the summary, so the error can also come from one of those segments.
-                if (e instanceof StoreException.Corrupt && unreadable.isEmpty()) {
+                if (unreadable.isEmpty()) {
                     unreadable.put("", summaryError);
                 }
             }
         }
+        PartitionSummary unknown = PartitionSummary.NEW.with(version, new TreeMap<>());
         return new PartitionRows(
-                PartitionSummary.NEW.with(listedVersion, new TreeMap<>()), summaryError, rows, unreadable);
+                unknown, summaryError, partialVersion, rows, groupByState(rows.values()), unreadable, null);
     }
 
     /** Whether rows may have been left out, in which case they cannot be compared with the summary's count. */
@@ -140,9 +155,9 @@ public record PartitionRows(
         return byId.get(segmentId);
     }
 
-    /** The highest version found in the summary or in any row. */
+    /** The highest version found anywhere in the partition. */
     long newestVersion() {
-        long newest = summary.version();
+        long newest = Math.max(summary.version(), partialVersion);
         for (SegmentRecord row : all()) {
             newest = Math.max(newest, row.version());
         }

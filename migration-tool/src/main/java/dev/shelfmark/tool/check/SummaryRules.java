@@ -53,7 +53,7 @@ final class SummaryRules {
         Optional<String> mismatch = Optional.ofNullable(rows.summaryError()).or(() -> mismatch(summary, totals));
         if (mismatch.isPresent()) {
             PartitionSummary recounted = new PartitionSummary(
-                    Math.max(summary.version(), totals.newestVersion()) + VERSION_JUMP,
+                    rows.newestVersion() + VERSION_JUMP,
                     place.topic(),
                     totals.liveSegments(),
                     Math.max(summary.maxOffsetSpan(), totals.widestSpan()),

@@ -117,6 +117,18 @@ public interface CatalogueListing extends AutoCloseable {
     }
 
     /**
+     * Continues a listing of a partition's live and deleted segments together, in the store's own order. It is called
+     * only if {@link #prefetch} has returned {@link Prefetched#all}, so other stores need not implement it.
+     *
+     * @param key the partition
+     * @param after {@link Page#next} of the previous page
+     * @param limit the maximum number of items, at least 1
+     */
+    default Page<SegmentRecord> allSegments(PartitionKey key, @Nullable String after, int limit) {
+        throw new UnsupportedOperationException(getClass().getName() + " lists live and deleted segments separately");
+    }
+
+    /**
      * Reads the rows of the first few partitions in a list. The store decides how many partitions to read together, so
      * that the number of rows stays bounded. Use {@link PartitionScan} to go through a whole list.
      *

@@ -9,25 +9,26 @@ import java.util.List;
  * A partition without the long middle of its log, read at one version. Uploads and deletions happen at the two ends, so
  * an excerpt shows their progress, however many segments the partition has.
  *
- * <table>
- *   <caption>The segments of an excerpt</caption>
- *   <tr><th>state</th><th>included</th></tr>
- *   <tr><td>COPY_SEGMENT_STARTED, DELETE_SEGMENT_STARTED</td><td>all</td></tr>
- *   <tr><td>COPY_SEGMENT_FINISHED</td><td>those that start up to {@code omittedAfter}, or from {@code omittedBefore}</td></tr>
- *   <tr><td>DELETE_SEGMENT_FINISHED</td><td>those that start from {@code omittedBefore}, such as failed uploads; and
- *       the last {@link #MARGIN} that start up to {@code omittedAfter}, which have expired most recently</td></tr>
- *   <tr><td>any</td><td>the {@link #MARGIN} segments with the highest versions</td></tr>
- * </table>
+ * <p>An excerpt includes at least the following segments:
+ *
+ * <ul>
+ *   <li>the live ones that start up to {@code omittedAfter}, or from {@code omittedBefore};
+ *   <li>the {@link #MARGIN} ones with the highest versions;
+ *   <li>if the latest changes show that uploads are failing, the attempts since the last success, as far as they fit;
+ *   <li>if one of its segments is being deleted, the segment that has expired most recently.
+ * </ul>
+ *
+ * <p>A store should add the unfinished uploads and deletions in the middle of the log if it can find them cheaply.
  *
  * <p>For example, finished segments start at 0, 100, ..., 9900, and the request has the offsets 0 and 9000. The excerpt
  * then contains the segments from 0 to 400 and from 8600 to 9900.
  *
  * @param summary the summary with all highest offsets
  * @param segments each segment once, in any order
- * @param omittedAfter the highest start offset among the first {@link #MARGIN} finished segments that start after
- *     {@link Request#upTo}, or that offset itself if there are none
- * @param omittedBefore the lowest start offset among the last {@link #MARGIN} finished segments that start before
- *     {@link Request#from}, or -1 if there are none
+ * @param omittedAfter far enough to include {@link #MARGIN} finished segments that start after {@link Request#upTo}, or
+ *     all of them if there are fewer
+ * @param omittedBefore far enough to include {@link #MARGIN} finished segments that start before {@link Request#from},
+ *     or all of them if there are fewer
  */
 public record Excerpt(PartitionSummary summary, List<SegmentRecord> segments, long omittedAfter, long omittedBefore) {
 

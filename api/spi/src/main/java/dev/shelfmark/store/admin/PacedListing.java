@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The number of rows per second can be limited as well. Each request then counts as at least
  * {@link #ROWS_OF_A_REQUEST} rows, which is about its fixed cost. Both limits apply to all threads together. Calls of
- * {@code verify}, {@code clusters} and {@code read} are not throttled.
+ * {@code verify}, {@code clusters}, {@code read} and {@code summary} are not throttled.
  */
 public final class PacedListing implements CatalogueListing {
 
@@ -121,6 +121,11 @@ public final class PacedListing implements CatalogueListing {
     }
 
     @Override
+    public Page<SegmentRecord> allSegments(PartitionKey key, @Nullable String after, int limit) {
+        return pacedPage("listing of the segments of " + key, () -> listing.allSegments(key, after, limit));
+    }
+
+    @Override
     public Page<RecordedChange> history(PartitionKey key, @Nullable String after, int limit) {
         return pacedPage("listing of the history of " + key, () -> listing.history(key, after, limit));
     }
@@ -188,6 +193,11 @@ public final class PacedListing implements CatalogueListing {
     @Override
     public PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
         return listing.read(key, selection, segments);
+    }
+
+    @Override
+    public PartitionSummary summary(PartitionKey key) {
+        return listing.summary(key);
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.util.NoSuchElementException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads many partitions in batches, called <em>sets</em>, so that the number of requests depends on the number of rows
@@ -46,7 +47,10 @@ public final class PartitionScan {
         read(keys, Scope.ALL_SEGMENTS, each);
     }
 
-    /** Like {@link #readSegments}, but also prefetches each summary, which is at least as new as the segments. */
+    /**
+     * Prefetches {@linkplain Partition#allSegments all segments}, and then each summary, which is at least as new as
+     * those segments.
+     */
     public void readAll(List<PartitionKey> keys, Consumer<Partition> each) {
         read(keys, Scope.SEGMENTS_AND_SUMMARY, each);
     }
@@ -149,13 +153,31 @@ public final class PartitionScan {
 
         /** Returns all live or all deleted segments, in the same order as {@link CatalogueListing#segments}. */
         public Pages<SegmentRecord> segments(Kept kept) {
-            Page<SegmentRecord> first = kept == Kept.LIVE ? prefetched.live() : prefetched.deleted();
+            return pages(
+                    kept == Kept.LIVE ? prefetched.live() : prefetched.deleted(),
+                    after -> scan.listing.segments(key, kept, after, CatalogueListing.MAX_PAGE));
+        }
+
+        /**
+         * Returns the listings that together have all live and deleted segments, at the lowest cost. Read them in
+         * order. A segment that is deleted meanwhile may appear twice, and then the later record counts.
+         */
+        public List<Pages<SegmentRecord>> allSegments() {
+            return prefetched.all() == null
+                    ? List.of(segments(Kept.LIVE), segments(Kept.DELETED))
+                    : List.of(pages(
+                            prefetched.all(),
+                            after -> scan.listing.allSegments(key, after, CatalogueListing.MAX_PAGE)));
+        }
+
+        private Pages<SegmentRecord> pages(
+                @Nullable Page<SegmentRecord> first, Function<@Nullable String, Page<SegmentRecord>> read) {
             return Pages.of(after -> {
                 if (after == null && first != null) {
                     return first;
                 }
                 scan.beforeEachRequest.run();
-                return scan.listing.segments(key, kept, after, CatalogueListing.MAX_PAGE);
+                return read.apply(after);
             });
         }
 

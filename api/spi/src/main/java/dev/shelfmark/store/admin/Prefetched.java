@@ -13,11 +13,14 @@ import org.jspecify.annotations.Nullable;
  * @param live the first page of the live segments
  * @param deleted the first page of the deleted segments
  * @param summary the summary with all highest offsets
+ * @param all the first page of {@link CatalogueListing#allSegments}, instead of {@code live} and {@code deleted}. A store
+ *     may offer it for {@link Scope#SEGMENTS_AND_SUMMARY} if one pass is cheaper than two
  */
 public record Prefetched(
         @Nullable Page<SegmentRecord> live,
         @Nullable Page<SegmentRecord> deleted,
-        @Nullable PartitionSummary summary) {
+        @Nullable PartitionSummary summary,
+        @Nullable Page<SegmentRecord> all) {
 
     /** No prefetched rows, so the caller reads everything on demand. */
     public static final Prefetched NOTHING = new Prefetched(null, null, null);
@@ -33,9 +36,22 @@ public record Prefetched(
     }
 
     public Prefetched {
-        if ((deleted != null && !isComplete(live)) || (summary != null && !isComplete(deleted))) {
+        if ((deleted != null && !isComplete(live)) || (summary != null && !isComplete(deleted) && !isComplete(all))) {
             throw new IllegalArgumentException("a prefetched part would be older than pages that come before it");
         }
+    }
+
+    /** Creates the rows of a store that lists live and deleted segments separately. */
+    public Prefetched(
+            @Nullable Page<SegmentRecord> live,
+            @Nullable Page<SegmentRecord> deleted,
+            @Nullable PartitionSummary summary) {
+        this(live, deleted, summary, null);
+    }
+
+    /** Returns the rows of a store that lists live and deleted segments together. */
+    public static Prefetched inOnePass(Page<SegmentRecord> all, @Nullable PartitionSummary summary) {
+        return new Prefetched(null, null, summary, all);
     }
 
     private static boolean isComplete(@Nullable Page<SegmentRecord> page) {
@@ -44,7 +60,7 @@ public record Prefetched(
 
     /** Returns how many segments and summaries were read. */
     public int rows() {
-        return rowsOf(live) + rowsOf(deleted) + (summary == null ? 0 : 1);
+        return rowsOf(live) + rowsOf(deleted) + rowsOf(all) + (summary == null ? 0 : 1);
     }
 
     private static int rowsOf(@Nullable Page<SegmentRecord> page) {

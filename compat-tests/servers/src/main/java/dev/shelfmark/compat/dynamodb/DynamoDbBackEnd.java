@@ -6,6 +6,7 @@ import dev.shelfmark.compat.harness.FaultProxy;
 import dev.shelfmark.compat.harness.FaultyStore;
 import dev.shelfmark.compat.harness.StoreBackEnd;
 import dev.shelfmark.compat.harness.StoreHarness;
+import dev.shelfmark.servers.Machine;
 import dev.shelfmark.servers.StoreProviders;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionKey;
@@ -22,8 +23,16 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Assumptions;
+import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
+import software.amazon.awssdk.services.dynamodb.model.ResourceNotFoundException;
 
-/** Runs the suite on a DynamoDB test server. */
+/**
+ * Runs the suite on a DynamoDB test server, or on AWS if {@code COMPAT_DYNAMODB_AWS_REGION} is set. Each contract gets a
+ * table with a random name, which is deleted afterwards.
+ */
 public final class DynamoDbBackEnd implements StoreBackEnd {
 
     @Override
@@ -33,11 +42,22 @@ public final class DynamoDbBackEnd implements StoreBackEnd {
 
     @Override
     public StoreHarness start() {
-        Harness harness = new Harness(DynamoDbServer.start());
+        Harness harness =
+                new Harness(Machine.awsRegion().map(DynamoDbServer::onAws).orElseGet(DynamoDbServer::start));
         try (StoreAdministration administration = harness.administration()) {
             administration.migrate();
+        } catch (RuntimeException e) {
+            try (harness) {
+                throw e;
+            }
         }
         return harness;
+    }
+
+    /** Returns the items that a harness of this back end has of a cluster now. */
+    public static TableItems items(StoreHarness harness, String clusterId) {
+        Harness own = (Harness) harness;
+        return new TableItems(own.client, own.table, clusterId);
     }
 
     /** One table on a DynamoDB test server. */
@@ -54,10 +74,20 @@ public final class DynamoDbBackEnd implements StoreBackEnd {
         private final WriteLimitingProxy limiting;
         private final DenyingEndpoint denying = new DenyingEndpoint();
         private final String table = "shelfmark-compat-" + UUID.randomUUID();
+        private final DynamoDbClient client;
+        private final Thread cleanUp = new Thread(this::deleteTable);
 
         Harness(DynamoDbServer server) {
             this.server = server;
             this.limiting = new WriteLimitingProxy(server.endpoint());
+            this.client = server.client();
+            // A table on AWS must not outlive a run that is interrupted.
+            Runtime.getRuntime().addShutdownHook(cleanUp);
+        }
+
+        /** Our proxies speak plain HTTP, so they would expose the user's session token. */
+        private void requireProxy() {
+            Assumptions.assumeFalse(server.isOnAws(), "faults are injected only on an emulator");
         }
 
         @Override
@@ -67,6 +97,7 @@ public final class DynamoDbBackEnd implements StoreBackEnd {
 
         @Override
         public FaultyStore openFaulty(StoreListener listener) {
+            requireProxy();
             URI endpoint = server.endpoint();
             FaultProxy proxy = new FaultProxy(endpoint.getHost(), endpoint.getPort());
             Map<String, String> more = new HashMap<>();
@@ -113,6 +144,8 @@ public final class DynamoDbBackEnd implements StoreBackEnd {
             return open(Map.of(
                     "dynamodb.endpoint",
                     denying.endpoint().toString(),
+                    "dynamodb.credentials.access.key.id",
+                    "AKIDTEST",
                     "dynamodb.credentials.secret.access.key",
                     secret));
         }
@@ -149,6 +182,7 @@ public final class DynamoDbBackEnd implements StoreBackEnd {
         /** DynamoDB has no sessions. */
         @Override
         public DegradableStore openDegradable() {
+            requireProxy();
             int poolSize = 4;
             limiting.forgetRequests();
             return new DegradableStore(
@@ -176,12 +210,35 @@ public final class DynamoDbBackEnd implements StoreBackEnd {
             return new StoreContext(provider.configDef().parse(all), retention, "shelfmark-compat", listener);
         }
 
-        /** Does not delete the table from an external server. */
+        private void deleteTable() {
+            try {
+                if (client.describeTable(request -> request.tableName(table))
+                        .table()
+                        .deletionProtectionEnabled()) {
+                    client.updateTable(request -> request.tableName(table).deletionProtectionEnabled(false));
+                }
+                // DynamoDB refuses while the table is still being created or updated.
+                Awaitility.await("the deletion of the table " + table)
+                        .atMost(Duration.ofMinutes(2))
+                        .pollDelay(Duration.ZERO)
+                        .pollInterval(Duration.ofSeconds(1))
+                        .pollInSameThread()
+                        .ignoreExceptionsInstanceOf(DynamoDbException.class)
+                        .untilAsserted(() -> client.deleteTable(request -> request.tableName(table)));
+            } catch (ResourceNotFoundException neverCreated) {
+                // There is nothing to delete.
+            }
+        }
+
         @Override
         public void close() {
-            denying.close();
-            limiting.close();
-            server.close();
+            Runtime.getRuntime().removeShutdownHook(cleanUp);
+            try (server;
+                    limiting;
+                    denying;
+                    client) {
+                deleteTable();
+            }
         }
     }
 }

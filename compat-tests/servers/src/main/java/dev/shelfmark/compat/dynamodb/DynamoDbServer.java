@@ -36,13 +36,31 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
  *
  * @param description names the server in messages
  * @param stop stops the server, unless it is an external one
+ * @param awsRegion the region if this is AWS itself, else null
  */
-public record DynamoDbServer(URI endpoint, String description, Runnable stop) implements AutoCloseable {
+public record DynamoDbServer(
+        URI endpoint,
+        String description,
+        Runnable stop,
+        @Nullable String awsRegion) implements AutoCloseable {
 
     private static final String IMAGE = "amazon/dynamodb-local:3.3.1";
     private static final int IMAGE_PORT = 8000;
     private static final Duration START_LIMIT = Duration.ofSeconds(20);
     private static final AwsBasicCredentials CREDENTIALS = AwsBasicCredentials.create("AKIDTEST", "of-no-worth");
+
+    private DynamoDbServer(URI endpoint, String description, Runnable stop) {
+        this(endpoint, description, stop, null);
+    }
+
+    /** Returns AWS itself, with the address and the credentials that the SDK finds by default. */
+    static DynamoDbServer onAws(String region) {
+        return new DynamoDbServer(URI.create("https://dynamodb." + region + ".amazonaws.com"), "AWS", () -> {}, region);
+    }
+
+    boolean isOnAws() {
+        return awsRegion != null;
+    }
 
     /**
      * Starts a server that keeps its data in memory and stops when this JVM exits.
@@ -114,6 +132,9 @@ public record DynamoDbServer(URI endpoint, String description, Runnable stop) im
 
     /** Returns the store's settings for a table on this server, as a mutable map. */
     public Map<String, String> settings(String table) {
+        if (awsRegion != null) {
+            return new HashMap<>(Map.of("dynamodb.region", awsRegion, "dynamodb.table", table));
+        }
         Map<String, String> settings = new HashMap<>();
         settings.put("dynamodb.region", Region.EU_CENTRAL_1.id());
         settings.put("dynamodb.endpoint", endpoint.toString());
@@ -144,7 +165,10 @@ public record DynamoDbServer(URI endpoint, String description, Runnable stop) im
         }
     }
 
-    private DynamoDbClient client() {
+    DynamoDbClient client() {
+        if (awsRegion != null) {
+            return DynamoDbClient.builder().region(Region.of(awsRegion)).build();
+        }
         return DynamoDbClient.builder()
                 .region(Region.EU_CENTRAL_1)
                 .endpointOverride(endpoint)

@@ -347,6 +347,7 @@ public abstract class ListingContract extends StoreContract {
                     .as("read after the last live page")
                     .containsExactly(deletedMeanwhile);
             assertThat(large.summary()).isEqualTo(partition.summary());
+            assertThat(allOf(large)).filteredOn(SegmentRecord::finished).hasSize(many);
         });
     }
 
@@ -371,45 +372,54 @@ public abstract class ListingContract extends StoreContract {
             for (Kept kept : Kept.values()) {
                 assertThat(each.segments(kept)).containsExactlyElementsOf(segments(listing, each.key(), kept, 10));
             }
+            assertThat(allOf(each))
+                    .containsExactlyInAnyOrderElementsOf(allOf(PartitionScan.Partition.of(listing, each.key())));
             assertThat(each.summary()).isEqualTo(listing.summary(each.key()));
         });
         assertThat(scanned).isEqualTo(keys);
     }
 
+    private static List<SegmentRecord> allOf(PartitionScan.Partition scanned) {
+        List<SegmentRecord> all = new ArrayList<>();
+        scanned.allSegments().forEach(pages -> pages.forEach(all::add));
+        return all;
+    }
+
     @Test
-    @DisplayName("An excerpt has both ends, the unfinished and the latest segments, unless the store declines it")
+    @DisplayName(
+            "An excerpt has both ends, the last expired segment and the failed uploads, unless the store declines it")
     void excerpts() {
-        List<SegmentRecord> finished = partition.put(LongStream.range(0, 40)
-                .mapToObj(i -> Segments.finished(100 + i * 10, 109 + i * 10))
-                .toArray(SegmentRecord[]::new));
-        List<SegmentRecord> expired = partition.put(LongStream.range(0, 10)
-                .mapToObj(i -> Segments.deleted(i * 10, 9 + i * 10))
-                .toArray(SegmentRecord[]::new));
-        partition.put(Segments.deleted(200, 209));
-        List<SegmentRecord> expected = new ArrayList<>(partition.put(
-                Segments.started(300, 309),
-                Segments.in(SegmentState.DELETE_SEGMENT_STARTED, Segments.started(310, 319)),
-                Segments.deleted(500, 509)));
-        for (int i = 0; i < Excerpt.MARGIN; i++) {
-            expected.add(partition.putOne(Segments.deleted(250, 259)));
+        List<SegmentRecord> finished = partition.put(Segments.finished(300));
+        List<SegmentRecord> expected = new ArrayList<>(finished.subList(2, 7));
+        expected.addAll(partition.put(
+                Segments.in(SegmentState.DELETE_SEGMENT_STARTED, finished.get(0)),
+                Segments.in(SegmentState.DELETE_SEGMENT_FINISHED, finished.get(1))));
+        expected.addAll(finished.subList(296, 300));
+        expected.addAll(partition.put(LongStream.range(300, 310)
+                .mapToObj(i -> Segments.finished(i * 10, i * 10 + 9))
+                .toArray(SegmentRecord[]::new)));
+        for (int failures = 0; failures < 12; failures++) {
+            expected.add(partition.putOne(Segments.deleted(3_100, 3_109)));
         }
-        expected.addAll(expired.subList(6, 10));
-        expected.addAll(finished.subList(0, 6));
-        expected.addAll(finished.subList(31, 40));
+        expected.add(partition.putOne(Segments.started(3_100, 3_109)));
         TestPartition unwritten = TestPartition.of(store(), cluster);
         List<Excerpt.Request> requests = List.of(
-                new Excerpt.Request(partition.key(), 115, 450),
+                new Excerpt.Request(partition.key(), 25, 3_000),
                 new Excerpt.Request(unwritten.key(), -1, Long.MAX_VALUE));
 
         List<Optional<Excerpt>> found = new ArrayList<>();
         CountingListener.Cost cost = counted.costOf(() -> found.addAll(listing.excerpts(requests)));
 
         assertThat(found).hasSizeBetween(1, 2);
-        assertThat(cost.rows()).isLessThan(finished.size());
+        assertThat(cost.rows()).isLessThan(finished.size() / 3);
         assertThat(found.get(0).stream()).allSatisfy(excerpt -> {
-            assertThat(excerpt.segments()).containsExactlyInAnyOrderElementsOf(expected);
+            assertThat(excerpt.segments()).doesNotHaveDuplicates().containsAll(expected);
             assertThat(excerpt.summary()).isEqualTo(listing.summary(partition.key()));
-            assertThat(List.of(excerpt.omittedAfter(), excerpt.omittedBefore())).containsExactly(150L, 410L);
+            assertThat(excerpt.omittedAfter()).isBetween(60L, 300L);
+            assertThat(excerpt.omittedBefore()).isBetween(2_700L, 2_960L);
+            assertThat(partition.all())
+                    .filteredOn(segment -> !excerpt.omits(segment.startOffset(), segment.startOffset()))
+                    .isSubsetOf(excerpt.segments());
         });
         assertThat(listing.excerpts(requests.subList(1, 2)).get(0).stream())
                 .allMatch(excerpt ->

@@ -97,11 +97,11 @@ final class AssessmentPrinter {
         Assessment.CatalogueNeeds needs = assessment.catalogue();
         return List.of(
                 "at " + Formats.count(needs.segmentsPerDay(), "new segment") + " a day:",
-                "PostgreSQL: " + Formats.bytes(needs.postgresBytes()) + " of disk without WAL, and up to "
+                "PostgreSQL (recommended): " + Formats.bytes(needs.postgresBytes()) + " of disk without WAL, and up to "
                         + needs.postgresConnections() + " connections",
                 String.format(
                         Locale.ROOT,
-                        "DynamoDB: %s, about $%,.2f a month on demand",
+                        "DynamoDB (experimental): %s, about $%,.2f a month on demand",
                         Formats.bytes(needs.dynamoDbBytes()),
                         needs.dynamoDbDollarsPerMonth()));
     }
