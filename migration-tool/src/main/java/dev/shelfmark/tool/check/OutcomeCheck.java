@@ -102,8 +102,9 @@ final class OutcomeCheck {
             return findings;
         }
         PartitionLog log = logs.get(snapshot.partition());
+        PartitionRows rows = snapshot.rows();
         UploadProgress progress =
-                new UploadProgress(snapshot.rows().summary(), snapshot.rows().all(), log);
+                new UploadProgress(rows.summary(), rows.all(), log, log == null || rows.hasAllFrom(log.localStart()));
         List<Finding> all = new ArrayList<>(findings);
         boolean uploadIsStalled = uploads.addStalledAttempts(snapshot, progress, all);
         boolean deletionIsStalled = retention.addStalledDeletion(snapshot, log, all);

@@ -125,12 +125,17 @@ public record PartitionRows(
         return excerpt != null;
     }
 
+    /** Whether no row was left out that starts at or after this offset. */
+    boolean hasAllFrom(long offset) {
+        return excerpt == null || excerpt.omittedBefore() <= Math.max(offset, excerpt.omittedAfter());
+    }
+
     /** Whether a finding is a false gap, caused by the rows that the excerpt leaves out. */
     boolean isDueToOmittedRows(Finding finding) {
         Long start = finding.startOffset();
         Long end = finding.endOffset();
         return excerpt != null
-                && finding.kind() == FindingType.GAP
+                && (finding.kind() == FindingType.GAP || finding.kind() == FindingType.ONLY_LOCAL)
                 && start != null
                 && end != null
                 && excerpt.omits(start, end);

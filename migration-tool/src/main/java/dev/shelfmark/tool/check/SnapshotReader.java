@@ -6,6 +6,7 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.Excerpt;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.PartitionScan;
 import dev.shelfmark.tool.check.outcome.KnownExcerpts;
 import dev.shelfmark.tool.support.kafka.Brokers;
@@ -38,6 +39,9 @@ final class SnapshotReader {
 
     private static final Comparator<PartitionKey> ORDER =
             Comparator.comparing(PartitionKey::topicId).thenComparingInt(PartitionKey::partition);
+
+    /** An excerpt always includes the tiered segments on the leader's disk if there are about this many, or fewer. */
+    private static final int FEW_LOCAL_SEGMENTS = 24;
 
     private final ConsistencyChecker checker;
     private final Topics topics;
@@ -159,7 +163,8 @@ final class SnapshotReader {
 
     /**
      * Builds a request for the segments that retention should have deleted, and for those that are still on the
-     * leader's disk. Without the latter, records that are already tiered would seem to be waiting for their upload.
+     * leader's disk. The latter tell exactly how many bytes are waiting for their upload. However, the disk may hold the
+     * whole log, so we ask for many such segments only if a closed segment seems to be waiting.
      */
     private Excerpt.Request excerptRequest(PartitionKey key, @Nullable LogRange log, @Nullable TieredOffsets tiered) {
         PartitionLog earlier = outcomes == null ? null : outcomes.log(topics.partition(key));
@@ -168,7 +173,23 @@ final class SnapshotReader {
                 .filter(offset -> offset >= 0)
                 .min()
                 .orElse(Long.MAX_VALUE);
-        return new Excerpt.Request(key, log == null ? -1 : log.start(), localStart);
+        boolean isNewestEnough = earlier != null
+                && tiered != null
+                && estimateLocalSegments(key, earlier, tiered) > FEW_LOCAL_SEGMENTS
+                && estimateWaitingBytes(earlier, tiered) <= earlier.topic().segmentBytes();
+        return new Excerpt.Request(key, log == null ? -1 : log.start(), isNewestEnough ? Long.MAX_VALUE : localStart);
+    }
+
+    /** Estimates how many tiered segments are still on the leader's disk, from their share of the offsets. */
+    private double estimateLocalSegments(PartitionKey key, PartitionLog log, TieredOffsets tiered) {
+        ListedPartition listed = topics.listed().get(key);
+        double share = (double) (tiered.end() - log.localStart()) / Math.max(1, tiered.end() - log.start());
+        return listed == null ? 0 : listed.liveSegments() * share;
+    }
+
+    /** Estimates the size of the records that are not tiered, from their share of the offsets on the leader's disk. */
+    private static double estimateWaitingBytes(PartitionLog log, TieredOffsets tiered) {
+        return (double) log.bytes() * (log.end() - tiered.end()) / Math.max(1, log.end() - log.localStart());
     }
 
     private CatalogueMode modeOf(PartitionKey key) {

@@ -96,6 +96,21 @@ final class QuickCheckTest {
     }
 
     @Test
+    void aLogThatIsAllOnTheLeadersDiskIsReadOnlyAtItsEndsUntilSegmentsSeemToWait() {
+        tier(0, 99);
+        log(0, 0);
+        shell.brokers.logs.replaceAll((partition, log) ->
+                new PartitionLog(PARTITION, log.topic(), 1, 0, 0, 10_050, 10_050, log.bytes(), log.newestMs()));
+        assertThat(check("--quick").exits(0).err()).contains("no findings: 1 partition, 9 segments");
+
+        shell.brokers.logs.replaceAll((partition, log) ->
+                new PartitionLog(PARTITION, log.topic(), 1, 0, 0, 10_500, 10_500, 105 * SEGMENT_BYTES, log.newestMs()));
+
+        assertThat(check("--quick").exits(0).err())
+                .contains("1 partition, 100 segments", "closed segments are waiting for their upload");
+    }
+
+    @Test
     void failingUploadsAreDatedByTheirFirstAttempt() {
         tier(0, 99);
         for (int minutes = 30; minutes > 0; minutes--) {

@@ -90,7 +90,7 @@ class AssessCommandTest extends MigratingCluster {
         assertThat(found.at("/catalogue/segmentsPerDay").asLong()).isEqualTo(2);
         // By the formula of docs/guides/dynamodb.md: 0.42 for two brokers, 0.11 for their records, and 0.35 for the
         // rest.
-        assertThat(found.at("/catalogue/dynamoDbDollarsPerMonth").asDouble()).isEqualTo(0.88);
+        assertThat(found.at("/catalogue/dynamoDbDollarsPerMonth").asDouble()).isEqualTo(0.89);
         assertThat(found.get("findings").findValuesAsText("cause")).containsExactly("DANGLING_COPY");
         assertThat(found.get("obstacles")).isEmpty();
         assertThat(shell.brokers.size()).isEqualTo(9);

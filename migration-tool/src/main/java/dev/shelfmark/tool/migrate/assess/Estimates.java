@@ -52,6 +52,15 @@ final class Estimates {
 
     private static final double DOLLARS_PER_BROKER_RECORD = 2 * 0.625 / 1e6;
 
+    private static final double DOLLARS_PER_READ_UNIT = 0.125 / 1e6;
+    private static final long ROUNDS_PER_MONTH = 8_640;
+
+    /** What the monitor reads of a partition that never changes: its summary in each round, and a little each day. */
+    private static final long MONITOR_UNITS_PER_PARTITION = 9_400;
+
+    private static final long READ_UNITS_PER_EXCERPT = 8;
+    private static final double READ_UNITS_PER_ROW = 0.15;
+
     private static final int DAYS_PER_MONTH = 30;
 
     private Estimates() {}
@@ -103,9 +112,11 @@ final class Estimates {
         long recent = Math.round(uploadsPerDay * EventCounter.RECENT.toDays());
         long rows = liveSegments + recent;
         long brokers = layout.knownBrokers().size();
-        long replicas = layout.topics().stream()
+        List<ClusterLayout.Partition> partitions = layout.topics().stream()
                 .filter(ClusterLayout.Topic::tiered)
                 .flatMap(topic -> topic.partitions().stream())
+                .toList();
+        long replicas = partitions.stream()
                 .mapToLong(partition -> partition.replicas().size())
                 .sum();
         long dynamoDbBytes = rows * DYNAMODB_BYTES_PER_SEGMENT + recent * DYNAMODB_HISTORY_BYTES_PER_SEGMENT;
@@ -117,6 +128,7 @@ final class Estimates {
                 + brokerRecords * DOLLARS_PER_BROKER_RECORD
                 + replicas * DOLLARS_PER_REPLICA_AND_MONTH
                 + dynamoDbBytes * DOLLARS_PER_BYTE_AND_MONTH
+                + monitoringDollars(partitions.size(), rows, uploadsPerMonth)
                 + brokers * DOLLARS_PER_BROKER_AND_MONTH
                 + brokers * (1 + brokers / 8.0) * DOLLARS_PER_POLLED_UNIT_AND_MONTH;
         return new Assessment.CatalogueNeeds(
@@ -125,5 +137,15 @@ final class Estimates {
                 brokers * CONNECTIONS_PER_BROKER,
                 dynamoDbBytes,
                 Math.round(dollars * 100) / 100.0);
+    }
+
+    /** Estimates what {@code shelfmark monitor} reads from DynamoDB in a month, with its default settings. */
+    static double monitoringDollars(long partitions, long rows, double uploadsPerMonth) {
+        // A segment's upload and its deletion each make one round read the ends of the partition again.
+        double excerpts = Math.min(2 * uploadsPerMonth, (double) partitions * ROUNDS_PER_MONTH);
+        double units = partitions * MONITOR_UNITS_PER_PARTITION
+                + excerpts * READ_UNITS_PER_EXCERPT
+                + rows * READ_UNITS_PER_ROW * DAYS_PER_MONTH;
+        return units * DOLLARS_PER_READ_UNIT;
     }
 }

@@ -66,6 +66,7 @@ public final class UploadProgress {
 
     private final PartitionSummary summary;
     private final @Nullable PartitionLog log;
+    private final boolean hasLocalRows;
     private final long lastUploadMs;
     private final long lastUploadVersion;
 
@@ -83,6 +84,21 @@ public final class UploadProgress {
      * @param log null if the brokers were not asked
      */
     public UploadProgress(PartitionSummary summary, Collection<SegmentRecord> rows, @Nullable PartitionLog log) {
+        this(summary, rows, log, true);
+    }
+
+    /**
+     * Evaluates a partition of which only the ends were read.
+     *
+     * @param hasLocalRows whether the rows include all segments that are still on the leader's disk. Otherwise those
+     *     segments would seem to be waiting, so the size of what waits counts as unknown
+     */
+    public UploadProgress(
+            PartitionSummary summary,
+            Collection<SegmentRecord> rows,
+            @Nullable PartitionLog log,
+            boolean hasLocalRows) {
+        this.hasLocalRows = hasLocalRows;
         this.summary = summary;
         this.log = log;
         long uploadMs = -1;
@@ -336,7 +352,7 @@ public final class UploadProgress {
 
     /** The bytes that only the brokers have, or -1 if that is not known. */
     public long waitingBytes() {
-        if (log == null || log.bytes() < 0 || log.localStart() < 0) {
+        if (log == null || log.bytes() < 0 || log.localStart() < 0 || !hasLocalRows) {
             return -1;
         }
         long localStart = log.localStart();
