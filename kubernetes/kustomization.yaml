@@ -29,6 +29,3 @@ secretGenerator:
   - name: shelfmark-command
     files:
       - shelfmark.properties
-      - kafka.yaml
-      # For a listener with TLS:
-      #- kafka-ca.crt

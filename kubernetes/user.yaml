@@ -1,4 +1,5 @@
-# The command's login, for a cluster with SCRAM and ACLs. Only the Jobs need Write, Delete and Create.
+# The command's login, for a listener that needs one. Strimzi keeps it in the Secret shelfmark, which the pods mount.
+# Only the Jobs need Write, Delete and Create. If the cluster has no authorization, remove that section.
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaUser
 metadata:
@@ -7,6 +8,7 @@ metadata:
     strimzi.io/cluster: my-cluster
 spec:
   authentication:
+    # For mutual TLS, the type is tls.
     type: scram-sha-512
   authorization:
     type: simple

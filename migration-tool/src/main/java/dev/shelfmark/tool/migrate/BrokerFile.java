@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The settings with which a broker is going to be restarted. They come from its {@code server.properties}, or from
- * applying a patch to Strimzi's resource.
+ * the new version of Strimzi's resource.
  *
  * @param settings the file's settings, whose placeholders are not resolved yet
- * @param patch null for a properties file
+ * @param change null for a properties file
  */
 record BrokerFile(
-        Path path, Map<String, String> settings, @Nullable KafkaPatch patch) {
+        Path path, Map<String, String> settings, @Nullable KafkaChange change) {
 
     static final String CLASS_PATH = "remote.log.metadata.manager.class.path";
 
@@ -30,9 +30,9 @@ record BrokerFile(
         return new BrokerFile(path, Utils.propsToStringMap(ConfigFile.properties(path)), null);
     }
 
-    static BrokerFile ofPatch(Path path, KafkaResource resource) {
-        KafkaPatch patch = new KafkaPatch(path, resource);
-        return new BrokerFile(path, patch.settings(), patch);
+    static BrokerFile ofResource(Manifests file, KafkaResource running) {
+        KafkaChange change = new KafkaChange(file, running);
+        return new BrokerFile(file.path(), change.settings(), change);
     }
 
     /** Returns a setting with its placeholders resolved, or an empty string if it is not set. */
@@ -80,7 +80,7 @@ record BrokerFile(
      * paths in the file to exist.
      */
     boolean isOnItsBroker() {
-        return patch != null || localLogDirectory().isPresent();
+        return change != null || localLogDirectory().isPresent();
     }
 
     List<Path> logDirectories() {

@@ -66,11 +66,11 @@ final class BrokerFileCheck {
         check.checkPrefixes();
         ClusterLayout layout = run.readLayout();
         check.checkPartitions(layout);
-        if (file.patch() == null) {
+        if (file.change() == null) {
             check.checkKafkasManager(layout);
         } else {
             // Strimzi itself writes the listener and the login of Kafka's manager.
-            check.found.addAll(file.patch().obstacles());
+            check.found.addAll(file.change().obstacles());
         }
         file.namedFiles().forEach(named -> check.checkReadable(List.of(named)));
         check.validate().ifPresent(config -> {
@@ -191,16 +191,22 @@ final class BrokerFileCheck {
 
     private void checkClassPath(StoreProvider store) {
         String classPath = file.get(CLASS_PATH);
-        if (classPath.isEmpty()) {
+        KafkaChange change = file.change();
+        if (change != null && change.isPluginInKafkaImage()) {
             notTried(
-                    CLASS_PATH + " is not set",
-                    "This only works if the plugin's single jar is on the broker's own class path");
+                    "the plugin should be in the Kafka image, where this command cannot test " + CLASS_PATH + "="
+                            + classPath,
+                    "If the plugin is not there, Strimzi stops the roll at the first broker");
             return;
         }
-        if (file.patch() != null && file.patch().isInNewImage(classPath)) {
-            notTried(
-                    CLASS_PATH + "=" + classPath + " is in the new Kafka image, where this command cannot test it",
-                    "If the path is wrong, Strimzi stops the roll at the first broker");
+        if (classPath.isEmpty()) {
+            if (change != null) {
+                wrong(CLASS_PATH + " is not set", "Copy that line from add-to-kafka.yaml");
+            } else {
+                notTried(
+                        CLASS_PATH + " is not set",
+                        "This only works if the plugin's single jar is on the broker's own class path");
+            }
             return;
         }
         try (ChildFirstClassLoader loader =

@@ -100,7 +100,7 @@ final class KafkaRules {
                     Kind.ROLL_INCOMPLETE,
                     resource + " does not set " + BrokerInstructions.CLASS_NAME
                             + " to the plugin, so Strimzi runs the brokers without it, or is about to",
-                    "Add the plugin to the resource (kafka.yaml), and wait until the resource is ready"));
+                    "Apply the resource with Shelfmark's lines, and wait until it is ready"));
         }
         if (resource.isRolledOut() && resource.isReady()) {
             return Optional.empty();

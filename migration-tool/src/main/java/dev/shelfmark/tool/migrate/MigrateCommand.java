@@ -6,6 +6,7 @@ import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.check.BucketComparison;
 import dev.shelfmark.tool.migrate.setup.BrokerInstructions;
+import dev.shelfmark.tool.migrate.setup.KafkaResource;
 import dev.shelfmark.tool.migrate.setup.RoleOptions;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cli.ToolCommand;
@@ -112,11 +113,16 @@ public final class MigrateCommand extends ToolCommand {
     }
 
     private List<BrokerFile> readBrokerFiles(Migration run) {
-        return brokerConfigs.stream()
-                .map(path -> run.readKafkaResource()
-                        .map(resource -> BrokerFile.ofPatch(path, resource))
-                        .orElseGet(() -> BrokerFile.read(path)))
-                .toList();
+        return brokerConfigs.stream().map(path -> readBrokerFile(run, path)).toList();
+    }
+
+    private BrokerFile readBrokerFile(Migration run, Path path) {
+        if (options.strimzi == null) {
+            return BrokerFile.read(path);
+        }
+        Manifests file = Manifests.read(path);
+        return BrokerFile.ofResource(
+                file, KafkaResource.read(options.strimzi, context().environment(), run.clusterId, file.apiVersion()));
     }
 
     private List<Obstacle> findObstacles(Migration run, List<BrokerFile> brokerFiles) {
@@ -178,7 +184,7 @@ public final class MigrateCommand extends ToolCommand {
             work.prepare();
             String next = options.strimzi == null
                     ? "run 'shelfmark topics' to see what was imported, and 'shelfmark migrate' to continue"
-                    : "add the plugin to the Kafka resource, wait until the resource is ready, and then cut over";
+                    : "apply the Kafka resource with Shelfmark's lines, wait until it is ready, and then cut over";
             progress().next(next);
             return;
         }
@@ -242,7 +248,7 @@ public final class MigrateCommand extends ToolCommand {
             run.state.move(ClusterState.IMPORTING, "shelfmark migrate");
         }
         // Print the broker settings only if the operator still needs them. With --broker-config they are already in the
-        // broker's file, and with --strimzi they come from kafka.yaml.
+        // broker's file, and with --strimzi they come from add-to-kafka.yaml.
         if (run.state.record().state() == ClusterState.IMPORTING
                 && brokerConfigs.isEmpty()
                 && options.strimzi == null

@@ -84,7 +84,7 @@ final class MigrationOptions {
             arity = "0..1",
             fallbackValue = KafkaResource.SERVICE_ACCOUNT,
             description = "In a pod, also read the cluster's Kafka resource. A cutover then requires that Strimzi has"
-                    + " finished rolling out the plugin, --broker-config takes a patch for the resource, and a"
+                    + " finished rolling out the plugin, --broker-config takes the file with the new resource, and a"
                     + " rollback creates a missing topic as the brokers expect it. Give DIRECTORY only if the"
                     + " service account is not mounted in the usual place.")
     @Nullable

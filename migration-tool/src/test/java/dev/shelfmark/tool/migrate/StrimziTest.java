@@ -195,7 +195,7 @@ final class StrimziTest extends MigratingCluster {
     }
 
     @Test
-    void theImportTestsThePatchAsTheBrokersWillSeeIt() throws IOException {
+    void theImportTestsTheResourceAsTheBrokersWillSeeIt() throws IOException {
         revert(kafka);
         try (JarOutputStream jar = new JarOutputStream(Files.newOutputStream(directory.resolve("plugin.jar")))) {
             for (String name : List.of(
@@ -206,22 +206,30 @@ final class StrimziTest extends MigratingCluster {
         Path secret = Files.createDirectory(directory.resolve("secret"));
         String plugin = directory + "/*";
 
-        assertThat(importWith(plugin).exits(1).err()).contains("memory.password", "placeholder");
+        assertThat(importWith(plugin, 3).exits(1).err()).contains("memory.password", "placeholder");
         Files.writeString(secret.resolve("password"), shell.environment.get("SHELFMARK_PASSWORD"));
-        assertThat(importWith("/opt/nowhere/*").exits(1).err()).contains("/opt/nowhere/*");
+        assertThat(importWith("/opt/nowhere/*", 3).exits(1).err()).contains("/opt/nowhere/*");
+        assertThat(importWith("''", 3).exits(1).err()).contains("class.path is not set");
 
-        assertThat(importWith(plugin).exits(0).out()).isEmpty();
+        assertThat(importWith(plugin, 3).exits(0).out()).isEmpty();
         assertUntouched();
 
-        kafka.withObject("/spec/kafka/config").remove(PARTITIONS);
-        assertThat(importWith(plugin).exits(1).err()).contains("expects 50 partitions");
+        kafka.withObject("/spec/kafka/config").put(PARTITIONS, 50);
+        assertThat(importWith(plugin, 3).exits(1).err()).contains("would change spec.kafka.config[" + PARTITIONS);
+        assertThat(importWith(plugin, 50).exits(1).err()).contains("expects 50 partitions");
     }
 
-    private Result importWith(String classPath) throws IOException {
-        Path patch = Files.writeString(directory.resolve("kafka.yaml"), """
+    private Result importWith(String classPath, int partitions) throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("kafka.yaml"), """
+                apiVersion: kafka.strimzi.io/v1
+                kind: Kafka
+                metadata: {name: my-cluster}
                 spec:
                   kafka:
+                    tieredStorage: {}
                     config:
+                      %s: %s
                       config.providers: dir
                       config.providers.dir.class: org.apache.kafka.common.config.provider.DirectoryConfigProvider
                       remote.log.metadata.manager.class.name: dev.shelfmark.CatalogueRemoteLogMetadataManager
@@ -229,8 +237,8 @@ final class StrimziTest extends MigratingCluster {
                       rlmm.config.store: memory
                       rlmm.config.memory.url: here
                       rlmm.config.memory.password: ${dir:%s/secret:password}
-                """.formatted(classPath, directory));
-        Result result = migrate("--import-only", strimzi, "--broker-config=" + patch);
+                """.formatted(PARTITIONS, partitions, classPath, directory));
+        Result result = migrate("--import-only", strimzi, "--broker-config=" + file);
         return new Result(result.exit(), result.out(), result.err().replaceAll("\\s+", " "), result.terminal());
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import dev.shelfmark.servers.ChildProcess;
 import dev.shelfmark.servers.Ports;
 import java.io.IOException;
@@ -130,16 +131,31 @@ final class ControlPlane implements AutoCloseable {
         return new ObjectMapper().readTree(run("kubectl get " + what + " -o json"));
     }
 
-    /** Creates the resource {@code my-cluster} with the pools {@code broker} and {@code controller}, or replaces them. */
+    /**
+     * Creates the resource {@code my-cluster} with the pools {@code broker} and {@code controller}, or replaces them. Its
+     * file is {@code without-shelfmark.yaml}, and {@code my-cluster.yaml} is the same with Shelfmark's lines added.
+     */
     void createKafka(Object config) throws IOException {
-        run("""
-                kubectl delete kafka,kafkanodepool --all
-                kubectl create -f - <<'END'
+        ObjectMapper yaml = new YAMLMapper();
+        JsonNode kafka = yaml.readTree("""
                 apiVersion: kafka.strimzi.io/v1
                 kind: Kafka
                 metadata: {name: my-cluster}
-                spec: {kafka: {tieredStorage: {type: custom}, config: %s}}
-                END
+                spec:
+                  kafka:
+                    tieredStorage: {type: custom}
+                    config: %s
+                    template:
+                      pod: {volumes: [{name: s3, secret: {secretName: s3}}]}
+                      kafkaContainer: {volumeMounts: [{name: s3, mountPath: /mnt/s3}]}
+                """.formatted(new ObjectMapper().writeValueAsString(config)));
+        yaml.writeValue(workingDirectory.resolve("without-shelfmark.yaml").toFile(), kafka);
+        JsonNode edited = yaml.readerForUpdating(kafka)
+                .readValue(workingDirectory.resolve("add-to-kafka.yaml").toFile());
+        yaml.writeValue(workingDirectory.resolve("my-cluster.yaml").toFile(), edited);
+        run("""
+                kubectl delete kafka,kafkanodepool --all
+                kubectl apply -f without-shelfmark.yaml
                 for role in broker controller; do
                   kubectl create -f - <<END
                 apiVersion: kafka.strimzi.io/v1
@@ -148,7 +164,19 @@ final class ControlPlane implements AutoCloseable {
                 spec: {roles: [$role]}
                 END
                 done
-                """.formatted(new ObjectMapper().writeValueAsString(config)));
+                """);
+    }
+
+    /** Waits for the pod that the Job controller creates for a script. */
+    JsonNode awaitPendingPod(ChildProcess script) {
+        return Awaitility.await("the pod of " + script)
+                .atMost(Duration.ofMinutes(3))
+                .pollInterval(Duration.ofSeconds(1))
+                .failFast(() -> assertThat(script.alive()).as(script.output()).isTrue())
+                .until(
+                        () -> get("pods -l job-name --field-selector=status.phase=Pending"),
+                        pods -> pods.at("/items/0").isObject())
+                .at("/items/0");
     }
 
     /** Writes the status as Strimzi's operator does when it has finished with a generation of the resource. */

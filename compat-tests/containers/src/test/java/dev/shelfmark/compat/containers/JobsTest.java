@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.shelfmark.compat.broker.Broker;
 import dev.shelfmark.compat.broker.Ledger;
 import dev.shelfmark.compat.broker.ShelfmarkCommand.Result;
+import dev.shelfmark.compat.broker.ShelfmarkCommand.Run;
 import dev.shelfmark.compat.broker.TestCluster;
 import dev.shelfmark.compat.broker.TierOffsets;
 import dev.shelfmark.compat.broker.TieredTopic;
@@ -19,6 +20,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -26,6 +28,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -45,8 +51,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(900)
 class JobsTest {
 
-    private static final String PATCH = "kubectl patch kafka my-cluster --type merge --patch-file kafka.yaml";
-    private static final String REVERT = "kubectl patch kafka my-cluster --type merge --patch-file revert.yaml";
+    private static final String APPLY = "kubectl apply -f my-cluster.yaml";
+    private static final String REVERT = "kubectl apply -f without-shelfmark.yaml";
+    private static final String IMPORT = "import my-cluster.yaml";
     private static final String WITHOUT_PLUGIN = "does not set remote.log.metadata.manager.class.name to the plugin";
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
@@ -55,14 +62,16 @@ class JobsTest {
     private LocalPostgres postgres;
     private ControlPlane kubernetes;
     private Kubelet kubelet;
+    private Node node;
     private String image;
 
     @BeforeAll
-    void buildTheImages(@TempDir Path temporary) throws IOException {
+    void buildTheImages(@TempDir Path temporary) throws IOException, GeneralSecurityException {
         directory = temporary;
         release = Release.unpack(directory);
         image = release.manifest("shell.yaml").at("/spec/containers/0/image").asText();
-        String plugins = release.manifest("kafka.yaml").findValue("reference").asText();
+        String plugins =
+                release.manifest("add-to-kafka.yaml").findValue("reference").asText();
         Release.shell(Release.FILES, "podman build -f command.Containerfile -t " + image + " .");
         Release.shell(Release.FILES, "podman build -f plugins.Containerfile -t " + plugins + " .");
         Release.shell(directory, """
@@ -75,6 +84,7 @@ class JobsTest {
         postgres.createRole("app", "owners-secret");
         postgres.createRole("shelfmark_broker", "brokers-secret");
         kubernetes = new ControlPlane(directory, release.manifests());
+        node = new Node(kubernetes, directory);
         kubelet = new Kubelet(kubernetes, directory, directory.resolve("mnt/shelfmark-plugins"));
     }
 
@@ -96,6 +106,7 @@ class JobsTest {
 
     @AfterAll
     void stopTheServers() {
+        node.close();
         kubernetes.close();
         postgres.close();
     }
@@ -125,7 +136,7 @@ class JobsTest {
         edit("kustomization.yaml", "=broker.password", "=owner.password");
         applySecrets();
         kubernetes.createKafka(TestCluster.KAFKAS_CATALOGUE);
-        kubernetes.run(PATCH);
+        kubernetes.run(APPLY);
         JsonNode kafka = kubernetes.get("kafka my-cluster");
         try (TestCluster cluster =
                 TestCluster.builder().brokerConfig(brokerSettings(kafka)).start()) {
@@ -163,28 +174,30 @@ class JobsTest {
             TieredTopic topic = cluster.create(TopicSpec.named("orders", 1, 2));
             try (Traffic traffic = new Traffic(topic, true)) {
                 topic.await(0, "records in the remote tier only", TierOffsets::hasRemoteOnly);
-                kubernetes.run("kubectl patch kafkanodepool controller --type merge --patch-file controllers.yaml");
-                assertThat(runJob("import", 0)).contains("verified: ");
+                kubernetes.run("sed 's|/mnt/s3|/mnt/3s|; s|/shelfmark-plugins:|&typo|' my-cluster.yaml > typos.yaml");
+                assertThat(runJob("import typos.yaml", 1))
+                        .contains("volumeMounts[s3].mountPath from /mnt/s3 to /mnt/3s", "shelfmark-plugins:typo");
+                assertThat(runJob(IMPORT, 0)).contains("verified: ");
 
                 // Strimzi finishes its roll before it reads the revert, so that every broker has the plugin for a
                 // while.
-                kubernetes.run(PATCH);
-                JsonNode patched = kubernetes.get("kafka my-cluster");
+                kubernetes.run(APPLY);
+                JsonNode edited = kubernetes.get("kafka my-cluster");
                 kubernetes.run(REVERT);
-                roll(topic, patched);
+                roll(topic, edited);
                 assertThat(runJob("cutover", 1)).contains(WITHOUT_PLUGIN);
                 roll(topic, kubernetes.get("kafka my-cluster"));
                 tierMore(topic);
 
-                kubernetes.run(PATCH);
+                kubernetes.run(APPLY);
                 roll(topic, kubernetes.get("kafka my-cluster"));
                 assertThat(runJob("cutover", 0)).contains("the migration is complete");
                 tierMore(topic);
-                assertThat(metricsOfTheChecks())
-                        .contains(
-                                "shelfmark_check_findings{scope=\"quick\"} 0",
-                                "shelfmark_check_findings{scope=\"full\"} 0",
-                                "node_textfile_scrape_error 0");
+                assertThat(metricsOfTheMonitor())
+                        .filteredOn(line -> line.matches("shelfmark_(findings|monitor_success)\\{.*"))
+                        .containsExactlyInAnyOrder(
+                                "shelfmark_monitor_success{scope=\"round\"} 1.0",
+                                "shelfmark_monitor_success{scope=\"full\"} 1.0");
 
                 assertThat(runJob("rollback", 0)).contains("bridged");
                 kubernetes.run(REVERT);
@@ -206,16 +219,16 @@ class JobsTest {
             try (Ledger ledger = new Ledger(topic, 0)) {
                 ledger.write(150);
                 topic.awaitTiered(0);
-                assertThat(runJob("import", 1)).contains("password authentication failed", "shelfmark_broker");
+                assertThat(runJob(IMPORT, 1)).contains("password authentication failed", "shelfmark_broker");
 
                 // The operator overlooks the failure.
-                kubernetes.run(PATCH);
+                kubernetes.run(APPLY);
                 roll(topic, kubernetes.get("kafka my-cluster"));
                 assertThat(runJob("cutover", 1)).contains("broker 1 is running the plugin but has not reached");
 
                 edit("broker.password", "typo", "secret");
                 applySecrets();
-                runJob("import", 0);
+                runJob(IMPORT, 0);
                 ledger.verify();
                 runJob("cutover", 0);
                 ledger.write(150);
@@ -227,7 +240,7 @@ class JobsTest {
     }
 
     @Test
-    void aPatchBeforeTheImportOnlyPausesTieredStorage() throws IOException {
+    void aRollBeforeTheImportOnlyPausesTieredStorage() throws IOException {
         kubernetes.createKafka(TestCluster.KAFKAS_CATALOGUE);
         try (TestCluster cluster =
                 TestCluster.builder().brokerConfig(TestCluster.KAFKAS_CATALOGUE).start()) {
@@ -237,24 +250,64 @@ class JobsTest {
                 ledger.write(150);
                 topic.awaitTiered(0);
 
-                kubernetes.run(PATCH);
+                kubernetes.run(APPLY);
                 roll(topic, kubernetes.get("kafka my-cluster"));
                 ledger.write(150);
                 assertThat(runJob("init", 1)).contains("is not new");
 
-                edit("kafka.yaml", "spec:", "# An edit that was not applied.\nspec:");
-                assertThat(kubernetes.start("./run-job import").awaitExit(PATIENCE))
-                        .isEqualTo(2);
-                applySecrets();
-                runJob("import", 0);
+                runJob(IMPORT, 0);
                 topic.awaitTiered(0);
                 ledger.verify();
 
-                // Until the cutover, the checks cannot examine the rows, and Prometheus must hear of that.
-                assertThat(metricsOfTheChecks())
-                        .filteredOn(line -> line.matches("shelfmark_findings\\{.*kind=\"NOT_EXAMINED\".*} 1"))
-                        .hasSize(2);
+                // Until the cutover, the monitor cannot examine the rows, and Prometheus must hear of that.
+                assertThat(metricsOfTheMonitor())
+                        .anyMatch(line -> line.matches("shelfmark_findings\\{.*kind=\"NOT_EXAMINED\".*"));
             }
+        }
+    }
+
+    /** One listener demands both a certificate and a password, so that it needs every line of the configuration. */
+    @Test
+    void thePodsLogInWithStrimzisSecrets() throws Exception {
+        kubernetes.run("""
+                for name in broker user; do
+                  openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=$name -addext subjectAltName=IP:127.0.0.1 \
+                    -keyout $name.key -out $name.crt
+                done
+                cat broker.key broker.crt > broker.pem
+                kubectl create secret generic my-cluster-cluster-ca-cert --from-file=ca.crt=broker.crt
+                kubectl create secret generic shelfmark --from-file=user.key --from-file=user.crt \
+                  --from-literal=sasl.jaas.config='%s required username="shelfmark" password="secret";'
+                sed -i 's/^#kafka/kafka/' shelfmark.properties
+                """.formatted(ScramLoginModule.class.getName()));
+        kubernetes.createKafka(TestCluster.KAFKAS_CATALOGUE);
+        String listener = "listener.name.login.";
+        try (TestCluster cluster = TestCluster.builder()
+                .users(Map.of("unused", "unused"))
+                .brokerConfig(TestCluster.KAFKAS_CATALOGUE)
+                .brokerConfig("ssl.keystore.type", "PEM")
+                .brokerConfig("ssl.keystore.location", release.manifests() + "/broker.pem")
+                .brokerConfig("ssl.truststore.type", "PEM")
+                .brokerConfig("ssl.truststore.location", release.manifests() + "/user.crt")
+                .brokerConfig(listener + "ssl.client.auth", "required")
+                .brokerConfig(listener + "sasl.enabled.mechanisms", "SCRAM-SHA-512")
+                .brokerConfig(
+                        listener + "scram-sha-512.sasl.jaas.config", ScramLoginModule.class.getName() + " required;")
+                .start()) {
+            ScramCredentialInfo scram = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_512, 4096);
+            cluster.admin()
+                    .alterUserScramCredentials(List.of(new UserScramCredentialUpsertion("shelfmark", scram, "secret")))
+                    .all()
+                    .get();
+            edit("shelfmark.properties", "my-cluster-kafka-bootstrap:9092", cluster.securedBootstrapServers());
+            connectTo(cluster);
+            TieredTopic topic = cluster.create(TopicSpec.named("orders", 1));
+            try (Ledger ledger = new Ledger(topic, 0)) {
+                ledger.write(150);
+                topic.awaitTiered(0);
+            }
+
+            assertThat(runJob(IMPORT, 0)).contains("verified: ");
         }
     }
 
@@ -270,7 +323,7 @@ class JobsTest {
                         .isEmpty());
         assertThat(runJob("cutover", 1)).contains(WITHOUT_PLUGIN);
 
-        kubernetes.run(PATCH);
+        kubernetes.run(APPLY);
         roll(topic, kubernetes.get("kafka my-cluster"));
         ledger.verify();
     }
@@ -318,38 +371,34 @@ class JobsTest {
     /** Runs a Job with the release's script, which must end as the command does, and returns the log on one line. */
     private String runJob(String name, int exitCode) throws IOException {
         ChildProcess script = kubernetes.start("./run-job " + name);
-        JsonNode pod = Awaitility.await("the pod of " + name)
-                .atMost(PATIENCE)
-                .pollInterval(Duration.ofSeconds(1))
-                .failFast(() -> assertThat(script.alive()).as(script.output()).isTrue())
-                .until(
-                        () -> kubernetes.get("pods --field-selector=status.phase=Pending"),
-                        pods -> pods.at("/items/0").isObject())
-                .at("/items/0");
-        Result result = kubelet.start(pod.get("spec")).get(0).await();
+        JsonNode pod = kubernetes.awaitPendingPod(script);
+        Run container = kubelet.start(pod.get("spec")).get(0);
+        node.reportStart(pod, container.process());
+        Result result = container.await();
         System.out.println("---- " + name + "\n" + result.output());
-        kubelet.reportExit(pod, result.exit());
+        node.reportExit(pod, result.exit());
         result.exits(exitCode);
         assertThat(script.awaitExit(PATIENCE)).as(script.output()).isEqualTo(exitCode);
+        assertThat(script.output()).containsOnlyOnce(result.output());
         return result.output().replaceAll("\\s+", " ");
     }
 
-    /** Starts the pod of {@code check.yaml}, and returns what Prometheus would scrape once both checks have ended. */
-    private List<String> metricsOfTheChecks() throws IOException {
+    /** Starts the pod of {@code check.yaml}, and returns what Prometheus would scrape after a round and a full check. */
+    private List<String> metricsOfTheMonitor() throws IOException {
         JsonNode pod = release.manifest("check.yaml").at("/spec/template/spec");
         kubelet.start(pod);
-        URI exporter = URI.create("http://127.0.0.1:" + pod.findValue("containerPort") + "/metrics");
+        URI monitor = URI.create("http://127.0.0.1:" + pod.findValue("containerPort") + "/metrics");
         String metrics = Awaitility.await("the metrics of both checks")
                 .atMost(PATIENCE)
                 .pollInterval(Duration.ofSeconds(1))
                 .ignoreExceptions()
                 .until(
                         () -> {
-                            try (InputStream body = exporter.toURL().openStream()) {
+                            try (InputStream body = monitor.toURL().openStream()) {
                                 return new String(body.readAllBytes(), StandardCharsets.UTF_8);
                             }
                         },
-                        text -> text.contains("scope=\"quick\"") && text.contains("scope=\"full\""));
+                        text -> text.contains("success{scope=\"round\"}") && text.contains("success{scope=\"full\"}"));
         return metrics.lines().toList();
     }
 }

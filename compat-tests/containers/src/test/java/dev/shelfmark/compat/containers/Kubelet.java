@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.shelfmark.compat.broker.ShelfmarkCommand.Run;
 import dev.shelfmark.servers.ChildProcess;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -52,7 +53,15 @@ final class Kubelet {
         Path files = Files.createTempDirectory(directory, "volume");
         Files.setPosixFilePermissions(files, PosixFilePermissions.fromString("rwxrwxrwx"));
         if (volume.has("secret")) {
-            writeSecret(volume.at("/secret/secretName").asText(), files);
+            String secret = volume.at("/secret/secretName").asText();
+            boolean isLeftOut = volume.at("/secret/optional").asBoolean()
+                    && kubernetes
+                            .run("kubectl get secret --ignore-not-found " + secret)
+                            .isBlank();
+            if (!isLeftOut) {
+                writeSecret(secret, files);
+                keepOnly(volume.at("/secret/items").findValuesAsText("key"), files);
+            }
         } else if (volume.has("projected")) {
             String token = kubernetes.run(
                     "kubectl create token " + pod.get("serviceAccountName").asText());
@@ -61,6 +70,17 @@ final class Kubelet {
             Files.writeString(files.resolve("ca.crt"), Files.readString(kubernetes.certificate()));
         }
         return files;
+    }
+
+    /** Leaves only the keys that a volume lists as its {@code items}, if it lists any. */
+    private static void keepOnly(List<String> keys, Path files) throws IOException {
+        try (DirectoryStream<Path> all = Files.newDirectoryStream(files)) {
+            for (Path file : all) {
+                if (!keys.isEmpty() && !keys.contains(file.getFileName().toString())) {
+                    Files.delete(file);
+                }
+            }
+        }
     }
 
     void writeSecret(String name, Path files) throws IOException {
@@ -102,16 +122,6 @@ final class Kubelet {
         line.add(container.get("image").asText());
         container.path("args").forEach(argument -> line.add(argument.asText()));
         return new Run(ChildProcess.start(name, line, directory.resolve(name + ".log"), false));
-    }
-
-    /** Tells the API server how a pod with one container has ended. */
-    void reportExit(JsonNode pod, int exitCode) throws IOException {
-        kubernetes.run(
-                """
-                kubectl patch pod %s --subresource=status --type=merge -p '{"status": {"phase": "%s", "containerStatuses":
-                  [{"name": "shelfmark", "image": "", "imageID": "", "ready": false, "restartCount": 0,
-                    "state": {"terminated": {"exitCode": %s}}}]}}'
-                """.formatted(pod.at("/metadata/name").asText(), exitCode == 0 ? "Succeeded" : "Failed", exitCode));
     }
 
     String newestContainer() {

@@ -10,10 +10,11 @@ import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import dev.shelfmark.compat.broker.Checkout;
+import dev.shelfmark.compat.broker.ShelfmarkCommand.Run;
 import dev.shelfmark.servers.ChildProcess;
 import io.strimzi.api.kafka.model.kafka.KafkaClusterSpec;
+import io.strimzi.api.kafka.model.kafka.KafkaResources;
 import io.strimzi.api.kafka.model.kafka.KafkaSpec;
-import io.strimzi.api.kafka.model.nodepool.KafkaNodePoolSpec;
 import io.strimzi.api.kafka.model.user.KafkaUserSpec;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -76,25 +78,42 @@ class ManifestsTest {
         List<String> commands = Files.readString(Checkout.root().resolve("docs/guides/deploy.md"))
                 .lines()
                 .filter(line -> line.matches("kubectl (apply|create|patch|delete|rollout) .*"))
-                .filter(line -> !line.matches(".*(my-cluster\\S*\\.yaml|run-job).*"))
+                .filter(line -> !line.contains("run-job"))
                 .toList();
 
         assertThat(kubernetes.run(String.join("\n", commands)))
                 .contains(
-                        "kafkanodepool.kafka.strimzi.io/controller patched",
-                        "kafka.kafka.strimzi.io/my-cluster patched",
+                        "kafka.kafka.strimzi.io/my-cluster configured",
                         "deployment.apps/shelfmark-check created",
                         "podmonitor.monitoring.coreos.com/shelfmark-check created",
                         "pod/shelfmark created",
                         "configmap/kafka-metrics created");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"init", "import", "cutover", "rollback"})
-    void aJobCanBeCreatedButNotApplied(String job) throws IOException {
-        kubernetes.run("kubectl create --dry-run=server -f " + job + ".yaml");
+    @Test
+    void neitherTheJobNorShelfmarksLinesCanBeAppliedByAccident() throws IOException {
+        assertFails("kubectl apply -f job.yaml", 1, "cannot use generate name with apply");
+        assertFails("kubectl apply -f add-to-kafka.yaml", 1, "kind not set");
+    }
 
-        assertFails("kubectl apply -f " + job + ".yaml", 1, "cannot use generate name with apply");
+    @Test
+    void applyingTheOldFileRemovesEverythingThatWasAdded() throws IOException {
+        kubernetes.createKafka(Map.of("num.partitions", 3));
+        JsonNode before = kubernetes.get("kafka my-cluster").get("spec");
+
+        kubernetes.run("kubectl apply -f my-cluster.yaml; kubectl apply -f without-shelfmark.yaml");
+
+        assertThat(kubernetes.get("kafka my-cluster").get("spec")).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"shell.yaml", "job.yaml", "check.yaml"})
+    void everyPodMountsStrimzisSecretsButNotTheKeyOfItsCa(String file) throws IOException {
+        assertThat(release.manifest(file).findValuesAsText("secretName"))
+                .filteredOn(name -> !name.startsWith("shelfmark-"))
+                .containsExactly(
+                        KafkaResources.clusterCaCertificateSecretName("my-cluster"),
+                        release.manifest("user.yaml").at("/metadata/name").asText());
     }
 
     /** Strimzi leaves the condition Ready in place while it rolls the brokers. */
@@ -103,7 +122,7 @@ class ManifestsTest {
         String await = "kubectl wait kafka/my-cluster --for=condition=Ready --timeout=0";
         kubernetes.createKafka(Map.of());
         kubernetes.reportReady(kubernetes.get("kafka my-cluster"), "id");
-        kubernetes.run(await + "; kubectl patch kafka my-cluster --type merge --patch-file kafka.yaml");
+        kubernetes.run(await + "; kubectl apply -f my-cluster.yaml");
 
         assertFails(await, 1, "condition not met");
 
@@ -112,17 +131,59 @@ class ManifestsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"shelfmark-plugins:", "secretName: shelfmark-broker"})
-    void theImportDoesNotStartUnlessItMountsWhatTheBrokersWill(String original) throws IOException {
-        Path patch = release.manifests().resolve("kafka.yaml");
-        String correct = Files.readString(patch);
-        Files.writeString(patch, correct.replace(original, original + "-typo"));
-        try {
-            assertFails("./run-job import", 2, "-typo");
-        } finally {
-            Files.writeString(patch, correct);
+    @CsvSource({"import, FILE...", "import missing.yaml, missing.yaml", "cutover now, run-job cutover"})
+    void aWrongCallStartsNoJob(String arguments, String message) throws IOException {
+        JsonNode jobs = kubernetes.get("jobs").get("items");
+
+        assertFails("./run-job " + arguments, 2, message);
+
+        assertThat(kubernetes.get("jobs").get("items")).hasSameSizeAs(jobs);
+    }
+
+    @Test
+    void runJobFailsIfItsJobIsDeleted() throws IOException {
+        Run script = new Run(kubernetes.start("./run-job rollback")).awaitOutput("--- pod/");
+
+        kubernetes.run("kubectl delete jobs --all; kubectl delete pods -l job-name");
+
+        assertThat(script.await().exits(1).output()).contains("was deleted");
+    }
+
+    @Test
+    void runJobSaysWhyAPodWaitsAndFollowsTheLogOfEachAttempt(@TempDir Path directory) throws Exception {
+        try (Node node = new Node(kubernetes, directory)) {
+            Run script = new Run(kubernetes.start("./run-job cutover"));
+            JsonNode first = kubernetes.awaitPendingPod(script.process());
+            kubernetes.run("""
+                    kubectl create -f - <<END
+                    apiVersion: v1
+                    kind: Event
+                    metadata: {name: mount}
+                    involvedObject: {kind: Pod, namespace: %s, name: %s}
+                    type: Warning
+                    message: cannot pull the image
+                    END
+                    """.formatted(ControlPlane.NAMESPACE, first.at("/metadata/name")));
+            script.awaitOutput("is waiting: cannot pull the image");
+
+            ChildProcess hanging = ChildProcess.start(
+                    "first", List.of("sh", "-c", "echo first attempt; exec cat"), directory.resolve("first"), false);
+            node.reportStart(first, hanging);
+            script.awaitOutput("first attempt");
+            hanging.kill();
+            node.reportExit(first, 3);
+
+            JsonNode second = kubernetes.awaitPendingPod(script.process());
+            node.reportStart(
+                    second,
+                    ChildProcess.start(
+                            "second", List.of("echo", "second attempt"), directory.resolve("second"), false));
+            node.reportExit(second, 0);
+            assertThat(script.await().exits(0).output())
+                    .containsOnlyOnce("cannot pull the image")
+                    .containsOnlyOnce("first attempt")
+                    .containsOnlyOnce("second attempt");
         }
-        assertThat(kubernetes.get("jobs").get("items")).isEmpty();
     }
 
     private void assertFails(String command, int exitCode, String message) throws IOException {
@@ -136,7 +197,7 @@ class ManifestsTest {
     @Test
     void controllersCanReadTheirSettingsWithoutTheSecret() throws IOException {
         Map<String, String> settings = new HashMap<>();
-        release.manifest("kafka.yaml")
+        release.manifest("add-to-kafka.yaml")
                 .at("/spec/kafka/config")
                 .forEachEntry((key, value) -> settings.put(key, value.asText()));
 
@@ -158,7 +219,7 @@ class ManifestsTest {
 
     @Test
     void aPodCanMountTheVolumesOfTheKafkaResource() throws IOException {
-        JsonNode template = release.manifest("kafka.yaml").at("/spec/kafka/template");
+        JsonNode template = release.manifest("add-to-kafka.yaml").at("/spec/kafka/template");
         ObjectNode pod = (ObjectNode) release.manifest("shell.yaml");
         pod.withObject("/metadata").put("name", "broker");
         pod.withObject("/spec").set("volumes", template.at("/pod/volumes"));
@@ -171,7 +232,7 @@ class ManifestsTest {
 
     @Test
     void strimzisModelHasEveryField() throws IOException {
-        JsonNode kafka = release.manifest("kafka.yaml").get("spec");
+        JsonNode kafka = release.manifest("add-to-kafka.yaml").get("spec");
         assertThat(STRICT.treeToValue(kafka, KafkaSpec.class).getKafka().getConfig())
                 .isNotEmpty()
                 .allSatisfy((key, value) -> assertThat(Stream.of(KafkaClusterSpec.FORBIDDEN_PREFIXES.split(", *", -1)))
@@ -179,11 +240,6 @@ class ManifestsTest {
                         .noneMatch(key::startsWith));
         assertThat(STRICT.treeToValue(release.manifest("user.yaml").get("spec"), KafkaUserSpec.class)
                         .getAuthorization())
-                .isNotNull();
-        assertThat(STRICT.treeToValue(release.manifest("controllers.yaml").get("spec"), KafkaNodePoolSpec.class)
-                        .getTemplate()
-                        .getKafkaContainer())
-                .as("what makes Strimzi ignore the container template of the Kafka resource")
                 .isNotNull();
 
         kafka.withObject("/kafka/template/pod").put("volume", "misspelt");

@@ -27,7 +27,13 @@ public record KafkaResource(JsonNode json, List<JsonNode> pools) {
      * describes the brokers that the command is connected to.
      */
     public static KafkaResource read(Path serviceAccount, Map<String, String> environment, String clusterId) {
-        KubernetesApi kubernetes = new KubernetesApi(serviceAccount, environment);
+        return read(serviceAccount, environment, clusterId, "kafka.strimzi.io/v1");
+    }
+
+    /** Reads the resource in a given version of Strimzi's API. */
+    public static KafkaResource read(
+            Path serviceAccount, Map<String, String> environment, String clusterId, String apiVersion) {
+        KubernetesApi kubernetes = new KubernetesApi(serviceAccount, environment, apiVersion);
         JsonNode kafka = kubernetes.list("kafkas").stream()
                 .filter(each -> each.at("/status/clusterId").asText().equals(clusterId))
                 .findFirst()
@@ -35,9 +41,23 @@ public record KafkaResource(JsonNode json, List<JsonNode> pools) {
                         + kubernetes.namespace() + " has the cluster id " + clusterId + " in its status. Check the"
                         + " namespace and the brokers' address, and that Strimzi's reconciliation is not paused"));
         List<JsonNode> pools = kubernetes.list("kafkanodepools").stream()
-                .filter(pool -> pool.at("/metadata/labels/strimzi.io~1cluster").equals(kafka.at("/metadata/name")))
+                .filter(pool -> isPoolOf(pool, kafka))
                 .toList();
         return new KafkaResource(kafka, pools);
+    }
+
+    /** Whether a node pool belongs to a {@code Kafka} resource of the same namespace. */
+    public static boolean isPoolOf(JsonNode pool, JsonNode kafka) {
+        return pool.at("/metadata/labels/strimzi.io~1cluster").equals(kafka.at("/metadata/name"));
+    }
+
+    /**
+     * Returns the part of the template that applies to a pool, such as {@code pod}. If the pool defines that part
+     * itself, Strimzi ignores the resource's version instead of merging the two.
+     */
+    public JsonNode template(JsonNode pool, String part) {
+        JsonNode own = pool.at("/spec/template/" + part);
+        return own.isObject() ? own : json.at("/spec/kafka/template/" + part);
     }
 
     /**

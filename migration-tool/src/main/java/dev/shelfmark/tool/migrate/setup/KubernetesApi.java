@@ -33,13 +33,15 @@ final class KubernetesApi {
 
     private final Path serviceAccount;
     private final String server;
+    private final String apiVersion;
 
-    KubernetesApi(Path serviceAccount, Map<String, String> environment) {
+    KubernetesApi(Path serviceAccount, Map<String, String> environment, String apiVersion) {
         String host = environment.get("KUBERNETES_SERVICE_HOST");
         if (host == null) {
             throw CommandException.usage("--strimzi only works in a pod, but KUBERNETES_SERVICE_HOST is not set");
         }
         this.serviceAccount = serviceAccount;
+        this.apiVersion = apiVersion;
         this.server = HostAndPort.fromHost(host) + ":" + environment.getOrDefault("KUBERNETES_SERVICE_PORT", "443");
     }
 
@@ -50,7 +52,7 @@ final class KubernetesApi {
     /** Returns all resources of one kind, which is given by its plural name, such as {@code kafkas}. */
     List<JsonNode> list(String kind) {
         URI address =
-                URI.create("https://" + server + "/apis/kafka.strimzi.io/v1/namespaces/" + namespace() + "/" + kind);
+                URI.create("https://" + server + "/apis/" + apiVersion + "/namespaces/" + namespace() + "/" + kind);
         try {
             HttpsURLConnection request = (HttpsURLConnection) address.toURL().openConnection(Proxy.NO_PROXY);
             request.setSSLSocketFactory(trustingTheClustersCa());
@@ -80,7 +82,8 @@ final class KubernetesApi {
             case HttpURLConnection.HTTP_FORBIDDEN ->
                 throw CommandException.usage(answer + ". Give the pod's service account the role of account.yaml");
             case HttpURLConnection.HTTP_NOT_FOUND ->
-                throw CommandException.usage(answer + ". --strimzi needs Strimzi 0.49 or newer");
+                throw CommandException.usage(
+                        answer + ". --strimzi needs Strimzi 0.49 or newer, and an apiVersion that it serves");
             default -> throw CommandException.kafka(answer, null);
         }
     }

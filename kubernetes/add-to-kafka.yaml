@@ -1,7 +1,6 @@
-# What Shelfmark adds to a Kafka resource of Strimzi that has tieredStorage. If the cluster has tiered data, apply it only
-# after the Job of import.yaml has succeeded, because that Job tests this file:
-#   kubectl patch kafka my-cluster --type merge --patch-file kafka.yaml
-# A patch replaces whole lists. If your resource has volumes, volumeMounts or config.providers, add them to this file.
+# The lines to add to your own Kafka resource, which must have tieredStorage. If the resource has volumes, volumeMounts or
+# config.providers already, append to them. If the cluster has tiered data, test the result before you apply it:
+#   ./run-job import my-cluster.yaml
 spec:
   kafka:
     config:
@@ -11,7 +10,7 @@ spec:
       rlmm.config.jdbc.url: ${shelfmark:/mnt/shelfmark-broker:url}
       rlmm.config.jdbc.user: ${shelfmark:/mnt/shelfmark-broker:username}
       rlmm.config.jdbc.password.file: /mnt/shelfmark-broker/password
-      # Controllers get these settings too, but not the directory. Unlike the provider for files, this one tolerates that.
+      # Controllers get these settings too, but may lack the directory. Unlike the provider for files, this one tolerates that.
       config.providers: shelfmark
       config.providers.shelfmark.class: org.apache.kafka.common.config.provider.DirectoryConfigProvider
     template:
@@ -23,7 +22,7 @@ spec:
           - name: shelfmark-broker
             secret:
               secretName: shelfmark-broker
-              # The volume outlasts revert.yaml, and must not stop a broker once you have deleted the Secret.
+              # A missing Secret must not stop a controller.
               optional: true
       kafkaContainer:
         volumeMounts:
