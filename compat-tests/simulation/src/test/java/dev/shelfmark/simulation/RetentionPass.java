@@ -58,7 +58,10 @@ final class RetentionPass {
                     .forEach(this::select);
         }
         if (logStart > log.logStart && broker.isRunning()) {
-            requireEnoughLeft();
+            // Records that a kill has revived were given up before, and a clean-up may give them up again.
+            if (logStart > log.logStartOnDisk().offset()) {
+                requireEnoughLeft();
+            }
             log.raiseLogStart(logStart);
             partition.retainedFrom = Math.max(partition.retainedFrom, logStart);
         }

@@ -23,6 +23,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.ElectionType;
@@ -97,8 +98,7 @@ final class RetentionCasesBrokerTest {
     @ParameterizedTest
     @MethodSource("versions")
     void retentionIsAsExactAfterElections(String version) {
-        try (Cases cases = new Cases(
-                KafkaDistribution.release(version), TestCluster.builder().brokers(2))) {
+        try (Cases cases = new Cases(KafkaDistribution.release(version), builder -> builder.brokers(2))) {
             cases.aFollowerIsElectedWhileCopyingIsDisabled();
             cases.uncleanElectionsAbandonSegments();
         }
@@ -106,8 +106,8 @@ final class RetentionCasesBrokerTest {
 
     @Test
     void withTheProtectionOffKafkaGivesUpEveryTieredRecordAndCheckSaysWhy() {
-        TestCluster.Builder unprotected =
-                TestCluster.builder().brokerConfig("rlmm.config.retention.protection.enable", "false");
+        UnaryOperator<TestCluster.Builder> unprotected =
+                builder -> builder.brokerConfig("rlmm.config.retention.protection.enable", "false");
         try (Cases cases = new Cases(KafkaDistribution.locate(), unprotected)) {
             Log log = cases.onlyTiered("orders");
             assertThat(cases.check().exits(0).output().lines())
@@ -168,17 +168,18 @@ final class RetentionCasesBrokerTest {
         private final Broker broker;
 
         Cases(KafkaDistribution kafka) {
-            this(kafka, TestCluster.builder());
+            this(kafka, UnaryOperator.identity());
         }
 
-        Cases(KafkaDistribution kafka, TestCluster.Builder builder) {
+        Cases(KafkaDistribution kafka, UnaryOperator<TestCluster.Builder> changes) {
             this.kafka = kafka;
-            this.cluster = builder.kafka(kafka)
+            TestCluster.Builder builder = TestCluster.builder()
+                    .kafka(kafka)
                     .catalogue(catalogue.brokerProperties())
                     .brokerConfig("rlmm.config.write.timeout.ms", "2000")
                     // So that a kill always sets the log start offset back.
-                    .brokerConfig("log.flush.start.offset.checkpoint.interval.ms", "3600000")
-                    .startAfter(catalogue::register);
+                    .brokerConfig("log.flush.start.offset.checkpoint.interval.ms", "3600000");
+            this.cluster = changes.apply(builder).startAfter(catalogue::register);
             this.broker = cluster.broker(1);
         }
 
@@ -470,7 +471,10 @@ final class RetentionCasesBrokerTest {
 
         private ShelfmarkCommand.Result check(String... options) {
             ShelfmarkCommand.in(directory, catalogue.ownerSettings(), cluster.bootstrapServers());
-            Stream<String> command = Stream.of("check", "--config=" + directory.resolve(ShelfmarkCommand.CONFIG));
+            Stream<String> command = Stream.of(
+                    "check",
+                    "--bootstrap-server=" + cluster.bootstrapServers(),
+                    "--config=" + directory.resolve(ShelfmarkCommand.CONFIG));
             return ShelfmarkCommand.inProcess(
                     Clock.systemUTC(),
                     Stream.concat(command, Stream.of(options)).toArray(String[]::new));
