@@ -274,6 +274,15 @@ alter table state_change_group
 -- What may be purged.
 create index state_change_group_expiry on state_change_group (expires_at);
 
+-- Brokers may not delete from the history's tables, and purge through these views instead. To lock a row, a role needs the
+-- privilege to update some column. That is what "lockable" is for: PostgreSQL cannot actually update a computed column.
+-- "is true" keeps the planner from reading all expired rows by their index when the purge deletes a few by their keys.
+create view expired_state_change as
+select partition_id, version, expires_at, true as lockable from state_change where (expires_at <= now()) is true;
+
+create view expired_state_change_group as
+select partition_id, version, expires_at, true as lockable from state_change_group where (expires_at <= now()) is true;
+
 -- How far brokers have brought a cluster's catalogue, so that they notice when the database went back or is another one.
 --
 -- A broker raises its counter after it committed something, and keeps in a file what it saw. One small row a broker, written by that

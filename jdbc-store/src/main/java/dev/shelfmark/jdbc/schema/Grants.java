@@ -21,7 +21,7 @@ import org.jdbi.v3.core.statement.StatementCustomizer;
 
 /**
  * Grants the privileges that brokers and auditors need, and no more. Brokers cannot run DDL or change a cluster's
- * state, and may delete only from the tables that they purge.
+ * state, and can only add to the history and purge what has expired.
  *
  * <p>A role that is listed in {@code jdbc.grant.broker} or {@code jdbc.grant.auditor} gets every privilege that it
  * lacks. If both settings are empty, the <em>usual roles</em> ({@code shelfmark_broker} and {@code shelfmark_auditor})
@@ -34,15 +34,16 @@ public final class Grants {
     /** A privilege on a table. */
     record Grant(String privilege, String table) {}
 
-    /** The privileges that a broker needs. {@link StartupChecks} uses the same list to report missing ones. */
-    static final List<Grant> OF_BROKERS = Stream.of(
+    /** The privileges that a broker needs in every version of the schema. */
+    private static final List<Grant> OF_ALL_BROKERS = Stream.of(
                     privileges("select", SchemaMigrator.HISTORY, "cluster"),
-                    privileges("select, insert", "catalogue_id"),
-                    privileges("select, insert, update", "topic_partition", "epoch_highest_offset"),
-                    privileges("select, insert, update", "broker_heartbeat", "broker_progress"),
+                    privileges("select, insert", "catalogue_id", "topic_partition"),
+                    privileges("select, insert", "state_change", "state_change_group"),
+                    privileges("select, insert, update", "epoch_highest_offset", "broker_heartbeat", "broker_progress"),
                     privileges("select, insert, update, delete", "segment"),
-                    // The purge locks rows, which requires the UPDATE privilege on some column.
-                    privileges("select, insert, delete, update (expires_at)", "state_change", "state_change_group"))
+                    // Not the partition's key, by which its history is found.
+                    Stream.of("version", "stamp", "topic_name", "live_segments", "max_offset_span", "deletion")
+                            .map(column -> new Grant("update (" + column + ")", "topic_partition")))
             .flatMap(privileges -> privileges)
             .toList();
 
@@ -129,6 +130,15 @@ public final class Grants {
                         .one());
     }
 
+    /** Returns the privileges that a broker needs. {@link StartupChecks} uses the same list to report missing ones. */
+    static List<Grant> ofBrokers(int schemaVersion) {
+        // The purge locks rows, which requires the UPDATE privilege on some column.
+        Stream<Grant> toPurge = schemaVersion < SchemaVersion.APPEND_ONLY_HISTORY
+                ? privileges("delete, update (expires_at)", "state_change", "state_change_group")
+                : privileges("select, delete, update (lockable)", "expired_state_change", "expired_state_change_group");
+        return Stream.concat(OF_ALL_BROKERS.stream(), toPurge).toList();
+    }
+
     private static Stream<Grant> privileges(String privileges, String... tables) {
         return Stream.of(privileges.split(", "))
                 .flatMap(privilege -> Stream.of(tables).map(table -> new Grant(privilege, table)));
@@ -158,7 +168,7 @@ public final class Grants {
         List<Step> steps = new ArrayList<>();
         for (Job job : jobs) {
             for (String role : config.list(job.setting())) {
-                steps.add(step(job, role, privilege -> !held.contains(new Held(role, privilege))));
+                steps.add(step(job, role, privilege -> !holds(role, privilege, held)));
             }
             if (!namesRoles && isMeantFor(job.usualRole(), session, held)) {
                 steps.add(step(
@@ -171,6 +181,12 @@ public final class Grants {
 
     private static Step step(Job job, String role, Predicate<Privilege> wanted) {
         return new Step(job, role, job.needs().stream().filter(wanted).toList());
+    }
+
+    /** A privilege on a table includes the same privilege on each column. */
+    private static boolean holds(String role, Privilege privilege, Set<Held> held) {
+        Privilege onTable = new Privilege(privilege.name().replaceFirst(" [(].*", ""), privilege.target());
+        return held.contains(new Held(role, privilege)) || held.contains(new Held(role, onTable));
     }
 
     private static boolean isUndecided(Target target, Set<Held> held) {
@@ -198,7 +214,8 @@ public final class Grants {
 
     private Job ofBrokers() {
         List<Privilege> needs = new ArrayList<>(List.of(usage(schema.name())));
-        OF_BROKERS.forEach(on -> needs.add(new Privilege(on.privilege(), new Target(schema.name(), on.table()))));
+        ofBrokers(SchemaVersion.CURRENT.supported())
+                .forEach(on -> needs.add(new Privilege(on.privilege(), new Target(schema.name(), on.table()))));
         return new Job("a broker", JdbcStoreConfig.GRANT_BROKER, Roles.BROKER, needs);
     }
 

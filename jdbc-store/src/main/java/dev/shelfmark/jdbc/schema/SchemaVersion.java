@@ -12,7 +12,10 @@ import dev.shelfmark.store.StoreException;
  */
 public record SchemaVersion(int oldest, int supported) {
 
-    public static final SchemaVersion CURRENT = new SchemaVersion(3, 4);
+    public static final SchemaVersion CURRENT = new SchemaVersion(3, 5);
+
+    /** The first version in which brokers can neither change nor delete history entries that have not expired. */
+    static final int APPEND_ONLY_HISTORY = 5;
 
     /** The last release that can upgrade a schema older than {@link #oldest}. */
     private static final String UPGRADES_OLDER_SCHEMAS = "0.3.0";

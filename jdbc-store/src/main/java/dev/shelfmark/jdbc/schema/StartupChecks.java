@@ -46,6 +46,11 @@ public final class StartupChecks {
             current_setting('synchronous_standby_names') <> '' as has_synchronous_standby,
             (1000 * extract(epoch from current_setting('statement_timeout')::interval))::bigint as statement_timeout_ms,
             has_table_privilege(format('%I.cluster', cast(:schemaName as text)), 'update') as owner,
+            exists (select from pg_catalog.pg_views where schemaname = :schemaName and viewname = 'expired_state_change')
+              as append_only_history,
+            (select bool_or(has_table_privilege(history, 'delete, truncate') or has_any_column_privilege(history, 'update'))
+             from unnest(array['state_change', 'state_change_group']) as table_name,
+                  format('%I.%I', cast(:schemaName as text), table_name) as history) as may_rewrite_history,
             current_user as role""";
 
     /**
@@ -60,9 +65,9 @@ public final class StartupChecks {
                    (select string_agg(privilege || ' on ' || table_name, ', ' order by table_name, privilege)
                     from unnest(string_to_array(:tables, ','), string_to_array(:privileges, ',')) as needed (table_name, privilege)
                     cross join lateral format('%I.%I', cast(:schemaName as text), table_name) as qualified
-                    where not case privilege
-                                when 'update (expires_at)'
-                                then has_column_privilege(cast(qualified as regclass), 'expires_at', 'update')
+                    where not case
+                                when privilege like 'update (%'
+                                then has_column_privilege(cast(qualified as regclass), btrim(substr(privilege, 8), '()'), 'update')
                                 else has_table_privilege(cast(qualified as regclass), privilege)
                               end) as missing,
                    (""" + HIDDEN + ") as hidden, " + RISKS;
@@ -86,7 +91,13 @@ public final class StartupChecks {
 
     /** Throws unless this build can work with the schema's version. */
     public void requireVersion() {
-        SchemaVersion.CURRENT.require(database.run(VERIFY, StartupChecks::version), schema);
+        supportedVersion();
+    }
+
+    private int supportedVersion() {
+        int found = database.run(VERIFY, StartupChecks::version);
+        SchemaVersion.CURRENT.require(found, schema);
+        return found;
     }
 
     /** Throws if only an earlier release can upgrade the schema. */
@@ -111,13 +122,13 @@ public final class StartupChecks {
      * privileges and can see every row. Also logs a warning for each risky setting.
      */
     public void requireWritable(Role client) {
-        requireVersion();
+        List<Grants.Grant> needed = Grants.ofBrokers(supportedVersion());
         database.run(
                 VERIFY,
                 session -> session.query(SERVER)
                         .bind("schemaName", schema.name())
-                        .bind("tables", joinBrokerGrants(Grants.Grant::table))
-                        .bind("privileges", joinBrokerGrants(Grants.Grant::privilege))
+                        .bind("tables", join(needed, Grants.Grant::table))
+                        .bind("privileges", join(needed, Grants.Grant::privilege))
                         .map(session.counting(server -> {
                             requirePrimary(server);
                             requirePrivileges(server, client);
@@ -132,8 +143,8 @@ public final class StartupChecks {
      * Joins one field of each broker grant into a comma-separated string. Binding an array would make the driver load
      * twenty more classes, which delays the broker's start.
      */
-    private static String joinBrokerGrants(Function<Grants.Grant, String> part) {
-        return String.join(",", Grants.OF_BROKERS.stream().map(part).toList());
+    private static String join(List<Grants.Grant> grants, Function<Grants.Grant, String> part) {
+        return String.join(",", grants.stream().map(part).toList());
     }
 
     private static void requirePrimary(ResultSet server) throws SQLException {
@@ -192,6 +203,13 @@ public final class StartupChecks {
                             + " has the owner's privileges, so anyone who reads a broker's settings can change"
                             + " the cluster's state or drop the catalogue. If the database can have a separate role for brokers, name"
                             + " that role in " + JdbcStoreConfig.USER);
+        } else if (client == Role.BROKER
+                && server.getBoolean("append_only_history")
+                && server.getBoolean("may_rewrite_history")) {
+            risks.put(
+                    Safeguard.LEAST_PRIVILEGE,
+                    "the role " + role + " may change or delete entries of the history, which brokers do not need."
+                            + " Revoke UPDATE, DELETE and TRUNCATE on state_change and state_change_group from that role");
         }
         List<String> durability = durabilityRisks(server, role);
         if (!durability.isEmpty()) {

@@ -53,6 +53,7 @@ final class MigrationTest {
             "schema version 2: typed reports",
             "schema version 3: commit stamps",
             "schema version 4: drop unused columns",
+            "schema version 5: append only history",
             "audit views");
 
     @Test
@@ -93,8 +94,14 @@ final class MigrationTest {
                 .load()
                 .migrate();
         database.execute("grant usage on schema shelfmark to broker");
-        Grants.OF_BROKERS.forEach(right ->
-                database.execute("grant " + right.privilege() + " on shelfmark." + right.table() + " to broker"));
+        // As release 0.5.0 grants them.
+        database.execute("""
+                set search_path = shelfmark;
+                grant select on schema_history, cluster to broker;
+                grant select, insert on catalogue_id to broker;
+                grant select, insert, update on topic_partition, epoch_highest_offset, broker_heartbeat, broker_progress to broker;
+                grant select, insert, update, delete on segment to broker;
+                grant select, insert, delete, update (expires_at) on state_change, state_change_group to broker""");
         return database;
     }
 
@@ -137,6 +144,39 @@ final class MigrationTest {
             assertThat(store.coordination("c").orElseThrow().brokers()).isEqualTo(brokers);
             assertThat(store.cluster("c").orElseThrow().condition()).isEqualTo(CatalogueCondition.REPLACED);
         }
+    }
+
+    /** The upgrade's settings do not name the role, and the broker keeps its connections. */
+    @Test
+    void aBrokerWithARoleOfItsOwnPurgesOnBothVersionsAndLosesItsOtherPrivileges() {
+        TestDatabase database = databaseOfVersion(4);
+        String entries = """
+                insert into shelfmark.state_change (partition_id, version, recorded_at, expires_at, event_timestamp_ms, broker_id, to_state)
+                values (1, 1, now(), now() - interval '1 s', 0, 1, 0), (1, 2, now(), now() + interval '1 day', 0, 1, 0)
+                on conflict do nothing;
+                insert into shelfmark.state_change_group
+                select partition_id, version, recorded_at, expires_at, '{}', '{}', '{}', '{}', '{}', '{}' from shelfmark.state_change
+                on conflict do nothing""";
+        try (CatalogueStore store = database.store();
+                StoreAdministration owner = database.administration()) {
+            database.execute(entries);
+            store.verify();
+            assertThat(store.purgeHistory(10)).isEqualTo(2);
+
+            owner.migrate();
+            database.execute(entries);
+            store.verify();
+            assertThat(store.purgeHistory(10)).isEqualTo(2);
+            Fixtures.commit(store, Fixtures.partition(), 0, Fixtures.segment(0, SegmentState.COPY_SEGMENT_STARTED, 1));
+        }
+        String privileges = """
+                select concat_ws(' ', table_name, privilege_type) from information_schema.table_privileges where grantee = 'broker'
+                union all
+                select concat_ws(' ', table_name, privilege_type, column_name) from information_schema.column_privileges where grantee = 'broker'""";
+        assertThat(database.query(privileges))
+                .as("those of a new catalogue")
+                .containsExactlyInAnyOrderElementsOf(
+                        TestServer.shared().database().query(privileges));
     }
 
     @Test

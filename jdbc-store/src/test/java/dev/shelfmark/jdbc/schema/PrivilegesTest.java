@@ -72,11 +72,13 @@ final class PrivilegesTest {
                         "catalogue_id insert select",
                         "cluster select",
                         "epoch_highest_offset insert select update",
+                        "expired_state_change delete select",
+                        "expired_state_change_group delete select",
                         "schema_history select",
                         "segment delete insert select update",
-                        "state_change delete insert select",
-                        "state_change_group delete insert select",
-                        "topic_partition insert select update");
+                        "state_change insert select",
+                        "state_change_group insert select",
+                        "topic_partition insert select");
         assertThat(database.query("select has_schema_privilege('broker', 'shelfmark', 'create')"))
                 .containsExactly("f");
     }
@@ -132,6 +134,19 @@ final class PrivilegesTest {
                 "update shelfmark.cluster set state = 'ready'",
                 "update shelfmark.state_change set broker_id = 7",
                 "update shelfmark.state_change_group set broker_ids = '{7}'",
+                "update shelfmark.state_change set expires_at = now()",
+                "update shelfmark.state_change_group set expires_at = now()",
+                "delete from shelfmark.state_change",
+                "delete from shelfmark.state_change_group",
+                "truncate shelfmark.state_change",
+                "insert into shelfmark.state_change table shelfmark.state_change on conflict (partition_id, version) do update set reason = ''",
+                "update shelfmark.expired_state_change set expires_at = now()",
+                "update shelfmark.topic_partition set topic_id = gen_random_uuid()",
+                "update shelfmark.topic_partition set partition_id = 1",
+                "update shelfmark.topic_partition set cluster_id = 'other'",
+                "update shelfmark.topic_partition set partition = 7",
+                "update shelfmark.catalogue_id set id = 'other'",
+                "delete from shelfmark.schema_history",
                 "delete from shelfmark.topic_partition",
                 "create table shelfmark.planted ()",
                 "create function shelfmark.planted() returns int language sql as 'select 1'",
@@ -142,6 +157,36 @@ final class PrivilegesTest {
                 Statement hostile = broker.createStatement()) {
             assertThatThrownBy(() -> hostile.execute(statement)).hasMessageContaining("permission denied");
         }
+    }
+
+    @Test
+    void aBrokerReachesOnlyExpiredEntriesThroughItsViews() throws SQLException {
+        database.execute("""
+                insert into shelfmark.state_change (partition_id, version, recorded_at, expires_at, event_timestamp_ms, broker_id, to_state)
+                values (1, 1, now(), now() - interval '1 s', 0, 1, 0), (1, 2, now(), now() + interval '1 day', 0, 1, 0);
+                insert into shelfmark.state_change_group
+                select partition_id, version, recorded_at, expires_at, '{}', '{}', '{}', '{}', '{}', '{}' from shelfmark.state_change""");
+        try (Connection broker = DriverManager.getConnection(database.url(), "broker", "broker");
+                Statement hostile = broker.createStatement()) {
+            for (String table : List.of("state_change", "state_change_group")) {
+                assertThatThrownBy(() -> hostile.execute("update shelfmark.expired_" + table + " set lockable = false"))
+                        .hasMessageContaining("cannot update column");
+                hostile.execute("delete from shelfmark.expired_" + table);
+                assertThat(database.query("select version from shelfmark." + table))
+                        .containsExactly("2");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"delete on shelfmark.state_change", "update (expires_at) on shelfmark.state_change_group"})
+    void aBrokerThatMayRewriteTheHistorySaysSo(String privilege) {
+        database.execute("grant " + privilege + " to broker");
+        assertThat(safeguardsOff("broker").get(Safeguard.LEAST_PRIVILEGE)).contains("entries of the history");
+
+        database.execute(
+                "revoke update, delete, truncate on shelfmark.state_change, shelfmark.state_change_group from broker");
+        assertThat(safeguardsOff("broker")).doesNotContainKey(Safeguard.LEAST_PRIVILEGE);
     }
 
     @Test
@@ -284,7 +329,8 @@ final class PrivilegesTest {
                 select 'update (' || attname || ') on ' || attrelid::regclass
                 from pg_attribute where attacl::text like '%broker=w/%'
                 """);
-        assertThat(granted).contains("select on shelfmark.cluster", "update (expires_at) on shelfmark.state_change");
+        assertThat(granted)
+                .contains("select on shelfmark.cluster", "update (lockable) on shelfmark.expired_state_change");
         try (CatalogueStore store = database.store()) {
             for (String right : granted) {
                 database.execute("revoke " + right + " from broker");
@@ -429,6 +475,7 @@ final class PrivilegesTest {
                             "schema version 2: typed reports",
                             "schema version 3: commit stamps",
                             "schema version 4: drop unused columns",
+                            "schema version 5: append only history",
                             "audit views",
                             "privileges of a broker: shelfmark_broker",
                             "privileges of an auditor: shelfmark_auditor");

@@ -130,13 +130,13 @@ final class RolesTest {
                 .containsExactly(
                         "privileges of a broker: shelfmark_broker", "privileges of an auditor: shelfmark_auditor");
         database.execute("revoke select on shelfmark.segment from shelfmark_auditor");
-        database.execute("revoke update (expires_at) on shelfmark.state_change from shelfmark_broker");
+        database.execute("revoke update (stamp) on shelfmark.topic_partition from shelfmark_broker");
         database.execute("revoke usage on schema shelfmark from shelfmark_broker");
 
         assertThat(grantsOfAnUpgrade()).isEmpty();
         assertThat(grantsOfAnUpgrade(JdbcStoreConfig.GRANT_BROKER, Roles.BROKER))
                 .containsExactly("privileges of a broker: shelfmark_broker (usage on schema shelfmark,"
-                        + " update (expires_at) on shelfmark.state_change)");
+                        + " update (stamp) on shelfmark.topic_partition)");
     }
 
     @Test
@@ -154,7 +154,8 @@ final class RolesTest {
         // As a first run leaves it if it is killed before its grants.
         forgetPrivilegesOnSchema("shelfmark");
         database.execute("update pg_class set relacl = null where relnamespace::regnamespace::text like 'shelfmark%'");
-        database.execute("update pg_attribute set attacl = null where attname = 'expires_at'");
+        database.execute(
+                "update pg_attribute set attacl = null where attacl is not null and attrelid::regclass::text like 'shelfmark%'");
         assertThat(grantsOfAnUpgrade()).hasSize(2);
         try (CatalogueStore store =
                 database.store(JdbcStoreConfig.USER, Roles.BROKER, JdbcStoreConfig.PASSWORD, Roles.BROKER)) {

@@ -30,7 +30,7 @@ public enum Safeguard {
     DURABLE_COMMITS,
     /** The database cancels statements that take longer than the broker's settings allow. */
     STATEMENT_TIMEOUT,
-    /** The broker's login can change neither the cluster's state nor the schema. */
+    /** The broker's login cannot change the cluster's state, the schema or existing history entries. */
     LEAST_PRIVILEGE,
     /** The operator has left the protection of retention by size turned on. */
     RETENTION_PROTECTION,

@@ -18,9 +18,9 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 /** The plugin of the previous release. It is built from the repository's history once, and kept in {@code target}. */
 final class PreviousRelease {
 
-    static final String VERSION = "0.4.0";
+    static final String VERSION = "0.5.0";
 
-    private static final String COMMIT = "8ddfac8a";
+    private static final String COMMIT = "5fa63f50";
     private static final Path SOURCES = Path.of("target/releases", VERSION).toAbsolutePath();
     private static final Duration BUILD_LIMIT = Duration.ofMinutes(15);
 
@@ -55,7 +55,8 @@ final class PreviousRelease {
                             JdbcCatalogue.DATABASE,
                             "grant usage on schema shelfmark to " + role
                                     + "; grant select, insert, update, delete on all tables in schema shelfmark to "
-                                    + role);
+                                    + role
+                                    + "; revoke insert, update, delete on shelfmark.cluster from " + role);
         }
         catalogue.register(clusterId);
         return catalogue;

@@ -103,6 +103,9 @@ class RollingUpgradeTest {
         restart(2, THIS_BUILD, catalogue);
         awaitOldBrokers(administration, 1);
 
+        // Only PostgreSQL has a new schema version, which the old broker could not use.
+        shelfmark("upgrade-schema").exits(store.equals("jdbc") ? 1 : 0);
+        awaitUploads();
         restart(1, THIS_BUILD, catalogue);
         awaitOldBrokers(administration, 0);
         shelfmark("upgrade-schema").exits(0);
@@ -143,9 +146,8 @@ class RollingUpgradeTest {
                 .containsExactly(1L, 1L));
     }
 
-    /** This release keeps the schema's version, so a broker that was down during the upgrade can still work. */
     @Test
-    void aBrokerOfThePreviousReleaseThatReturnsAfterTheUpgradeStillWorks() throws Exception {
+    void aBrokerOfThePreviousReleaseThatReturnsAfterTheUpgradePausesUntilItIsUpgraded() throws Exception {
         URLClassLoader release = closeLater(PreviousRelease.load("jdbc"));
         Callable<RemoteLogMetadataManager> old = () -> PreviousRelease.plugin(release);
         CatalogueServer catalogue = releasedCatalogue("jdbc");
@@ -156,11 +158,12 @@ class RollingUpgradeTest {
         }
         shelfmark("upgrade-schema").exits(0);
 
-        try (RemoteLogMetadataManager returned = ready(start(old, catalogue, 1))) {
-            UpgradeTest.upload(returned, orders, 1, COPY_SEGMENT_FINISHED);
+        try (RemoteLogMetadataManager returned = start(old, catalogue, 1)) {
+            awaitRefused(returned, orders, "newer than this build");
         }
 
         RemoteLogMetadataManager upgraded = ready(start(THIS_BUILD, catalogue, 1));
+        UpgradeTest.upload(upgraded, orders, 1, COPY_SEGMENT_FINISHED);
         assertThat(upgraded.remoteLogSegmentMetadata(orders, 0, 0)).isPresent();
         assertThat(upgraded.remoteLogSegmentMetadata(orders, 1, 100)).isPresent();
     }

@@ -22,7 +22,10 @@ import java.util.stream.Collectors;
  */
 public record SchemaUpgrade(List<BrokerHeartbeat> running, List<BrokerHeartbeat> stopped) {
 
-    private static final String PREVIOUS_RELEASE = "0.4";
+    /** The releases that work with the schema versions below, and whose brokers this command can work with. */
+    private static final Pattern PREVIOUS_RELEASES = Pattern.compile("0\\.[45]\\..*");
+
+    private static final String OLDEST_PREVIOUS_RELEASE = "0.4.0";
 
     private static final Pattern OLDER_RELEASES = Pattern.compile("0\\.[123]\\..*");
 
@@ -71,12 +74,12 @@ public record SchemaUpgrade(List<BrokerHeartbeat> running, List<BrokerHeartbeat>
             throw CommandException.refused(
                     "this release cannot work with Shelfmark " + older.get(0).version()
                             + ", which runs on " + describe(older) + ": first upgrade the brokers to Shelfmark "
-                            + PREVIOUS_RELEASE + ".0 (" + STEPS + ")");
+                            + OLDEST_PREVIOUS_RELEASE + " (" + STEPS + ")");
         }
     }
 
     private static boolean isOfPreviousRelease(BrokerHeartbeat beat) {
-        return beat.version().startsWith(PREVIOUS_RELEASE + ".");
+        return PREVIOUS_RELEASES.matcher(beat.version()).matches();
     }
 
     /** Returns why the schema must not be upgraded yet. */
@@ -85,7 +88,7 @@ public record SchemaUpgrade(List<BrokerHeartbeat> running, List<BrokerHeartbeat>
             return Optional.empty();
         }
         return Optional.of("the new schema would pause tiered storage on brokers that still run release "
-                + PREVIOUS_RELEASE + ": " + describe(running) + ". Upgrade their plugin first (" + STEPS
+                + releases(running) + ": " + describe(running) + ". Upgrade their plugin first (" + STEPS
                 + "). A broker that was killed counts as running for " + ClusterStatus.SILENCE.toMinutes()
                 + " minutes");
     }
@@ -102,8 +105,16 @@ public record SchemaUpgrade(List<BrokerHeartbeat> running, List<BrokerHeartbeat>
         if (stopped.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of("these stopped brokers last ran release " + PREVIOUS_RELEASE
+        return Optional.of("these stopped brokers last ran release " + releases(stopped)
                 + ", and cannot use the new schema until you upgrade their plugin: " + describe(stopped));
+    }
+
+    private static String releases(List<BrokerHeartbeat> brokers) {
+        return brokers.stream()
+                .map(BrokerHeartbeat::version)
+                .distinct()
+                .sorted()
+                .collect(Collectors.joining(" or "));
     }
 
     private static String describe(List<BrokerHeartbeat> brokers) {

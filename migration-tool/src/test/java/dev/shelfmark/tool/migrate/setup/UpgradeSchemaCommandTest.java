@@ -52,14 +52,14 @@ class UpgradeSchemaCommandTest {
         shell.provider.schemaVersion = schemaVersion;
         shell.provider.supportedVersion = 5;
         shell.store().initCatalogueId(Shell.CLUSTER, "id");
-        heartbeat(1, "0.4.0", Duration.ofMinutes(1));
+        heartbeat(1, "0.5.0", Duration.ofMinutes(1));
         heartbeat(2, "0.40.0", Duration.ZERO);
         heartbeat(3, "0.4.0", Duration.ofMinutes(6));
-        heartbeat(4, "0.4.0", Duration.ZERO);
+        heartbeat(4, "0.5.0", Duration.ZERO);
         shell.store().putRegistration(Shell.CLUSTER, 4, BrokerRegistration.stopped(""));
         String onlyTheFirst = "broker 1 of cluster " + Shell.CLUSTER + ". Upgrade";
 
-        assertThat(shell.runConfigured("upgrade-schema").exits(1).err()).contains("release 0.4: " + onlyTheFirst);
+        assertThat(shell.runConfigured("upgrade-schema").exits(1).err()).contains("release 0.5.0:  " + onlyTheFirst);
         assertThat(shell.runConfigured("init", "--cluster", "new", "--no-broker-check")
                         .exits(1)
                         .err())
@@ -68,7 +68,7 @@ class UpgradeSchemaCommandTest {
                 .contains(onlyTheFirst);
         assertThat(shell.provider.schemaVersion).isEqualTo(schemaVersion);
 
-        heartbeat(1, "0.5.0", Duration.ZERO);
+        heartbeat(1, "0.6.0", Duration.ZERO);
         assertThat(shell.runConfigured("upgrade-schema").exits(0).err())
                 .contains("cannot use the new schema", "broker 3", "broker 4");
         assertThat(shell.provider.schemaVersion).isEqualTo(5);
