@@ -42,10 +42,20 @@ public record JdbcStoreConfig(Map<String, Object> values, String statementTimeou
     public static final String IDLE_IN_TRANSACTION_TIMEOUT = "jdbc.idle.in.transaction.timeout.ms";
     public static final String MIGRATION_TIMEOUT = "jdbc.migration.timeout.ms";
 
+    public static final String ROLE_PREFIX = "jdbc.role.prefix";
     public static final String GRANT_BROKER = "jdbc.grant.broker";
     public static final String GRANT_AUDITOR = "jdbc.grant.auditor";
 
     public static final String DEFAULT_SCHEMA = "shelfmark";
+    public static final String DEFAULT_ROLE_PREFIX = "shelfmark";
+
+    private static final ConfigDef.Validator VALID_ROLE_PREFIX = ConfigDef.LambdaValidator.with(
+            (name, prefix) -> {
+                if (!isRolePrefix(String.valueOf(prefix))) {
+                    throw new ConfigException(name, prefix, "use shelfmark_ followed by up to 40 of a-z, 0-9 and _");
+                }
+            },
+            () -> "shelfmark, or shelfmark_NAME");
 
     private static final ConfigDef.Validator VALID_URL = ConfigDef.LambdaValidator.with(
             (name, url) -> PostgresUrl.of(String.valueOf(url)), () -> "a jdbc:postgresql: URL without secrets");
@@ -117,11 +127,20 @@ public record JdbcStoreConfig(Map<String, Object> values, String statementTimeou
                 .define(MIGRATION_TIMEOUT, ConfigDef.Type.LONG, 600_000L, millis(1_000), Importance.LOW, """
                         How long one statement may run during a schema migration (`shelfmark init`, `upgrade-schema`) or an import \
                         (`migrate`). This is also how long a schema migration waits for another one to finish.""")
+                .define(
+                        ROLE_PREFIX,
+                        ConfigDef.Type.STRING,
+                        DEFAULT_ROLE_PREFIX,
+                        VALID_ROLE_PREFIX,
+                        Importance.MEDIUM,
+                        """
+                        How the names of the roles begin that `--create-roles` creates: PREFIX_owner, PREFIX_broker and PREFIX_auditor. \
+                        Each catalogue on a server needs a prefix of its own, such as shelfmark_staging. Brokers ignore this setting.""")
                 .define(GRANT_BROKER, ConfigDef.Type.LIST, List.of(), ROLES, Importance.MEDIUM, """
                         The roles to which `shelfmark init`, `migrate` and `upgrade-schema` grant a broker's privileges, which allow \
                         reading and writing the catalogue but no DDL. If neither this setting nor jdbc.grant.auditor is set, \
-                        shelfmark_broker and shelfmark_auditor get their privileges when a catalogue is created in a schema that \
-                        shelfmark_owner owns. A revoked privilege is granted again only to the roles listed here.""")
+                        PREFIX_broker and PREFIX_auditor get their privileges when a catalogue is created in a schema that \
+                        PREFIX_owner owns. A revoked privilege is granted again only to the roles listed here.""")
                 .define(GRANT_AUDITOR, ConfigDef.Type.LIST, List.of(), ROLES, Importance.LOW, """
                         The roles to which `shelfmark init`, `migrate` and `upgrade-schema` grant an auditor's privileges, which allow \
                         only reading.""");
@@ -183,6 +202,15 @@ public record JdbcStoreConfig(Map<String, Object> values, String statementTimeou
 
     public SchemaName schema() {
         return new SchemaName((String) value(SCHEMA));
+    }
+
+    public String rolePrefix() {
+        return (String) value(ROLE_PREFIX);
+    }
+
+    /** The prefix is restricted, so that we never mistake another application's roles for the catalogue's. */
+    public static boolean isRolePrefix(String text) {
+        return text.matches("shelfmark(_[a-z0-9_]{1,40})?");
     }
 
     int poolMaxSize() {

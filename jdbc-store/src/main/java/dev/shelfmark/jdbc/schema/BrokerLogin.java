@@ -19,14 +19,14 @@ public record BrokerLogin(String user, boolean isOwners) {
             "role prevents that: see docs/guides/install.md#a-database-with-a-single-login.");
 
     /**
-     * Checks whether {@code shelfmark_broker} can write to this catalogue. It is not enough that the role exists,
+     * Checks whether the usual broker role can write to this catalogue. It is not enough that the role exists,
      * because it may belong to another catalogue on the same server.
      */
     private static final String USUAL_ROLE_MAY_WRITE =
             "select coalesce(has_table_privilege(to_regrole(:role)::oid, to_regclass(:segments)::oid, 'insert'), false)";
 
     /**
-     * Returns the first role in {@code jdbc.grant.broker}. Without that setting, returns {@code shelfmark_broker} if
+     * Returns the first role in {@code jdbc.grant.broker}. Without that setting, returns the usual broker role if
      * that role can write to this catalogue, and otherwise the command's own login.
      */
     public static BrokerLogin find(Database database) {
@@ -36,13 +36,14 @@ public record BrokerLogin(String user, boolean isOwners) {
             return new BrokerLogin(named.get(0), false);
         }
         return database.run(Request.read("roles", ""), session -> {
+            String usualRole = RoleNames.of(session, config).broker();
             boolean hasUsualRole = session.query(USUAL_ROLE_MAY_WRITE)
-                    .bind("role", Roles.BROKER)
+                    .bind("role", usualRole)
                     .bind("segments", config.schema().quoted() + ".segment")
                     .mapTo(Boolean.class)
                     .one();
             if (hasUsualRole) {
-                return new BrokerLogin(Roles.BROKER, false);
+                return new BrokerLogin(usualRole, false);
             }
             // Prefer the configured name, because a pooler may map it to a different role on the server.
             String user = config.values().get(JdbcStoreConfig.USER) instanceof String configured

@@ -24,7 +24,7 @@ import org.jdbi.v3.core.statement.StatementCustomizer;
  * state, and can only add to the history and purge what has expired.
  *
  * <p>A role that is listed in {@code jdbc.grant.broker} or {@code jdbc.grant.auditor} gets every privilege that it
- * lacks. If both settings are empty, the <em>usual roles</em> ({@code shelfmark_broker} and {@code shelfmark_auditor})
+ * lacks. If both settings are empty, the {@linkplain RoleNames usual roles}
  * get their privileges when the catalogue is created. Later runs must not undo an administrator's decisions, so they
  * grant a usual role access only to objects whose privileges have never been changed, such as a recreated view, and
  * only if {@link #isMeantFor} finds that the role is meant to use this catalogue.
@@ -70,7 +70,7 @@ public final class Grants {
     private static final String HAS_NO_TABLES =
             "select not exists (select from pg_catalog.pg_tables where schemaname = :schemaName and tablename = 'segment')";
 
-    /** Whether the schema belongs to {@code shelfmark_owner}, or will once {@link Ownership#createSchemas} has run. */
+    /** Whether the schema belongs to the usual owner, or will once {@link Ownership#createSchemas} has run. */
     private static final String HAS_USUAL_OWNER = """
             select coalesce((select nspowner = to_regrole(:owner) from pg_catalog.pg_namespace where nspname = :schemaName),
                             pg_has_role(to_regrole(:owner), 'member'),
@@ -162,7 +162,8 @@ public final class Grants {
 
     private List<Step> plan(Session session) {
         Set<Held> held = readHeld(session);
-        List<Job> jobs = List.of(ofBrokers(), ofAuditors());
+        RoleNames names = RoleNames.of(session, config);
+        List<Job> jobs = List.of(ofBrokers(names), ofAuditors(names));
         boolean namesRoles =
                 jobs.stream().anyMatch(job -> !config.list(job.setting()).isEmpty());
         List<Step> steps = new ArrayList<>();
@@ -170,7 +171,7 @@ public final class Grants {
             for (String role : config.list(job.setting())) {
                 steps.add(step(job, role, privilege -> !holds(role, privilege, held)));
             }
-            if (!namesRoles && isMeantFor(job.usualRole(), session, held)) {
+            if (!namesRoles && isMeantFor(job.usualRole(), names.owner(), session, held)) {
                 steps.add(step(
                         job, job.usualRole(), privilege -> isNewCatalogue || isUndecided(privilege.target(), held)));
             }
@@ -194,11 +195,11 @@ public final class Grants {
     }
 
     /**
-     * Whether a usual role is meant to use this catalogue. The schema must belong to {@code shelfmark_owner}, and in an
+     * Whether a usual role is meant to use this catalogue. The schema must belong to the usual owner, and in an
      * existing catalogue the role must already have access. We make an exception if no role has access at all, because
      * the run that created the catalogue was then probably killed before it could grant anything.
      */
-    private boolean isMeantFor(String usualRole, Session session, Set<Held> held) {
+    private boolean isMeantFor(String usualRole, String usualOwner, Session session, Set<Held> held) {
         List<String> rolesWithAccess = held.stream()
                 .filter(each -> !each.privilege().target().isSchema())
                 .map(Held::role)
@@ -207,24 +208,24 @@ public final class Grants {
                 && Roles.exists(session, usualRole)
                 && session.query(HAS_USUAL_OWNER)
                         .bind("schemaName", schema.name())
-                        .bind("owner", Roles.OWNER)
+                        .bind("owner", usualOwner)
                         .mapTo(Boolean.class)
                         .one();
     }
 
-    private Job ofBrokers() {
+    private Job ofBrokers(RoleNames names) {
         List<Privilege> needs = new ArrayList<>(List.of(usage(schema.name())));
         ofBrokers(SchemaVersion.CURRENT.supported())
                 .forEach(on -> needs.add(new Privilege(on.privilege(), new Target(schema.name(), on.table()))));
-        return new Job("a broker", JdbcStoreConfig.GRANT_BROKER, Roles.BROKER, needs);
+        return new Job("a broker", JdbcStoreConfig.GRANT_BROKER, names.broker(), needs);
     }
 
-    private Job ofAuditors() {
+    private Job ofAuditors(RoleNames names) {
         List<Privilege> needs = new ArrayList<>(List.of(usage(schema.name()), usage(schema.audit())));
         needs.add(select(schema.name(), SchemaMigrator.HISTORY));
         SchemaMigrator.TABLES.forEach(table -> needs.add(select(schema.name(), table)));
         new AuditViews(schema).names().forEach(view -> needs.add(select(schema.audit(), view)));
-        return new Job("an auditor", JdbcStoreConfig.GRANT_AUDITOR, Roles.AUDITOR, needs);
+        return new Job("an auditor", JdbcStoreConfig.GRANT_AUDITOR, names.auditor(), needs);
     }
 
     private static Privilege usage(String schemaName) {

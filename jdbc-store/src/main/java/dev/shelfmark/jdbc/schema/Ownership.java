@@ -1,5 +1,6 @@
 package dev.shelfmark.jdbc.schema;
 
+import dev.shelfmark.jdbc.connection.JdbcStoreConfig;
 import dev.shelfmark.jdbc.connection.SchemaName;
 import dev.shelfmark.jdbc.connection.Session;
 import dev.shelfmark.store.StoreException;
@@ -63,20 +64,22 @@ final class Ownership {
     }
 
     /**
-     * If the catalogue's schema is missing and this login is a member of {@code shelfmark_owner}, creates the schema
+     * If the catalogue's schema is missing and this login is a member of the usual owner role, creates the schema
      * and the audit schema with that role as their owner. Otherwise, the migration creates any missing schema, which
      * then belongs to the login.
      */
-    void createSchemas(Session session) {
+    void createSchemas(Session session, JdbcStoreConfig config) {
+        RoleNames names = RoleNames.of(session, config);
         boolean needed = session.query(NEEDS_SCHEMAS)
                 .bind("schemaName", schema.name())
-                .bind("owner", Roles.OWNER)
+                .bind("owner", names.owner())
                 .mapTo(Boolean.class)
                 .one();
         if (needed) {
-            session.update("create schema if not exists " + schema.auditQuoted() + " authorization " + Roles.OWNER)
+            names.requireUnshared(session, config);
+            session.update("create schema if not exists " + schema.auditQuoted() + " authorization " + names.owner())
                     .execute();
-            session.update("create schema <schema> authorization " + Roles.OWNER)
+            session.update("create schema <schema> authorization " + names.owner())
                     .execute();
         }
     }

@@ -3,6 +3,7 @@ package dev.shelfmark.jdbc.schema;
 import dev.shelfmark.jdbc.connection.Database;
 import dev.shelfmark.jdbc.connection.JdbcStoreConfig;
 import dev.shelfmark.jdbc.connection.Request;
+import dev.shelfmark.jdbc.connection.SchemaName;
 import dev.shelfmark.jdbc.connection.Session;
 import dev.shelfmark.jdbc.connection.SqlErrors;
 import dev.shelfmark.store.StoreException;
@@ -24,26 +25,13 @@ import org.postgresql.util.PasswordUtil;
 import org.postgresql.util.ServerErrorMessage;
 
 /**
- * Creates the roles {@code shelfmark_owner}, {@code shelfmark_broker} and {@code shelfmark_auditor}, and the
+ * Creates the {@linkplain RoleNames roles} for the owner, the brokers and auditors, and the
  * catalogue's schemas. It does so by running {@code roles.sql}, which administrators can also run by hand.
  */
 public final class Roles {
 
-    public static final String BROKER = "shelfmark_broker";
-
-    static final String OWNER = "shelfmark_owner";
-    static final String AUDITOR = "shelfmark_auditor";
-
-    private static final List<String> ALL = List.of(OWNER, BROKER, AUDITOR);
-
-    /** For a dry run, describes what the script and {@link Grants} do after the roles have been created. */
-    private static final List<String> STEPS_OF_SCRIPT = List.of(
-            "let the three roles connect to this database, and set their search path and missing timeouts",
-            "make this login a member of " + OWNER
-                    + ", and create the schemas shelfmark and shelfmark_audit for that role",
-            "revoke CREATE on the schema public from PUBLIC, if PUBLIC has it",
-            "in a new catalogue, give " + BROKER + " and " + AUDITOR
-                    + " their privileges, unless jdbc.grant.* names other roles");
+    private static final String SETTINGS_OF_SCRIPT =
+            "select set_config('shelfmark.role_prefix', :prefix, true), set_config('shelfmark.schema', :schemaName, true)";
 
     /** SQLSTATE of the errors that the script raises itself. */
     private static final String RAISED = "P0001";
@@ -90,9 +78,15 @@ public final class Roles {
         return database.transaction(Request.ownersChange("roles", ""), session -> {
             requireAdministrator(session);
             session.update(LOCK).execute();
+            RoleNames names = RoleNames.of(session, database.config());
+            names.requireUnshared(session, database.config());
+            session.update(SETTINGS_OF_SCRIPT)
+                    .bind("prefix", names.prefix())
+                    .bind("schemaName", database.config().schema().name())
+                    .execute();
             List<String> done = new ArrayList<>();
             StringBuilder statements = new StringBuilder(script());
-            for (String role : ALL) {
+            for (String role : names.all()) {
                 if (exists(session, role)) {
                     done.add("the role " + role + " exists, and keeps its password");
                 } else {
@@ -110,20 +104,33 @@ public final class Roles {
 
     /** Returns the steps that {@link #create} would take, without changing anything. */
     public static List<String> pending(Database database) {
-        return database.run(
-                Request.read("roles", ""),
-                session -> Stream.concat(
-                                ALL.stream()
-                                        .filter(role -> !exists(session, role))
-                                        .map(role -> "create the role " + role),
-                                STEPS_OF_SCRIPT.stream())
-                        .toList());
+        return database.run(Request.read("roles", ""), session -> {
+            RoleNames names = RoleNames.of(session, database.config());
+            return Stream.concat(
+                            names.all().stream()
+                                    .filter(role -> !exists(session, role))
+                                    .map(role -> "create the role " + role),
+                            stepsOfScript(names, database.config().schema()))
+                    .toList();
+        });
     }
 
-    /** Throws unless this login may create roles and schemas. */
+    /** For a dry run, describes what the script and {@link Grants} do after the roles have been created. */
+    private static Stream<String> stepsOfScript(RoleNames names, SchemaName schema) {
+        return Stream.of(
+                "let the three roles connect to this database, and set their search path and missing timeouts",
+                "make this login a member of " + names.owner() + ", and create the schemas " + schema.name() + " and "
+                        + schema.audit() + " for that role",
+                "revoke CREATE on the schema public from PUBLIC, if PUBLIC has it",
+                "in a new catalogue, give " + names.broker() + " and " + names.auditor()
+                        + " their privileges, unless jdbc.grant.* names other roles");
+    }
+
+    /** Throws unless this login may create roles and schemas, and the roles are not another catalogue's. */
     public static void verifyAdministrator(Database database) {
         database.run(Request.read("roles", ""), session -> {
             requireAdministrator(session);
+            RoleNames.of(session, database.config()).requireUnshared(session, database.config());
             return true;
         });
     }

@@ -106,7 +106,7 @@ public final class SchemaMigrator {
             }
             database.withConnection(session -> {
                 ownership.requireMovable(session);
-                ownership.createSchemas(session);
+                ownership.createSchemas(session, database.config());
                 return true;
             });
             List<String> pending = database.withConnection(this::pending);

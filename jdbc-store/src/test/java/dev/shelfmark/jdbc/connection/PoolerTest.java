@@ -76,8 +76,9 @@ final class PoolerTest {
     }
 
     private static void runRolesSql(TestDatabase database) throws IOException {
-        database.execute(Files.readString(Path.of("src/main/resources/dev/shelfmark/jdbc/schema/roles.sql"))
-                .replace("\\set ON_ERROR_STOP on", ""));
+        database.execute("set shelfmark.share_roles = on;"
+                + Files.readString(Path.of("src/main/resources/dev/shelfmark/jdbc/schema/roles.sql"))
+                        .replace("\\set ON_ERROR_STOP on", ""));
     }
 
     private PgBouncer pooler(PgBouncer.Mode mode, String... settings) {

@@ -220,6 +220,26 @@ final class PrivilegesTest {
     }
 
     @Test
+    void anAuditorCanChangeNoTableAndNoView() throws SQLException {
+        List<String> relations = database.query("""
+                select oid::regclass from pg_class
+                where relkind in ('r', 'v') and relnamespace::regnamespace::text like 'shelfmark%'""");
+        assertThat(relations).hasSizeGreaterThan(20);
+        try (Connection auditor = DriverManager.getConnection(database.url(), "auditor", "auditor");
+                Statement hostile = auditor.createStatement()) {
+            for (String relation : relations) {
+                for (String attack :
+                        List.of("delete from %s", "insert into %s default values", "lock %s in share mode")) {
+                    assertThatThrownBy(() -> hostile.execute("begin; " + attack.formatted(relation)))
+                            .hasMessageFindingMatch("permission denied|cannot (delete from|insert into) view");
+                    hostile.execute("rollback");
+                }
+            }
+            assertThatThrownBy(() -> hostile.execute("set role broker")).hasMessageContaining("permission denied");
+        }
+    }
+
+    @Test
     void anAuditorReadsAndChangesNothing() {
         try (CatalogueStore store =
                 database.store(JdbcStoreConfig.USER, "auditor", JdbcStoreConfig.PASSWORD, "auditor")) {
@@ -540,6 +560,6 @@ final class PrivilegesTest {
                 .filteredOn(line -> line.strip().startsWith("alter role "))
                 .isNotEmpty()
                 .allSatisfy(line -> assertThat(script)
-                        .contains("create role " + line.strip().split(" ", 4)[2] + " login"));
+                        .contains(line.strip().split(" ", 4)[2].replaceFirst("^shelfmark(_.*)", ":= prefix || '$1';")));
     }
 }

@@ -14,14 +14,18 @@ import dev.shelfmark.store.admin.StoreAdministration;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each test has a server of its own, because roles belong to the server. The administrator is no superuser. */
 @Tag("integration")
 final class RolesTest {
 
+    private static final String BROKER = "shelfmark_broker";
     private static final String USUAL_ROLES = "select rolname from pg_roles where rolname like 'shelfmark%'";
 
     @AutoClose
@@ -63,8 +67,7 @@ final class RolesTest {
                     .contains("the role shelfmark_broker exists, and keeps its password");
             administrator.migrate();
         }
-        try (CatalogueStore store =
-                database.store(JdbcStoreConfig.USER, Roles.BROKER, JdbcStoreConfig.PASSWORD, Roles.BROKER)) {
+        try (CatalogueStore store = database.store(JdbcStoreConfig.USER, BROKER, JdbcStoreConfig.PASSWORD, BROKER)) {
             store.verify();
         }
     }
@@ -84,6 +87,42 @@ final class RolesTest {
                                     "select has_schema_privilege('shelfmark_broker', 'other', 'usage') or has_schema_privilege('shelfmark_auditor', 'other_audit', 'usage')"))
                     .containsExactly("f");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSecondCatalogueGetsRolesOfItsOwnOrNone(boolean inSameDatabase) {
+        createRoles();
+        grantsOfAnUpgrade();
+        TestDatabase second = inSameDatabase ? database : server.emptyDatabase();
+        String schema = inSameDatabase ? "staging" : "shelfmark";
+
+        try (StoreAdministration sharing = second.administration(JdbcStoreConfig.SCHEMA, schema)) {
+            for (ThrowingCallable step : List.<ThrowingCallable>of(
+                    sharing::verifyAdministrator,
+                    () -> sharing.createRoles(UnaryOperator.identity()),
+                    sharing::migrate)) {
+                assertThatThrownBy(step)
+                        .hasMessageContainingAll("used in the database " + database.name(), "jdbc.role.prefix");
+            }
+        }
+        try (StoreAdministration apart = second.administration(
+                JdbcStoreConfig.SCHEMA, schema, JdbcStoreConfig.ROLE_PREFIX, "shelfmark_staging")) {
+            apart.createRoles(UnaryOperator.identity());
+        }
+        try (StoreAdministration withoutSetting = second.administration(JdbcStoreConfig.SCHEMA, schema)) {
+            assertThat(withoutSetting.migrate()).contains("privileges of a broker: shelfmark_staging_broker");
+            assertThat(withoutSetting.brokerSettings()).containsEntry(JdbcStoreConfig.USER, "shelfmark_staging_broker");
+        }
+
+        String users = """
+                select rolname from pg_roles
+                where rolname like 'shelfmark%%' and has_schema_privilege(rolname, '%s', 'usage')""";
+        assertThat(database.query(users.formatted("shelfmark")))
+                .containsExactlyInAnyOrder("shelfmark_owner", "shelfmark_broker", "shelfmark_auditor");
+        assertThat(second.query(users.formatted(schema)))
+                .containsExactlyInAnyOrder(
+                        "shelfmark_staging_owner", "shelfmark_staging_broker", "shelfmark_staging_auditor");
     }
 
     /** Runs the dry run, and then the real one, which must grant exactly what the dry run has listed. */
@@ -112,6 +151,8 @@ final class RolesTest {
     @Test
     void aSchemaWithRolesOfItsOwnIsNotOpenedToTheUsualRolesLater() {
         createRoles();
+        database.execute(
+                "create schema second authorization shelfmark_owner; create schema second_audit authorization shelfmark_owner");
         assertThat(grantsOfAnUpgrade(JdbcStoreConfig.SCHEMA, "second", JdbcStoreConfig.GRANT_BROKER, "broker"))
                 .containsExactly("privileges of a broker: broker");
 
@@ -134,7 +175,7 @@ final class RolesTest {
         database.execute("revoke usage on schema shelfmark from shelfmark_broker");
 
         assertThat(grantsOfAnUpgrade()).isEmpty();
-        assertThat(grantsOfAnUpgrade(JdbcStoreConfig.GRANT_BROKER, Roles.BROKER))
+        assertThat(grantsOfAnUpgrade(JdbcStoreConfig.GRANT_BROKER, BROKER))
                 .containsExactly("privileges of a broker: shelfmark_broker (usage on schema shelfmark,"
                         + " update (stamp) on shelfmark.topic_partition)");
     }
@@ -157,8 +198,7 @@ final class RolesTest {
         database.execute(
                 "update pg_attribute set attacl = null where attacl is not null and attrelid::regclass::text like 'shelfmark%'");
         assertThat(grantsOfAnUpgrade()).hasSize(2);
-        try (CatalogueStore store =
-                database.store(JdbcStoreConfig.USER, Roles.BROKER, JdbcStoreConfig.PASSWORD, Roles.BROKER)) {
+        try (CatalogueStore store = database.store(JdbcStoreConfig.USER, BROKER, JdbcStoreConfig.PASSWORD, BROKER)) {
             store.verify();
         }
     }

@@ -80,6 +80,8 @@ final class WrongSetUpsTest {
                         .out())
                 .contains(URL + "=" + server.url("imported"), "rlmm.config.jdbc.user=shelfmark_broker");
         for (String database : List.of("other", "roles_only")) {
+            // As roles.sql leaves a database that is meant to share the roles.
+            server.execute(database, "create schema shelfmark authorization shelfmark_owner");
             new SetUp().asAdministrator().in(database).migrate(asAdministrator).exits(0);
         }
         server.execute("other", "update shelfmark.cluster set changed_at = now()");

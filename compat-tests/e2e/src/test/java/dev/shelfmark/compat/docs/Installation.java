@@ -89,6 +89,12 @@ final class Installation implements AutoCloseable {
         return shell(blocksAfter(page, "### Create the roles yourself").get(0).replace("kafka", database), PASSWORD);
     }
 
+    /** Creates a database without tables that shares the roles of the installation, as docs/guides/postgresql.md does. */
+    String createDatabaseWithTheSameRoles(String database) throws IOException {
+        String page = Pages.read(Pages.ROOT.resolve("docs/guides/postgresql.md"));
+        return shell(blocksAfter(page, "**If the new catalogue replaces").get(0).replace("kafka_new", database), "");
+    }
+
     /** Runs step 2 of docs/guides/install.md, in its form for a cluster whose brokers do not run yet. */
     String install() throws IOException {
         return install("## 2. ");

@@ -25,7 +25,7 @@ final class InstallationTest {
     /** How the command, psql and the loggers label a warning, in upper or lower case. */
     private static final String WARNING_LABEL = "warn";
 
-    private static final String ROLES = "psql -d %s -f sql/roles.sql";
+    private static final String ROLES = "psql -d %s -c 'set shelfmark.share_roles = on' -f sql/roles.sql";
 
     @ParameterizedTest
     @MethodSource("dev.shelfmark.servers.PostgresPrograms#oldestAndDefault")
@@ -38,7 +38,9 @@ final class InstallationTest {
             onlyTheirFilesHoldThePasswords(installation, printed, directory);
             installation.shell("bin/shelfmark state --brokers --config owner.properties", "");
             publicSchemaIsClosedOrNamed(installation.server(), printed);
-            installation.createDatabaseAndRoles("by_hand");
+            assertThatThrownBy(() -> installation.createDatabaseAndRoles("by_hand"))
+                    .hasMessageContaining("is already used in the database kafka");
+            aSecondInstallationCannotTouchTheFirst(installation);
             theSqlOfThePageWorks(installation);
             anErrorStopsTheScriptAndChangesNothing(installation);
             aHardenedDatabaseAdmitsTheRoles(installation);
@@ -77,6 +79,50 @@ final class InstallationTest {
             assertThat(installation.install()).contains(Installation.CLUSTER).doesNotContainIgnoringCase(WARNING_LABEL);
             assertThat(installation.shell("cat owner.properties", "")).contains(":" + pooler.port() + "/");
         }
+    }
+
+    @Test
+    void theRolesCanBeCreatedByHand(@TempDir Path directory) throws IOException {
+        try (Installation installation = new Installation(PostgresPrograms.find(), directory)) {
+            installation.createDatabaseAndRoles("by_hand");
+            installation.shell("psql -d by_hand -U shelfmark_owner -c 'create table shelfmark.mine ()'", "");
+        }
+    }
+
+    private static void aSecondInstallationCannotTouchTheFirst(Installation installation) throws IOException {
+        String page = Pages.read(Pages.ROOT.resolve("docs/guides/postgresql.md"));
+        String step = Installation.blocksAfter(page, "### Several catalogues")
+                .get(0)
+                .replaceAll("\\?sslmode=.*", "")
+                .replace("shelfmark init", "shelfmark init --no-broker-check --cluster staging");
+        assertThatThrownBy(() -> installation.shell(step.replace("jdbc.role.prefix", "#"), Installation.PASSWORD))
+                .hasMessageContainingAll("is already used in the database kafka", "set jdbc.role.prefix");
+
+        assertThat(installation.shell(
+                        "dropdb staging\n" + step + "bin/shelfmark state --config staging.properties",
+                        Installation.PASSWORD))
+                .contains("rlmm.config.jdbc.user=shelfmark_staging_broker");
+        for (String role : List.of("owner", "broker", "auditor")) {
+            String read = "PGPASSWORD=$(cat passwords/%1$s.password) psql -d %2$s -U %1$s -c 'table shelfmark.segment'";
+            installation.shell(read.formatted("shelfmark_staging_" + role, "staging"), "");
+            assertThatThrownBy(() -> installation.shell(read.formatted("shelfmark_staging_" + role, "kafka"), ""))
+                    .hasMessageContaining("permission denied for schema shelfmark");
+        }
+
+        // A catalogue that shares its roles can be moved to such a database.
+        installation.shell("""
+                pg_dump -d kafka -n shelfmark -n shelfmark_audit -Fc -f shared.dump
+                createdb apart
+                psql -d apart -c 'set shelfmark.role_prefix = shelfmark_apart' -f sql/roles.sql -c '\\password shelfmark_apart_owner'
+                pg_restore -d apart -U shelfmark_apart_owner -n shelfmark -n shelfmark_audit -1 --no-owner --no-privileges shared.dump
+                sed 's,/kafka$,/apart,' owner.properties > apart.properties
+                SHELFMARK_PASSWORD=$PGPASSWORD bin/shelfmark upgrade-schema --user shelfmark_apart_owner --config apart.properties
+                """, Installation.PASSWORD);
+        assertThat(
+                        installation.psql(
+                                "apart",
+                                "select rolname from pg_roles where rolname like '%broker' and has_table_privilege(rolname, 'shelfmark.segment', 'update')"))
+                .isEqualTo("shelfmark_apart_broker\n");
     }
 
     private static void thePrintedBlockIsThatOfThePage(String printed, LocalPostgres server) {
@@ -136,6 +182,8 @@ final class InstallationTest {
         installation.psql("hardened", "revoke all on database hardened from public");
         installation.server().execute("hardened", "drop schema public");
         installation.shell(ROLES.formatted("hardened"), "");
-        installation.shell("psql -d hardened -U shelfmark_broker -c 'select 1'", "");
+        installation.shell(
+                "PGPASSWORD=$(cat passwords/shelfmark_broker.password) psql -d hardened -U shelfmark_broker -c 'select 1'",
+                "");
     }
 }

@@ -96,7 +96,7 @@ final class LifecycleTest {
     private void install() throws Exception {
         installation.choosePasswords();
         installation.install();
-        installation.createDatabaseAndRoles("moved");
+        installation.createDatabaseWithTheSameRoles("moved");
         Files.writeString(
                 directory.resolve("new.properties"),
                 Files.readString(directory.resolve("owner.properties")).replace("/kafka", "/moved"));
