@@ -3,7 +3,7 @@ package dev.shelfmark.audit;
 import org.jspecify.annotations.Nullable;
 
 /** The catalogue cannot give a complete answer. The message says why and what to do, and contains no passwords. */
-public final class AuditException extends RuntimeException {
+public sealed class AuditException extends RuntimeException permits HistoryGapException {
 
     private static final long serialVersionUID = 1;
 
@@ -22,7 +22,9 @@ public final class AuditException extends RuntimeException {
          */
         UNKNOWN_CLUSTER,
         /** A row is damaged, or a newer release wrote it. See {@link Catalogue#onUnreadable}. */
-        UNREADABLE
+        UNREADABLE,
+        /** The history cannot be followed without a gap. The exception is a {@link HistoryGapException}. */
+        HISTORY_GAP
     }
 
     private final Kind kind;

@@ -156,10 +156,44 @@ public interface Catalogue extends AutoCloseable {
      * {@code history.retention.ms}, which is 7 days by default, and imported segments start without a history. The
      * deletion mark is not recorded, so the deletion of a topic's segments appears only as their rows are changed.
      *
+     * <p>To follow the history, use {@link #changesAfter}. Repeating this call with {@link Filter#since(Instant)} loses
+     * changes, because they do not become visible in the order of their times.
+     *
      * @throws IllegalArgumentException if the filter has {@link Filter#olderThan(Instant)} or
      *     {@link Filter#fromOffset(long)}, because the history outlives the rows that these conditions need
      */
     Stream<Change> history(Filter filter);
+
+    /**
+     * Returns a position for {@link #changesAfter} that lies before the oldest changes that the history still has. The
+     * position remembers the filter, and also covers matching partitions that appear later.
+     *
+     * @throws IllegalArgumentException if the filter selects by anything other than cluster, topic and partition
+     */
+    String oldestPosition(Filter filter);
+
+    /**
+     * Does the same as {@link #oldestPosition}, but the position lies after the newest change of each partition. This takes
+     * one request for each partition.
+     */
+    String newestPosition(Filter filter);
+
+    /**
+     * Returns the changes that follow a position, and the next position. If you always continue from the position of the
+     * last answer, you get every change exactly once, in each partition's order, or else an exception. Imported segments
+     * and the deletion mark have no history, and are not gaps.
+     *
+     * <p>A position is opaque ASCII text, of up to about 50 bytes for each partition. It stays valid across restarts, and
+     * you can use it more than once. A call reads a row for each partition, and the new entries of the partitions that have
+     * changed. An unreadable partition summary fails the call even if you have {@linkplain #onUnreadable a handler}.
+     *
+     * @param position from {@link #oldestPosition}, {@link #newestPosition}, {@link Changes#position} or
+     *     {@link HistoryGapException#position}
+     * @throws HistoryGapException if changes are missing, for example because they have expired, or if the database has lost
+     *     changes that you already have
+     * @throws IllegalArgumentException if the text is not a complete position
+     */
+    Changes changesAfter(String position);
 
     /** Closes the connections. It is safe to call this method twice. */
     @Override

@@ -1,7 +1,16 @@
 package dev.shelfmark.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.shelfmark.audit.AuditException;
+import dev.shelfmark.audit.Catalogue;
+import dev.shelfmark.audit.Change;
+import dev.shelfmark.audit.Changes;
+import dev.shelfmark.audit.Filter;
+import dev.shelfmark.audit.HistoryGapException;
+import dev.shelfmark.audit.Partition;
+import dev.shelfmark.audit.internal.ListingCatalogue;
 import dev.shelfmark.catalogue.CatalogueListener;
 import dev.shelfmark.catalogue.CatalogueSettings;
 import dev.shelfmark.catalogue.SegmentCatalogue;
@@ -9,13 +18,16 @@ import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.catalogue.rules.WriteOutcome;
 import dev.shelfmark.compat.harness.Concurrently;
 import dev.shelfmark.compat.harness.CorruptibleHarness;
+import dev.shelfmark.compat.store.CountingListener;
 import dev.shelfmark.compat.store.Segments;
 import dev.shelfmark.compat.store.StoreContract;
 import dev.shelfmark.compat.store.TestPartition;
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StoreListener;
@@ -24,20 +36,27 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.tool.check.Finding;
 import dev.shelfmark.tool.check.FindingCause;
+import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collector;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -113,6 +132,79 @@ abstract class AuditContract extends StoreContract {
     private static void write(SegmentCatalogue catalogue, PartitionKey key, MetadataEvent event) {
         assertThat(catalogue.writer().write(key, "busy", List.of(event), Deadline.in(Duration.ofSeconds(30))))
                 .containsExactly(new WriteOutcome.Done(true));
+    }
+
+    @Test
+    @DisplayName("A feed gets each change once while brokers write, and fails once entries have expired")
+    void aFeedFollowsTheHistory() throws Exception {
+        Filter ofCluster = Filter.all().cluster(newCluster());
+        Catalogue catalogue =
+                ListingCatalogue.of(store(), closeLater(harness().listing(StoreListener.NONE)), Clock.systemUTC());
+        AtomicReference<String> position = new AtomicReference<>(catalogue.newestPosition(ofCluster));
+        AtomicInteger working = new AtomicInteger(BUSY_PARTITIONS);
+        List<CountDownLatch> polls = Stream.generate(() -> new CountDownLatch(1))
+                .limit(UPLOADS / UPLOADS_A_CHECK)
+                .toList();
+        List<Change> seen = new ArrayList<>();
+        Runnable poll = () -> {
+            Changes next = catalogue.changesAfter(position.get());
+            seen.addAll(next.changes());
+            position.set(next.position());
+        };
+        List<Callable<Boolean>> all = new ArrayList<>(List.of(() -> {
+            for (int i = 0; working.get() > 0; i++) {
+                polls.get(Math.min(i, polls.size() - 1)).countDown();
+                try {
+                    poll.run();
+                } catch (AuditException e) {
+                    assertThat(e.kind()).as("%s", e).isEqualTo(AuditException.Kind.UNAVAILABLE);
+                }
+            }
+            return true;
+        }));
+        PartitionKey key = null;
+        for (int i = 0; i < BUSY_PARTITIONS; i++) {
+            key = TestPartition.of(store(), ofCluster.cluster().orElseThrow()).key();
+            all.add(leader(key, working, polls));
+        }
+        Concurrently.run(all);
+        poll.run();
+
+        Collector<Change, ?, Map<Partition, List<Long>>> versions =
+                Collectors.groupingBy(Change::partition, Collectors.mapping(Change::version, Collectors.toList()));
+        assertThat(seen).hasSize(BUSY_PARTITIONS * (4 * UPLOADS - 2 * KEPT));
+        assertThat(seen.stream().collect(versions))
+                .isEqualTo(catalogue.history(ofCluster).collect(versions));
+
+        CatalogueStore forgetful = open(new Retention(Duration.ofDays(1), Duration.ofSeconds(1)), StoreListener.NONE);
+        write(
+                new SegmentCatalogue(forgetful, CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run),
+                Objects.requireNonNull(key),
+                new MetadataEvent.AddSegment(Segments.started(1000, 1009)));
+        Awaitility.await()
+                .atMost(SLACK)
+                .until(() -> catalogue.history(ofCluster).count() == seen.size());
+        HistoryGapException gap = assertThrows(HistoryGapException.class, poll::run);
+        assertThat(gap.partitions()).extracting(Partition::topicId).containsExactly(TextualId.of(key.topicId()));
+        assertThat(catalogue.changesAfter(gap.position()).changes()).isEmpty();
+    }
+
+    @Test
+    @DisplayName("The history of the last minute does not fetch older entries from a database")
+    void aRecentHistoryFetchesNoOlderEntries() {
+        TestPartition busy = TestPartition.of(store(), cluster);
+        for (int i = 0; i < 20; i++) {
+            busy.put(Segments.started(i, i));
+        }
+        busy.put(Segments.finished(20));
+        CountingListener counted = new CountingListener();
+        Catalogue catalogue = ListingCatalogue.of(store(), closeLater(harness().listing(counted)), Clock.systemUTC());
+        Filter later = Filter.all().cluster(cluster).since(Instant.now().plusSeconds(60));
+
+        long ofPartitions = counted.costOf(() -> catalogue.partitions(later)).rows();
+        assertThat(counted.costOf(() -> assertThat(catalogue.history(later)).isEmpty())
+                        .rows())
+                .isEqualTo(ofPartitions);
     }
 
     private static SegmentRecord of(SegmentState state, long start, long end) {

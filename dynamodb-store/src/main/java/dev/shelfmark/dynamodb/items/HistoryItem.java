@@ -31,7 +31,7 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
  */
 public final class HistoryItem {
 
-    private static final String RECORDED_AT = "recordedAtMs";
+    public static final String RECORDED_AT = "recordedAtMs";
     private static final String CHANGES = "changes";
     private static final String CHANGE_VERSION = "version";
     private static final String SEGMENT = "segment";

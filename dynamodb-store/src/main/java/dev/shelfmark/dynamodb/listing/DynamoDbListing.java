@@ -272,9 +272,19 @@ public final class DynamoDbListing implements CatalogueListing {
      */
     @Override
     public Page<RecordedChange> history(PartitionKey key, @Nullable String after, int limit) {
+        return historySince(key, Long.MIN_VALUE, after, limit);
+    }
+
+    /** The older items are not sent, but DynamoDB still reads and bills them. */
+    @Override
+    public Page<RecordedChange> historySince(PartitionKey key, long sinceMs, @Nullable String after, int limit) {
         long afterVersion = after == null ? 0 : Long.parseLong(after);
         Call call = table.reading("list.history", "listing of the history of " + key);
         Query query = page(ItemKeys.history(key), null, limit).where("sk > ?", ItemKeys.changed(afterVersion));
+        if (sinceMs > 0) {
+            // The negation keeps a damaged item, so that it is reported.
+            query.filter("NOT #" + HistoryItem.RECORDED_AT + " < ?", sinceMs);
+        }
         List<Listed<RecordedChange>> changes = new ArrayList<>();
         long last = afterVersion;
         Instant now = Instant.now();

@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 public final class JdbcListing implements CatalogueListing {
 
     public static final String PARTITIONS = """
-            select topic_id, partition, topic_name, version, live_segments, deletion
+            select topic_id, partition, topic_name, version, live_segments, deletion, stamp
             from <schema>.topic_partition
             where cluster_id = :clusterId and (topic_id, partition) > (:afterId, :afterNumber)
             order by topic_id, partition
@@ -102,6 +102,7 @@ public final class JdbcListing implements CatalogueListing {
                 where g.partition_id = (select id from of_partition)
                   and g.version > :afterVersion
                   and g.expires_at > now()
+                  and g.recorded_at >= to_timestamp(:sinceSeconds)
                   and e.version > :afterVersion
                 order by g.version
                 limit :limit) enough
@@ -112,6 +113,7 @@ public final class JdbcListing implements CatalogueListing {
               where c.partition_id = (select id from of_partition)
                 and c.version > :afterVersion
                 and c.expires_at > now()
+                and c.recorded_at >= to_timestamp(:sinceSeconds)
               order by c.version
               limit :limit
             )
@@ -123,12 +125,16 @@ public final class JdbcListing implements CatalogueListing {
                 as e (version, event_timestamp_ms, segment_id, broker_id, from_state, to_state, reason)
               where g.partition_id = (select id from of_partition)
                 and g.version between (select first_group from of_page) and (select last_group from of_page)
+                and g.recorded_at >= to_timestamp(:sinceSeconds)
                 and g.expires_at > now()
                 and e.version > :afterVersion
             )
             order by version
             limit :limit
             """;
+
+    /** A time in the year 33,658. */
+    private static final long MAX_SECONDS = 1_000_000_000_000L;
 
     private final CatalogueStore store;
     private final Database database;
@@ -177,7 +183,12 @@ public final class JdbcListing implements CatalogueListing {
             PartitionKey key = new PartitionKey(clusterId, topicId, partition);
             PartitionDeletion deletion = StateCodes.partitionDeletion(row.getObject("deletion", Integer.class));
             ListedPartition summary = new ListedPartition(
-                    key, row.getString("topic_name"), row.getLong("version"), row.getLong("live_segments"), deletion);
+                    key,
+                    row.getString("topic_name"),
+                    row.getLong("version"),
+                    row.getLong("live_segments"),
+                    deletion,
+                    row.getLong("stamp"));
             return new Entry<>(position, new Found<>(summary));
         } catch (StoreException.Corrupt | IllegalArgumentException e) {
             return Entry.unreadable(position, TextualId.of(topicId) + "-" + partition, e);
@@ -221,9 +232,18 @@ public final class JdbcListing implements CatalogueListing {
 
     @Override
     public Page<RecordedChange> history(PartitionKey key, @Nullable String after, int limit) {
+        return historySince(key, Long.MIN_VALUE, after, limit);
+    }
+
+    @Override
+    public Page<RecordedChange> historySince(PartitionKey key, long sinceMs, @Nullable String after, int limit) {
+        // One millisecond earlier, because the value is a floating-point number.
+        double sinceSeconds = sinceMs <= 0 ? Double.NEGATIVE_INFINITY : Math.min((sinceMs - 1) / 1000.0, MAX_SECONDS);
         long afterVersion = after == null ? 0 : Position.parse(after).number();
         return database.run(Request.read("list.history", key), session -> {
-            Query query = session.query(HISTORY, key).bind("afterVersion", afterVersion);
+            Query query = session.query(HISTORY, key)
+                    .bind("afterVersion", afterVersion)
+                    .bind("sinceSeconds", sinceSeconds);
             return page(session, query, limit, row -> {
                 long version = row.getLong("version");
                 return entry(Position.of(version), () -> Long.toString(version), row, Rows::change);

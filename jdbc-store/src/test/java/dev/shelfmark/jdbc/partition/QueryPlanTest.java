@@ -333,8 +333,15 @@ final class QueryPlanTest {
     @ValueSource(booleans = {false, true})
     void aHistoryPageUsesThePrimaryKeys(boolean generic) {
         for (String after : new String[] {"1000", "15000", "29999", "61234", "89990"}) {
-            Explained explained =
-                    explain(JdbcListing.HISTORY, generic, "afterVersion", after + "::bigint", "limit", "101::int");
+            Explained explained = explain(
+                    JdbcListing.HISTORY,
+                    generic,
+                    "afterVersion",
+                    after + "::bigint",
+                    "sinceSeconds",
+                    "0::float8",
+                    "limit",
+                    "101::int");
             assertThat(explained.toString()).contains("state_change_pkey", "state_change_group_pkey");
             assertThat(explained.pages()).as(explained.toString()).isLessThan(150);
         }
@@ -380,6 +387,8 @@ final class QueryPlanTest {
                 "'00000000-0000-0000-0000-00000000000d'::uuid",
                 "afterVersion",
                 "70::bigint",
+                "sinceSeconds",
+                "0::float8",
                 "limit",
                 "1001::int");
         assertThat(explained.pages()).as(explained.toString()).isLessThan(200);

@@ -1,7 +1,9 @@
 package dev.shelfmark.audit.internal;
 
 import dev.shelfmark.audit.AuditException;
+import dev.shelfmark.audit.Change;
 import dev.shelfmark.audit.Filter;
+import dev.shelfmark.audit.Partition;
 import dev.shelfmark.audit.UnreadableRow;
 import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.store.PartitionDeletion;
@@ -9,6 +11,7 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
+import dev.shelfmark.store.StateChange.OfSegment;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
@@ -30,8 +33,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -42,6 +48,9 @@ import java.util.stream.Stream;
  * @param unreadable is called for each row that is left out, and may throw to abort the read
  */
 public record CatalogueRows(CatalogueListing listing, Runnable beforeEachRequest, Consumer<UnreadableRow> unreadable) {
+
+    /** How many history entries are processed together, so that one request can read their segments. */
+    private static final int CHANGES_OF_BATCH = 500;
 
     /** The order of partitions in every answer. */
     public static final Comparator<ListedPartition> ORDER = Comparator.comparing(ListedPartition::topicName)
@@ -162,15 +171,51 @@ public record CatalogueRows(CatalogueListing listing, Runnable beforeEachRequest
         });
     }
 
-    Pages<RecordedChange> history(PartitionKey key) {
-        return reporting(listing.history(key), key).beforeEachPage(beforeEachRequest);
+    /** Returns a partition's history. The store may leave out the entries that were recorded before the given time. */
+    Pages<RecordedChange> historySince(PartitionKey key, long sinceMs) {
+        Pages<RecordedChange> pages =
+                Pages.of(after -> listing.historySince(key, sinceMs, after, CatalogueListing.MAX_PAGE));
+        return reporting(pages, key).beforeEachPage(beforeEachRequest);
+    }
+
+    /** Returns a partition's history. The store may leave out the entries up to the given version. */
+    Pages<RecordedChange> historyAfter(PartitionKey key, long version) {
+        Pages<RecordedChange> pages = Pages.of(after -> listing.history(
+                key, after == null ? listing.historyPosition(version) : after, CatalogueListing.MAX_PAGE));
+        return reporting(pages, key).beforeEachPage(beforeEachRequest);
+    }
+
+    /** Whether one of the rows that have changed after a version meets a condition. */
+    boolean anyChangedSince(PartitionKey key, long version, Predicate<SegmentRecord> condition) {
+        beforeEachRequest.run();
+        AtomicBoolean found = new AtomicBoolean();
+        listing.read(key, new Selection.ChangedSince(version), row -> found.compareAndSet(false, condition.test(row)));
+        return found.get();
+    }
+
+    /** Converts history entries, and adds their segments, which are read as the stream is consumed. */
+    Stream<Change> changes(ListedPartition listed, Iterator<RecordedChange> entries) {
+        Partition partition = Values.partition(listed);
+        return LazyStreams.flatten(LazyStreams.batches(entries, CHANGES_OF_BATCH), batch -> {
+            Set<UUID> ids =
+                    batch.stream().flatMap(entry -> segmentId(entry).stream()).collect(Collectors.toSet());
+            Map<UUID, SegmentRecord> segments = segmentsById(listed.key(), ids);
+            return batch.stream()
+                    .map(entry ->
+                            Values.change(partition, entry, segmentId(entry).map(segments::get)))
+                    .iterator();
+        });
+    }
+
+    private static Optional<UUID> segmentId(RecordedChange recorded) {
+        return recorded.change() instanceof OfSegment change ? Optional.of(change.segmentId()) : Optional.empty();
     }
 
     /**
      * Returns the segments with these ids that the store still has. If a read meets an unreadable row, the row is
      * reported, and all segments of that read are left out.
      */
-    Map<UUID, SegmentRecord> segmentsById(PartitionKey key, Set<UUID> ids) {
+    private Map<UUID, SegmentRecord> segmentsById(PartitionKey key, Set<UUID> ids) {
         Map<UUID, SegmentRecord> segments = new HashMap<>();
         try {
             PartitionSummary summary =

@@ -3,6 +3,7 @@ package dev.shelfmark.audit.internal;
 import dev.shelfmark.audit.AuditException;
 import dev.shelfmark.audit.Catalogue;
 import dev.shelfmark.audit.Change;
+import dev.shelfmark.audit.Changes;
 import dev.shelfmark.audit.Cluster;
 import dev.shelfmark.audit.Filter;
 import dev.shelfmark.audit.Lookup;
@@ -13,9 +14,7 @@ import dev.shelfmark.audit.UnreadableRow;
 import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.Retention;
-import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
-import dev.shelfmark.store.StateChange.OfSegment;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.StoreProvider;
@@ -26,17 +25,13 @@ import dev.shelfmark.store.admin.RecordedChange;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.EnumSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigException;
 
@@ -45,9 +40,6 @@ public final class ListingCatalogue implements Catalogue {
 
     private static final Set<SegmentState> LIVE =
             Set.copyOf(EnumSet.complementOf(EnumSet.of(SegmentState.DELETE_SEGMENT_FINISHED)));
-
-    /** How many history entries are processed together, so that one request can read their segments. */
-    private static final int CHANGES_OF_BATCH = 500;
 
     private final CatalogueStore store;
     private final CatalogueRows rows;
@@ -120,7 +112,7 @@ public final class ListingCatalogue implements Catalogue {
         return new ListingCatalogue(store, new CatalogueRows(listing, () -> {}, ListingCatalogue::fail), clock);
     }
 
-    private static void fail(UnreadableRow row) {
+    static void fail(UnreadableRow row) {
         throw new AuditException(AuditException.Kind.UNREADABLE, row + "; run 'shelfmark check'", null);
     }
 
@@ -195,29 +187,29 @@ public final class ListingCatalogue implements Catalogue {
             throw new IllegalArgumentException("olderThan and fromOffset select segments, but not changes: " + filter);
         }
         Conditions conditions = new Conditions(filter, EnumSet.allOf(SegmentState.class));
+        Instant since = filter.since().orElse(Instant.MIN);
         return LazyStreams.flatten(listed(filter).iterator(), partition -> {
-            Iterator<RecordedChange> changes = LazyStreams.of(rows.history(partition.key()))
-                    .filter(conditions::selects)
-                    .iterator();
-            return LazyStreams.flatten(
-                            LazyStreams.batches(changes, CHANGES_OF_BATCH), batch -> withSegments(partition, batch))
+            Stream<RecordedChange> entries =
+                    LazyStreams.of(rows.historySince(partition.key(), Conditions.millis(since)));
+            return rows.changes(partition, entries.filter(conditions::selects).iterator())
                     .iterator();
         });
     }
 
-    private Iterator<Change> withSegments(ListedPartition listed, List<RecordedChange> changes) {
-        Set<UUID> ids =
-                changes.stream().flatMap(change -> segmentId(change).stream()).collect(Collectors.toSet());
-        Map<UUID, SegmentRecord> segments = rows.segmentsById(listed.key(), ids);
-        Partition partition = Values.partition(listed);
-        return changes.stream()
-                .map(change ->
-                        Values.change(partition, change, segmentId(change).map(segments::get)))
-                .iterator();
+    @Override
+    public String oldestPosition(Filter filter) {
+        return ask(() -> HistoryFeed.begin(
+                rows, filter, partition -> Cursor.before(partition).acceptingGapsUpTo(partition.version())));
     }
 
-    private static Optional<UUID> segmentId(RecordedChange recorded) {
-        return recorded.change() instanceof OfSegment change ? Optional.of(change.segmentId()) : Optional.empty();
+    @Override
+    public String newestPosition(Filter filter) {
+        return ask(() -> HistoryFeed.begin(rows, filter, partition -> PartitionFeed.newest(rows, partition)));
+    }
+
+    @Override
+    public Changes changesAfter(String position) {
+        return ask(() -> new HistoryFeed(rows, FeedPosition.parse(position)).poll());
     }
 
     @Override

@@ -315,11 +315,17 @@ public final class InMemoryCatalogueStore implements CatalogueStore, CatalogueLi
 
     @Override
     public Page<RecordedChange> history(PartitionKey key, @Nullable String after, int limit) {
+        return historySince(key, Long.MIN_VALUE, after, limit);
+    }
+
+    @Override
+    public Page<RecordedChange> historySince(PartitionKey key, long sinceMs, @Nullable String after, int limit) {
         NavigableMap<String, RecordedChange> all = new TreeMap<>();
         InMemoryCluster cluster = database.of(key.clusterId());
         synchronized (cluster) {
             cluster.partition(key).history.forEach((recorded, until) -> {
-                if (until.isAfter(database.clock.instant())) {
+                if (until.isAfter(database.clock.instant())
+                        && recorded.recordedAt().toEpochMilli() >= sinceMs) {
                     all.put(sortable(recorded.change().version()), recorded);
                 }
             });

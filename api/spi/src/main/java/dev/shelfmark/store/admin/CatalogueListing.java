@@ -191,6 +191,14 @@ public interface CatalogueListing extends AutoCloseable {
      */
     Page<RecordedChange> history(PartitionKey key, @Nullable String after, int limit);
 
+    /**
+     * Does the same as {@link #history(PartitionKey, String, int)}, but may leave out the changes that were recorded before
+     * {@code sinceMs}, in milliseconds since 1970. The default leaves out nothing.
+     */
+    default Page<RecordedChange> historySince(PartitionKey key, long sinceMs, @Nullable String after, int limit) {
+        return history(key, after, limit);
+    }
+
     /** Returns the whole history of a partition. */
     default Pages<RecordedChange> history(PartitionKey key) {
         return Pages.of(after -> history(key, after, MAX_PAGE));

@@ -131,6 +131,11 @@ public final class PacedListing implements CatalogueListing {
     }
 
     @Override
+    public Page<RecordedChange> historySince(PartitionKey key, long sinceMs, @Nullable String after, int limit) {
+        return pacedPage("listing of the history of " + key, () -> listing.historySince(key, sinceMs, after, limit));
+    }
+
+    @Override
     public List<Prefetched> prefetch(List<PartitionKey> keys, Prefetched.Scope scope) {
         return paced(
                 "listing of the segments of " + keys.get(0),

@@ -9,6 +9,7 @@ import dev.shelfmark.compat.postgres.PostgresDatabase;
 import dev.shelfmark.compat.store.Segments;
 import dev.shelfmark.compat.store.TestPartition;
 import dev.shelfmark.servers.ChildProcess;
+import dev.shelfmark.servers.LocalPostgres;
 import dev.shelfmark.servers.PostgresServer;
 import dev.shelfmark.servers.StoreProviders;
 import dev.shelfmark.store.CatalogueStore;
@@ -35,6 +36,7 @@ import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,6 +62,7 @@ final class AuditApiGuideTest {
     private final String page = Pages.read(Pages.ROOT.resolve("docs/guides/audit-api.md"));
     private final List<String> commands = block("sh").lines().toList();
     private Path project = Path.of("");
+    private Path repository = Path.of("");
 
     @BeforeAll
     void build(@TempDir Path directory) throws IOException {
@@ -68,7 +71,9 @@ final class AuditApiGuideTest {
         Files.createDirectories(project.resolve("src/main/java"));
         Files.writeString(project.resolve("pom.xml"), block("xml").replace("VERSION", version));
         Files.writeString(project.resolve("src/main/java/OldData.java"), block("java"));
-        Path repository = repositoryWithThisBuild(directory.resolve("repository"), version);
+        Files.writeString(
+                project.resolve("src/main/java/Feed.java"), first(page, "(?ms)^## Follow.*?^```java\\R(.*?)^```"));
+        repository = repositoryWithThisBuild(directory.resolve("repository"), version);
         run(commands.get(0) + " -B -Dmaven.repo.local='" + repository + "'");
     }
 
@@ -117,6 +122,74 @@ final class AuditApiGuideTest {
     }
 
     @Test
+    void theFeedContinuesAfterItIsKilled() throws IOException {
+        SkippedBackEnds.abortIfNamed("postgres");
+        try (LocalPostgres server = LocalPostgres.startTemporary()) {
+            server.createRole("feed", "feed");
+            server.execute("postgres", "create database kafka owner feed");
+            server.execute("kafka", "set role feed;" + block("sql"));
+            Map<String, String> settings =
+                    Map.of("jdbc.url", server.url("kafka"), "jdbc.user", "feed", "jdbc.password", "feed");
+            Path file = settingsFile("feed.properties", "jdbc", settings);
+            for (int run = 1; run <= 2; run++) {
+                fill("jdbc", settings);
+                ProcessBuilder builder = new ProcessBuilder(
+                                System.getProperty("java.home") + "/bin/java",
+                                "-cp",
+                                "target/classes:target/dependency/*",
+                                "Feed",
+                                file.toString(),
+                                server.url("kafka") + "?user=feed&password=feed")
+                        .directory(project.toFile());
+                Process feed = builder.redirectErrorStream(true)
+                        .redirectOutput(project.resolve("feed.log").toFile())
+                        .start();
+                try {
+                    List<String> expected = List.of(4 * run + " " + 4 * run);
+                    Awaitility.await()
+                            .atMost(Duration.ofMinutes(2))
+                            .until(() -> server.query(
+                                            "kafka", "select count(*) || ' ' || count(distinct changes) from changes")
+                                    .equals(expected));
+                } finally {
+                    feed.destroyForcibly();
+                }
+            }
+        }
+    }
+
+    /** Spring Boot's parent chooses older versions of the driver and of other libraries. */
+    @Test
+    void underSpringBootTheProgramNamesTheDriverThatItNeeds() throws IOException {
+        SkippedBackEnds.abortIfNamed("postgres");
+        String pom = Files.readString(project.resolve("pom.xml"))
+                .replaceFirst("(?s)<dependency>\\s*<groupId>org.slf4j.*?</dependency>", "")
+                .replaceFirst(
+                        "</modelVersion>",
+                        "$0<parent><groupId>org.springframework.boot</groupId>"
+                                + "<artifactId>spring-boot-starter-parent</artifactId><version>3.5.7</version><relativePath/></parent>");
+        try (PostgresServer server = PostgresServer.find();
+                PostgresDatabase database = new PostgresDatabase(server)) {
+            fill("jdbc", database.ownerSettings());
+            settingsFile("boot.properties", "jdbc", database.settings(PostgresDatabase.AUDITOR));
+            String property = first(page, "(<postgresql.version>.*?</postgresql.version>)");
+
+            assertThat(runUnderParent(pom, "older"))
+                    .containsOnlyOnce("Shelfmark needs version " + first(property, ">(.*?)<"));
+            assertThat(runUnderParent(pom.replace("<properties>", "<properties>" + property), "newer"))
+                    .endsWith(block("text"));
+        }
+    }
+
+    private String runUnderParent(String pom, String name) throws IOException {
+        Files.writeString(project.resolve(name + ".xml"), pom);
+        run("mvn -B -q -f " + name + ".xml dependency:copy-dependencies -DoutputDirectory=" + name
+                + " -Dmaven.repo.local='" + repository + "'");
+        return run("java -cp 'target/classes:" + name
+                + "/*' OldData boot.properties 2026-01-01T00:00:00Z 2>&1 | sed '/^Caused by/,$d'");
+    }
+
+    @Test
     void onDynamoDb() throws IOException {
         SkippedBackEnds.abortIfNamed("dynamodb");
         try (DynamoDbServer server = DynamoDbServer.start()) {
@@ -131,7 +204,7 @@ final class AuditApiGuideTest {
         StoreProvider provider = StoreProviders.named(store);
         StoreContext context = new StoreContext(
                 provider.configDef().parse(ownerSettings),
-                new Retention(Duration.ofDays(1), Duration.ZERO),
+                new Retention(Duration.ofDays(1), Duration.ofDays(1)),
                 "test",
                 StoreListener.NONE);
         try (CatalogueStore owner = provider.open(context)) {
@@ -159,13 +232,18 @@ final class AuditApiGuideTest {
 
     /** The tests may run at the same time, and the page's command names one file. */
     private synchronized String runProgram(String store, Map<String, String> settings) throws IOException {
+        settingsFile("auditor.properties", store, settings);
+        return run(commands.get(1));
+    }
+
+    private Path settingsFile(String name, String store, Map<String, String> settings) throws IOException {
         Properties file = new Properties();
         file.putAll(settings);
         file.setProperty("store", store);
-        try (Writer writer = Files.newBufferedWriter(project.resolve("auditor.properties"))) {
+        try (Writer writer = Files.newBufferedWriter(project.resolve(name))) {
             file.store(writer, null);
         }
-        return run(commands.get(1));
+        return project.resolve(name);
     }
 
     private String run(String command) throws IOException {

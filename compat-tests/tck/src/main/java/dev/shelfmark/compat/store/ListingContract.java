@@ -21,6 +21,7 @@ import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.PacedListing;
 import dev.shelfmark.store.admin.Pages;
 import dev.shelfmark.store.admin.PartitionScan;
+import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.store.admin.SegmentCriteria;
 import dev.shelfmark.store.admin.SegmentSum;
 import dev.shelfmark.store.admin.TopicPattern;
@@ -35,6 +36,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -424,6 +426,33 @@ public abstract class ListingContract extends StoreContract {
         assertThat(listing.excerpts(requests.subList(1, 2)).get(0).stream())
                 .allMatch(excerpt ->
                         excerpt.segments().isEmpty() && excerpt.summary().version() == 0);
+    }
+
+    @Test
+    @DisplayName("A partition's row has the stamp of its last commit")
+    void stamp() {
+        PartitionCommit commit = partition.next(Segments.started(0, 9)).stamped(new Random());
+        partition.apply(commit);
+
+        assertThat(listing.partitions(cluster))
+                .extracting(ListedPartition::lastCommit)
+                .containsExactly(commit.summary().lastCommit());
+    }
+
+    @Test
+    @DisplayName("A history since a time has every change from that millisecond on")
+    void historySince() {
+        partition.put(Segments.started(0, 9));
+        partition.put(Segments.started(10, 19), Segments.started(20, 29));
+        List<RecordedChange> all = drain(10, after -> listing.history(partition.key(), after, 10));
+
+        for (long sinceMs : new long[] {Long.MIN_VALUE, all.get(0).recordedAt().toEpochMilli()}) {
+            assertThat(Pages.of(after -> listing.historySince(partition.key(), sinceMs, after, 2)))
+                    .containsExactlyElementsOf(all);
+        }
+        assertThat(Pages.of(after -> listing.historySince(partition.key(), Long.MAX_VALUE, after, 2)))
+                .as("a store may ignore the time")
+                .isSubsetOf(all);
     }
 
     @Test

@@ -33,7 +33,7 @@ public enum ExitCode {
             return switch (ofApi.kind()) {
                 case SETTINGS -> USAGE;
                 case UNKNOWN_CLUSTER -> REFUSED;
-                case UNAVAILABLE, ACCESS_DENIED, SCHEMA, UNREADABLE -> STORE;
+                case UNAVAILABLE, ACCESS_DENIED, SCHEMA, UNREADABLE, HISTORY_GAP -> STORE;
             };
         }
         return failure instanceof StoreException ? STORE : INTERNAL;
