@@ -163,6 +163,11 @@ final class JdbcCatalogueStore implements CatalogueStore, BatchVersionReader {
     }
 
     @Override
+    public Optional<String> connectionWarning() {
+        return database.config().impostorWarning();
+    }
+
+    @Override
     public CatalogueListing listing() {
         return new JdbcListing(this, database);
     }

@@ -110,6 +110,7 @@ public final class CataloguePlugin {
                         StoreContext.Role.BROKER,
                         "shelfmark-broker-" + brokerId,
                         metrics));
+        store.connectionWarning().ifPresent(warning -> LOG.warn("Cluster {}: {}", clusterId, warning));
         this.loads = environment.pool(brokerId, "loader", 1, MAX_QUEUED_LOADS);
         this.readers = environment.pool(brokerId, "reader", READERS, Integer.MAX_VALUE);
         this.background = environment.scheduler(brokerId, "background");

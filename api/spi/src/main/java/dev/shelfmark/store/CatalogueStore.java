@@ -210,6 +210,14 @@ public interface CatalogueStore extends AutoCloseable {
      */
     String address();
 
+    /**
+     * Returns a warning if the settings let somebody on the network pose as the database. Does not connect. Whoever opens
+     * the store shows the warning once.
+     */
+    default Optional<String> connectionWarning() {
+        return Optional.empty();
+    }
+
     /** Returns a listing that uses this store's connections. Closing either may close both. */
     CatalogueListing listing();
 

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.Range;
@@ -188,6 +189,11 @@ public record JdbcStoreConfig(Map<String, Object> values, String statementTimeou
         longer.put(STATEMENT_TIMEOUT, statement);
         longer.put(IDLE_IN_TRANSACTION_TIMEOUT, socket);
         return new JdbcStoreConfig(longer, MIGRATION_TIMEOUT);
+    }
+
+    /** Returns a warning if the server is on another machine, and its identity is not verified. */
+    public Optional<String> impostorWarning() {
+        return url().impostorWarning();
     }
 
     PostgresUrl url() {

@@ -36,9 +36,6 @@ public final class PostgresDataSource extends PGSimpleDataSource {
         this.credentials = Logins.of(config);
         this.passwordSource = passwordSource(config, role);
         this.properties = properties(config, applicationName);
-        if (!url.verifiesServer()) {
-            PGProperty.REQUIRE_AUTH.set(properties, "!password");
-        }
     }
 
     private static PasswordSource passwordSource(JdbcStoreConfig config, Role role) {

@@ -6,9 +6,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigException;
 import org.postgresql.Driver;
 import org.postgresql.PGProperty;
@@ -20,6 +22,11 @@ import org.postgresql.ssl.NonValidatingFactory;
  * setting, because the URL would silently override the setting.
  */
 record PostgresUrl(String text, Properties parsed) {
+
+    /** The first version that can refuse to send a password in clear text. */
+    private static final String OLDEST_DRIVER = "42.7.11";
+
+    private static final Pattern THIS_MACHINE = Pattern.compile("(?i)localhost|127(\\.[0-9]+){3}|\\[::1]");
 
     private static final Map<PGProperty, String> SETTINGS = new EnumMap<>(Map.of(
             PGProperty.USER, JdbcStoreConfig.USER,
@@ -51,6 +58,21 @@ record PostgresUrl(String text, Properties parsed) {
      * @throws ConfigException if the URL is malformed, or has a parameter that is not allowed
      */
     static PostgresUrl of(String url) {
+        try {
+            PostgresUrl parsed = parse(url);
+            if (!parsed.verifiesServer()) {
+                parsed.parsed().putIfAbsent(PGProperty.REQUIRE_AUTH.getName(), "!password");
+            }
+            return parsed;
+        } catch (NoSuchFieldError | NoSuchMethodError e) {
+            // An application's framework may have replaced the driver that we declare.
+            throw new ConfigException("Shelfmark needs version " + OLDEST_DRIVER
+                    + " or newer of the PostgreSQL driver (org.postgresql:postgresql), but the class path has "
+                    + Driver.class.getPackage().getImplementationVersion() + ", which lacks " + e.getMessage());
+        }
+    }
+
+    private static PostgresUrl parse(String url) {
         String hint = "the URL has the form jdbc:postgresql://host:port/database?parameter=value&...";
         if (!url.startsWith("jdbc:postgresql:")) {
             throw refused(hint);
@@ -101,15 +123,31 @@ record PostgresUrl(String text, Properties parsed) {
      * Whether TLS verifies the server's identity. Without verification, an impostor could ask for the password in clear
      * text.
      */
-    boolean verifiesServer() {
+    private boolean verifiesServer() {
         String mode = PGProperty.SSL_MODE.getOrDefault(parsed);
-        if (mode != null) {
-            return mode.toLowerCase(Locale.ROOT).startsWith("verify-");
-        }
-        // For pgjdbc, ssl=true alone means verify-full. However, it is often combined with the factory that trusts
-        // every certificate.
-        return PGProperty.SSL.getBoolean(parsed)
-                && !NonValidatingFactory.class.getName().equals(PGProperty.SSL_FACTORY.getOrDefault(parsed));
+        // For pgjdbc, ssl=true alone means verify-full.
+        boolean asks = mode == null
+                ? PGProperty.SSL.getBoolean(parsed)
+                : mode.toLowerCase(Locale.ROOT).startsWith("verify-");
+        return asks && !NonValidatingFactory.class.getName().equals(PGProperty.SSL_FACTORY.getOrDefault(parsed));
+    }
+
+    /**
+     * Returns a warning if somebody on the network could pose as the server. Apart from a certificate, SCRAM with channel
+     * binding and Kerberos prove the server's identity, and we assume that a cloud provider's connector does too.
+     */
+    Optional<String> impostorWarning() {
+        boolean isSafe = verifiesServer()
+                || Arrays.stream(list(PGProperty.PG_HOST)).allMatch(THIS_MACHINE.asMatchPredicate())
+                || "require".equals(PGProperty.CHANNEL_BINDING.getOrDefault(parsed))
+                || "require".equals(PGProperty.GSS_ENC_MODE.getOrDefault(parsed))
+                || PGProperty.SOCKET_FACTORY.getOrDefault(parsed) != null;
+        return isSafe
+                ? Optional.empty()
+                : Optional.of("the identity of PostgreSQL at " + this
+                        + " is not verified, so somebody on the network could pose"
+                        + " as that server, and capture the login. Set sslmode=verify-full and sslrootcert in "
+                        + JdbcStoreConfig.URL + " (docs/guides/postgresql.md#tls)");
     }
 
     /** Returns each server as {@code host:port}. */

@@ -3,6 +3,7 @@ package dev.shelfmark.jdbc.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.shelfmark.CatalogueRemoteLogMetadataManager;
 import dev.shelfmark.jdbc.JdbcStoreProvider;
 import dev.shelfmark.jdbc.fixture.TestDatabase;
 import dev.shelfmark.jdbc.fixture.TestServer;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,6 +54,26 @@ final class BrokerLoginTest {
                 .message()
                 .contains("a line of a properties file")
                 .doesNotContain("hunter2");
+    }
+
+    @Test
+    void aBrokerWarnsOnceOfAServerThatIsNotVerified(@TempDir Path directory) throws IOException {
+        try (CapturedLog log = new CapturedLog();
+                RemoteLogMetadataManager broker = new CatalogueRemoteLogMetadataManager()) {
+            broker.configure(Map.of(
+                    "store",
+                    "jdbc",
+                    "jdbc.url",
+                    "jdbc:postgresql://0.0.0.0:1/impostor?sslmode=require",
+                    "cluster.id",
+                    "c",
+                    "broker.id",
+                    1,
+                    "log.dir",
+                    directory.toString()));
+
+            assertThat(log.lines("0.0.0.0:1/impostor is not verified")).hasSize(1);
+        }
     }
 
     @Test

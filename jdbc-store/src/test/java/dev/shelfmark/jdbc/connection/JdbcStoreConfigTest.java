@@ -31,6 +31,36 @@ final class JdbcStoreConfigTest {
         return JdbcStoreConfig.of(JdbcStoreConfig.definition().parse(values));
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "db/kafka",
+                "db/kafka?sslmode=require",
+                "localhost,db/kafka",
+                "127.0.0.1.example.com/kafka",
+                "db/kafka?sslmode=verify-full&sslfactory=org.postgresql.ssl.NonValidatingFactory"
+            })
+    void anUnverifiedServerOnAnotherMachineGetsAWarning(String address) {
+        assertThat(parse(JdbcStoreConfig.URL, "jdbc:postgresql://" + address).impostorWarning())
+                .isPresent();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "localhost/kafka",
+                "127.0.0.1:6432/kafka",
+                "[::1]/kafka",
+                "db/kafka?sslmode=verify-full",
+                "db/kafka?ssl=true",
+                "db/kafka?sslmode=require&channelBinding=require",
+                "db/kafka?socketFactory=com.example.Connector"
+            })
+    void aVerifiedOrLocalServerGetsNoWarning(String address) {
+        assertThat(parse(JdbcStoreConfig.URL, "jdbc:postgresql://" + address).impostorWarning())
+                .isEmpty();
+    }
+
     @Test
     void defaultsSuffice() {
         JdbcStoreConfig config = parse();

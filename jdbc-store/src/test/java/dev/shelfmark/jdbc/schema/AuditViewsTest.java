@@ -88,7 +88,8 @@ final class AuditViewsTest {
         try (CatalogueStore there = other.store()) {
             AuditFixture.of(there, UUID.randomUUID(), 0, "odd").put(AuditFixture.finished(1, 0, 99));
         }
-        for (long odd : new long[] {1_700_000_000_000_000_000L, Long.MAX_VALUE, Long.MIN_VALUE}) {
+        for (long odd :
+                new long[] {1_700_000_000_000_000L, 1_700_000_000_000_000_000L, Long.MAX_VALUE, Long.MIN_VALUE}) {
             other.execute("update shelfmark.segment set max_timestamp_ms = " + odd);
             for (String view : List.of(
                     "shelfmark_audit.segments",
@@ -98,15 +99,17 @@ final class AuditViewsTest {
                     "shelfmark_audit.epoch_coverage")) {
                 other.query("select * from " + view);
             }
-            assertThat(other.query("select coalesce(newest, '-infinity') from shelfmark_audit.topics"))
-                    .containsExactly(odd > 0 ? "infinity" : "-infinity");
+            assertThat(
+                            other.query(
+                                    "select coalesce(to_char(newest at time zone 'UTC', 'YYYY-MM-DD'), 'unknown') from shelfmark_audit.topics"))
+                    .containsExactly(odd > 0 ? "9999-12-30" : "unknown");
         }
-        // PostgreSQL's latest and earliest year.
+        // PostgreSQL could show these years, but many clients could not read them.
         other.execute("update shelfmark.segment set max_timestamp_ms = 9224318015999999,"
                 + " event_timestamp_ms = -210866803200000");
         assertThat(other.query("select concat_ws(' ', extract(year from max_timestamp at time zone 'UTC'),"
                         + " extract(year from changed_at at time zone 'UTC')) from shelfmark_audit.segments"))
-                .containsExactly("294276 -4714");
+                .containsExactly("9999 1");
     }
 
     private List<Map<String, String>> ask(String sql) {

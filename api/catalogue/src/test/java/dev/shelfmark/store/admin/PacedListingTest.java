@@ -16,9 +16,12 @@ import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import java.lang.reflect.Proxy;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -97,6 +100,28 @@ final class PacedListingTest {
         paced.segments(KEY, Kept.LIVE, null, 1);
 
         assertThat(pauses).containsExactly(30L, 500L, 100L);
+    }
+
+    /** The store answers one request at a time, and each takes a second. */
+    @Test
+    void manyThreadsNeedNoLongerThanOne() throws InterruptedException {
+        CatalogueListing slow = (CatalogueListing) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {CatalogueListing.class}, (proxy, method, arguments) -> {
+                    Thread.sleep(2);
+                    now.addAndGet(1_000_000_000L);
+                    return method.invoke(store.listing(), arguments);
+                });
+        List<Long> durations = new ArrayList<>();
+        for (int threads : new int[] {1, 20}) {
+            PacedListing paced = new PacedListing(slow, Double.POSITIVE_INFINITY, now::get, now::addAndGet);
+            long start = now.get();
+            ExecutorService pool = Executors.newFixedThreadPool(threads);
+            pool.invokeAll(Collections.nCopies(100, () -> paced.partitions("c", null, 1)));
+            pool.shutdown();
+            durations.add(now.get() - start);
+        }
+        assertThat(durations.get(0)).isGreaterThan(100_000_000_000L);
+        assertThat(durations.get(1)).isLessThanOrEqualTo(durations.get(0));
     }
 
     @Test

@@ -9,8 +9,9 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -26,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * delayed.
  *
  * <p>The number of rows per second can be limited as well. Each request then counts as at least
- * {@link #ROWS_OF_A_REQUEST} rows, which is about its fixed cost. Both limits apply to all threads together. Calls of
- * {@code verify}, {@code clusters}, {@code read} and {@code summary} are not throttled.
+ * {@link #ROWS_OF_A_REQUEST} rows, which is about its fixed cost. Both limits apply to all threads together, so the
+ * threads take turns. Calls of {@code verify}, {@code clusters}, {@code read} and {@code summary} are not throttled.
  */
 public final class PacedListing implements CatalogueListing {
 
@@ -38,12 +39,18 @@ public final class PacedListing implements CatalogueListing {
 
     static final long NANOS_WITHOUT_REST = TimeUnit.SECONDS.toNanos(3);
 
-    private final AtomicLong workedNanos = new AtomicLong();
+    /**
+     * Held during a pause and the request after it. If requests overlapped, the time that they wait for each other in the
+     * store would count as work, and lengthen the pauses.
+     */
+    private final Lock turn = new ReentrantLock(true);
+
     private final CatalogueListing listing;
     private final double rowsPerSecond;
     private final LongSupplier nanoTime;
     private final LongConsumer pause;
-    private volatile long nextAt;
+    private long workedNanos;
+    private long nextAt;
 
     /**
      * Wraps a listing, with a clock that tests can replace.
@@ -163,31 +170,43 @@ public final class PacedListing implements CatalogueListing {
 
     /** Waits for the previous request's pause to end, makes a request, and computes the next pause from its cost. */
     private <T> T paced(String about, Supplier<T> request, ToIntFunction<T> rows) {
-        awaitTurn(about);
-        long began = nanoTime.getAsLong();
-        T result = request.get();
-        long work = nanoTime.getAsLong() - began;
-        long workAndRest = workedNanos.addAndGet(work) > NANOS_WITHOUT_REST ? 2 * work : work;
-        long byRows = (long) (Math.max(ROWS_OF_A_REQUEST, rows.applyAsInt(result)) * NANOS / rowsPerSecond);
-        charge(began, Math.max(workAndRest, byRows));
-        return result;
+        takeTurn(about);
+        try {
+            awaitEndOfPause(about);
+            long began = nanoTime.getAsLong();
+            T result = request.get();
+            long work = nanoTime.getAsLong() - began;
+            workedNanos += work;
+            long workAndRest = workedNanos > NANOS_WITHOUT_REST ? 2 * work : work;
+            long byRows = (long) (Math.max(ROWS_OF_A_REQUEST, rows.applyAsInt(result)) * NANOS / rowsPerSecond);
+            nextAt = began + Math.max(workAndRest, byRows);
+            return result;
+        } finally {
+            turn.unlock();
+        }
     }
 
-    private void awaitTurn(String about) {
+    /** The wait is bounded, because the lock is fair and each request ahead of us has the store's time limits. */
+    private void takeTurn(String about) {
+        try {
+            turn.lockInterruptibly();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw interrupted(about);
+        }
+    }
+
+    private void awaitEndOfPause(String about) {
         for (long left = nextAt - nanoTime.getAsLong(); left > 0; left = nextAt - nanoTime.getAsLong()) {
             if (Thread.currentThread().isInterrupted()) {
-                throw new StoreException.Unavailable(about + ": the thread is interrupted", null);
+                throw interrupted(about);
             }
             pause.accept(left);
         }
     }
 
-    /**
-     * Postpones the next request. Idle time is not saved up for a later burst, and the costs of concurrent requests add
-     * up.
-     */
-    private synchronized void charge(long began, long nanos) {
-        nextAt = (nextAt - began > 0 ? nextAt : began) + nanos;
+    private static StoreException interrupted(String about) {
+        return new StoreException.Unavailable(about + ": the thread is interrupted", null);
     }
 
     @Override

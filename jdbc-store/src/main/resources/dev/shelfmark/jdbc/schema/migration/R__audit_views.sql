@@ -37,11 +37,11 @@ comment on function deletion_state(smallint) is 'Returns the name of a partition
 create or replace function time_of(ms bigint) returns timestamptz
   language sql immutable strict parallel safe set search_path = pg_catalog, pg_temp
   as $$ select case
-          when ms > 9224318015999999 then timestamptz 'infinity'
-          when ms < -210866803200000 then timestamptz '-infinity'
+          when ms > 253402128000000 then timestamptz '9999-12-30 00:00+00'
+          when ms < -62135510400000 then timestamptz '0001-01-02 00:00+00'
           else to_timestamp(ms / 1000.0)
         end $$;
-comment on function time_of(bigint) is 'Converts milliseconds since 1970 to a timestamp. Returns infinity or -infinity for values outside PostgreSQL''s range.';
+comment on function time_of(bigint) is 'Converts milliseconds since 1970 to a timestamp. The result stays within the years 1 to 9999 in every time zone, because clients such as Python''s cannot read other timestamps.';
 
 create or replace function epoch_ranges(leader_epochs integer[], epoch_start_offsets bigint[], segment_end_offset bigint)
   returns table (leader_epoch integer, start_offset bigint, end_offset bigint)

@@ -137,6 +137,7 @@ public final class StoreHandle {
         if (store == null) {
             try {
                 store = opener.get();
+                store.connectionWarning().ifPresent(err::warning);
             } catch (ConfigException e) {
                 throw CommandException.usage("the store's settings are inconsistent: " + e.getMessage(), e);
             }

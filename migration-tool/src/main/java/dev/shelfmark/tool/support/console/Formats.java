@@ -73,7 +73,9 @@ public final class Formats {
      * @param gap the separator at which lines may break. The text between two separators is never split, so a line may
      *     exceed the width
      */
-    public static void wrap(PrintWriter out, String label, int indent, String gap, String text) {
+    public static void wrap(PrintWriter out, String label, int indent, String gap, String unsafeText) {
+        // A line break in a name must not begin a line that looks like one of ours.
+        String text = EscapingWriter.oneLine(unsafeText);
         int width = Math.min(WIDTH, Terminal.widthOf(out));
         int from = 0;
         while (from < text.length()) {

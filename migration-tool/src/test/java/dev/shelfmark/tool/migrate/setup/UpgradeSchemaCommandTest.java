@@ -2,6 +2,7 @@ package dev.shelfmark.tool.migrate.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.jdbc.JdbcStoreProvider;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.tool.Shell;
@@ -88,6 +89,20 @@ class UpgradeSchemaCommandTest {
 
         heartbeat(1, "0.3.0", Duration.ofMinutes(6));
         shell.runConfigured("state").exits(0);
+    }
+
+    @Test
+    void aServerThatIsNotVerifiedGetsOneWarning() throws IOException {
+        shell.providers.add(new JdbcStoreProvider());
+        shell.configure(
+                "rlmm.config.store=jdbc",
+                "rlmm.config.jdbc.url=jdbc:postgresql://0.0.0.0:1/kafka",
+                "rlmm.config.jdbc.pool.wait.timeout.ms=250");
+
+        assertThat(shell.runConfigured("upgrade-schema").warnings())
+                .singleElement()
+                .asString()
+                .contains("is not verified");
     }
 
     @Test
