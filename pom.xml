@@ -117,6 +117,7 @@
     <msal4j.version>1.23.1</msal4j.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.4.3</prometheus.version>
+    <reactor.version>3.8.9</reactor.version>
     <snakeyaml.version>2.5</snakeyaml.version>
 
     <!-- In tests -->
@@ -520,6 +521,12 @@
         <version>${azure.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <!-- Azure's client brings a version with CVE-2026-47857 and CVE-2026-47863. -->
+      <dependency>
+        <groupId>io.projectreactor</groupId>
+        <artifactId>reactor-core</artifactId>
+        <version>${reactor.version}</version>
       </dependency>
       <dependency>
         <groupId>com.azure</groupId>

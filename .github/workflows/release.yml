@@ -15,21 +15,22 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
         with:
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
           distribution: temurin
           java-version: 17
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
         with:
           init-shell: none
       - run: .ci/run -Pfull
       - run: IMAGE_REGISTRY=ghcr.io/${GITHUB_REPOSITORY_OWNER,,} bin/release --verify "$GITHUB_REF_NAME"
+      - run: .ci/scan
       - run: .ci/containers
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         with:
           name: release
           path: target/release/
@@ -41,11 +42,17 @@ jobs:
     timeout-minutes: 10
     permissions:
       contents: write
+      # To sign and store the attestation.
+      id-token: write
+      attestations: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
         with:
           name: release
           path: release
+      - uses: actions/attest-build-provenance@96278af6caaf10aea03fd8d33a09a777ca52d62f # v3.2.0
+        with:
+          subject-path: release/*
       - run: gh release create "$GITHUB_REF_NAME" release/* --draft --verify-tag --notes 'See CHANGELOG.md.'
         env:
           GH_REPO: ${{ github.repository }}
