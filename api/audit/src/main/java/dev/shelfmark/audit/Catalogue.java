@@ -35,6 +35,11 @@ import java.util.stream.Stream;
  * changes the row of each segment. All methods apply this <em>deletion mark</em>, and so show such segments as
  * {@link Segment.State#DELETE_SEGMENT_STARTED}.
  *
+ * <h2>Questions about time</h2>
+ *
+ * The catalogue knows only the timestamp of each segment's newest record, and forgets deleted segments and the history
+ * after a few days. It can therefore neither certify that old records are gone, nor tell how large a topic was last month.
+ *
  * <h2>Failures</h2>
  *
  * Every method, and every stream while you consume it, throws an {@link AuditException} if it cannot give a complete

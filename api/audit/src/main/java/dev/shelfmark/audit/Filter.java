@@ -132,7 +132,7 @@ public final class Filter {
     /**
      * Selects the segments in which every record is older than this time, which means that {@link Segment#maxTimestamp}
      * is before it or is unknown. The catalogue knows only the timestamp of each segment's newest record, so a segment
-     * that is not selected may still begin with older records.
+     * that is not selected may still hold older records. An empty result therefore does not prove that the old data is gone.
      */
     public Filter olderThan(Instant time) {
         return with(next -> next.olderThan = Optional.of(time));
@@ -158,7 +158,8 @@ public final class Filter {
 
     /**
      * Selects the segments or changes dated before this time, according to {@link Segment#changedAt} or
-     * {@link Change#recordedAt}.
+     * {@link Change#recordedAt}. This does not show the catalogue as it was at that time, because
+     * segments that have changed or were deleted since then are left out.
      */
     public Filter until(Instant time) {
         return with(next -> next.until = Optional.of(time));

@@ -33,15 +33,17 @@ final class SegmentOptions {
     @Option(
             names = "--until",
             paramLabel = "TIME",
-            description = "Include only segments that last changed before this time.")
+            description =
+                    "Include only segments that last changed before this time. This is not the state at that time,"
+                            + " because segments that have since been deleted are left out.")
     private @Nullable Instant until;
 
     @Option(
             names = "--older-than",
             paramLabel = "TIME",
             description = "Include only segments in which every record is older than this time, such as"
-                    + " 2026-05-03T10:15:00Z or '90d ago'. The next segment of each partition may also start"
-                    + " with some older records. Segments without a timestamp are included.")
+                    + " 2026-05-03T10:15:00Z or '90d ago'. Other segments may hold older records too, so an"
+                    + " empty result does not prove that they are gone. Segments without a timestamp are included.")
     private @Nullable Instant olderThan;
 
     boolean given() {
