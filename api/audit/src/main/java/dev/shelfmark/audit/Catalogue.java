@@ -186,7 +186,8 @@ public interface Catalogue extends AutoCloseable {
     /**
      * Returns the changes that follow a position, and the next position. If you always continue from the position of the
      * last answer, you get every change exactly once, in each partition's order, or else an exception. Imported segments
-     * and the deletion mark have no history, and are not gaps.
+     * and the deletion mark have no history, and are not gaps. Call this more often than {@code history.retention.ms}. After
+     * a longer pause, the deletion of a segment can go unnoticed if its partition was also imported, repaired or deleted.
      *
      * <p>A position is opaque ASCII text, of up to about 50 bytes for each partition. It stays valid across restarts, and
      * you can use it more than once. A call reads a row for each partition, and the new entries of the partitions that have

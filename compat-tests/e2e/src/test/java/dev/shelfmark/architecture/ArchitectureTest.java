@@ -78,6 +78,7 @@ final class ArchitectureTest {
                     "serverChanges",
                     "clockOffset",
                     "address",
+                    "connectionWarning",
                     "listing",
                     "administration",
                     "close"),

@@ -18,7 +18,6 @@ import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.catalogue.rules.WriteOutcome;
 import dev.shelfmark.compat.harness.Concurrently;
 import dev.shelfmark.compat.harness.CorruptibleHarness;
-import dev.shelfmark.compat.store.CountingListener;
 import dev.shelfmark.compat.store.Segments;
 import dev.shelfmark.compat.store.StoreContract;
 import dev.shelfmark.compat.store.TestPartition;
@@ -197,14 +196,15 @@ abstract class AuditContract extends StoreContract {
             busy.put(Segments.started(i, i));
         }
         busy.put(Segments.finished(20));
-        CountingListener counted = new CountingListener();
-        Catalogue catalogue = ListingCatalogue.of(store(), closeLater(harness().listing(counted)), Clock.systemUTC());
-        Filter later = Filter.all().cluster(cluster).since(Instant.now().plusSeconds(60));
+        CatalogueListing listing = closeLater(harness().listing(StoreListener.NONE));
+        Instant later = Instant.now().plusSeconds(60);
 
-        long ofPartitions = counted.costOf(() -> catalogue.partitions(later)).rows();
-        assertThat(counted.costOf(() -> assertThat(catalogue.history(later)).isEmpty())
-                        .rows())
-                .isEqualTo(ofPartitions);
+        assertThat(listing.historySince(busy.key(), later.toEpochMilli(), null, 100)
+                        .items())
+                .isEmpty();
+        assertThat(listing.historySince(busy.key(), later.minusSeconds(3600).toEpochMilli(), null, 100)
+                        .items())
+                .hasSize(40);
     }
 
     private static SegmentRecord of(SegmentState state, long start, long end) {

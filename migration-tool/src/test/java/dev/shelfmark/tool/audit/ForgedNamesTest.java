@@ -7,6 +7,8 @@ import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -15,6 +17,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ForgedNamesTest {
 
     private static final String FORGED = "FORGED";
+
+    @Test
+    void aLineBreakInABrokersRefusalBeginsNoLine(@TempDir Path directory) throws IOException {
+        Shell shell = new Shell(directory);
+        shell.registered();
+        shell.store().initCatalogueId(Shell.CLUSTER, "id");
+        shell.store().putRegistration(Shell.CLUSTER, 1, Shell.refusing(Shell.NOW, "no\n" + FORGED));
+
+        for (String command : List.of("state", "check")) {
+            assertThat(shell.runConfigured(command).terminal().lines())
+                    .as(command)
+                    .anyMatch(line -> line.contains(FORGED))
+                    .noneMatch(line -> line.strip().startsWith(FORGED));
+        }
+    }
 
     @ParameterizedTest
     @ValueSource(

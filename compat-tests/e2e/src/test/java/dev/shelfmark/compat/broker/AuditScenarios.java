@@ -3,6 +3,8 @@ package dev.shelfmark.compat.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.audit.Catalogue;
+import dev.shelfmark.audit.Change;
+import dev.shelfmark.audit.Changes;
 import dev.shelfmark.audit.Filter;
 import dev.shelfmark.audit.Segment;
 import dev.shelfmark.compat.broker.ShelfmarkCommand.Result;
@@ -20,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -153,13 +156,27 @@ abstract class AuditScenarios {
 
         private void checkRepeatedly() {
             try (Catalogue api = Catalogue.open(catalogue.auditorSettings())) {
+                Changes feed = api.changesAfter(api.oldestPosition(Filter.all()));
+                List<Change> followed = new ArrayList<>(feed.changes());
                 while (!over.get()) {
                     assertThat(check("6h")).isEmpty();
                     listWithTheApi(api);
+                    List<String> recorded =
+                            api.history(Filter.all()).map(Audit::identify).toList();
+                    feed = api.changesAfter(feed.position());
+                    followed.addAll(feed.changes());
+                    assertThat(followed)
+                            .map(Audit::identify)
+                            .doesNotHaveDuplicates()
+                            .containsAll(recorded);
                     checks.incrementAndGet();
                     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500));
                 }
             }
+        }
+
+        private static String identify(Change change) {
+            return change.partition() + " at " + change.version();
         }
 
         /** A segment that is finished both before and after a call must be in its answer. */

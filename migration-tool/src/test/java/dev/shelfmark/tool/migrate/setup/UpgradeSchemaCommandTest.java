@@ -60,7 +60,7 @@ class UpgradeSchemaCommandTest {
         shell.store().putRegistration(Shell.CLUSTER, 4, BrokerRegistration.stopped(""));
         String onlyTheFirst = "broker 1 of cluster " + Shell.CLUSTER + ". Upgrade";
 
-        assertThat(shell.runConfigured("upgrade-schema").exits(1).err()).contains("release 0.5.0:  " + onlyTheFirst);
+        assertThat(shell.runConfigured("upgrade-schema").exits(1).err()).contains("release 0.5.0: " + onlyTheFirst);
         assertThat(shell.runConfigured("init", "--cluster", "new", "--no-broker-check")
                         .exits(1)
                         .err())
