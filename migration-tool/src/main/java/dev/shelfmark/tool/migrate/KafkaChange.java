@@ -81,12 +81,7 @@ final class KafkaChange {
         List<Obstacle> found = new ArrayList<>();
         otherChanges(before.toString(), kafkaDifferences()).ifPresent(found::add);
         for (JsonNode pool : after.pools()) {
-            found.addAll(changesOf(pool));
-            PodVolumes pod = PodVolumes.ofPool(pool, after);
-            missingFiles(pool, pod)
-                    .or(() -> invalidPod(pool, pod))
-                    .or(() -> untestedVolumes(pool, pod))
-                    .ifPresent(found::add);
+            obstacleIn(pool).ifPresent(found::add);
         }
         if (tested == null) {
             found.add(Obstacle.warning(
@@ -167,37 +162,39 @@ final class KafkaChange {
         return parent.get(name) instanceof ObjectNode child ? child : parent.putObject(name);
     }
 
-    /**
-     * Checks what the file does to a node pool. Kubernetes changes one resource at a time, so Strimzi may roll the
-     * changed pool while the {@code Kafka} resource is still the old one.
-     */
-    private List<Obstacle> changesOf(JsonNode pool) {
-        String title = "the node pool " + name(pool);
+    private Optional<Obstacle> obstacleIn(JsonNode pool) {
         JsonNode running = before.pools().stream()
                 .filter(each -> name(each).equals(name(pool)))
                 .findFirst()
                 .orElse(null);
         if (running == null) {
-            return otherChanges(before.toString(), List.of("add " + title)).stream()
-                    .toList();
+            return otherChanges(before.toString(), List.of("add " + title(pool)));
         }
-        List<Obstacle> found = new ArrayList<>();
-        otherChanges(title, ResourceDifferences.between(withoutShelfmark(running), withoutShelfmark(pool)))
-                .ifPresent(found::add);
-        if (found.isEmpty() && !ResourceDifferences.between(running, pool).isEmpty()) {
-            List<String> early = ownMountsWithoutVolume(PodVolumes.ofPool(pool, before));
-            found.add(
-                    early.isEmpty()
-                            ? Obstacle.warning(
-                                    Kind.BROKER_SETTING,
-                                    file + ": the Kafka resource relies on the changes to " + title,
-                                    "Apply the pool first, or put it first in the same 'kubectl apply'")
-                            : error(
-                                    title + " would mount " + Obstacles.some(early)
-                                            + " before the Kafka resource has these volumes",
-                                    cure(pool)));
+        PodVolumes pod = PodVolumes.ofPool(pool, after);
+        return otherChanges(title(pool), ResourceDifferences.between(withoutShelfmark(running), withoutShelfmark(pool)))
+                .or(() -> missingFiles(pool, pod))
+                .or(() -> invalidPod(pool, pod))
+                .or(() -> untestedVolumes(pool, pod))
+                .or(() -> notYetApplied(running, pool));
+    }
+
+    /**
+     * Requires that a pool is changed before the {@code Kafka} resource, because Kubernetes changes one resource at a
+     * time, and the new resource would not work with the old pool. So the new pool must work with the old resource.
+     */
+    private Optional<Obstacle> notYetApplied(JsonNode running, JsonNode pool) {
+        if (ResourceDifferences.between(running, pool).isEmpty()) {
+            return Optional.empty();
         }
-        return found;
+        List<String> early = ownMountsWithoutVolume(PodVolumes.ofPool(pool, before));
+        return unlessEmpty(early, pool, "would have no volume until the Kafka resource is applied, for ", cure(pool))
+                .or(() -> Optional.of(error(
+                        "the changes to " + title(pool) + " are correct, but must come before those to " + before,
+                        "Apply only that pool now, and then repeat the import")));
+    }
+
+    private static String title(JsonNode pool) {
+        return "the node pool " + name(pool);
     }
 
     /**
@@ -254,8 +251,7 @@ final class KafkaChange {
     private Optional<Obstacle> unlessEmpty(List<?> things, JsonNode pool, String problem, String cure) {
         return things.isEmpty()
                 ? Optional.empty()
-                : Optional.of(error(
-                        "the pods of the node pool " + name(pool) + " " + problem + Obstacles.some(things), cure));
+                : Optional.of(error("the pods of " + title(pool) + " " + problem + Obstacles.some(things), cure));
     }
 
     /** Says where a pool gets its volumes and mounts from. */

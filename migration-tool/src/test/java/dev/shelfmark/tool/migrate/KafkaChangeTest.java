@@ -217,9 +217,7 @@ final class KafkaChangeTest {
             template.set("kafkaContainer", lines.at("/spec/kafka/template/kafkaContainer"));
         }
         otherDocuments.add(cured);
-        assertThat(change().obstacles())
-                .singleElement()
-                .matches(obstacle -> !obstacle.blocks() && obstacle.cure().startsWith("Apply the pool first"));
+        assertThat(error()).contains("Apply only that pool now");
 
         runningPool = cured;
         assertThat(change().obstacles()).isEmpty();
@@ -239,7 +237,7 @@ final class KafkaChangeTest {
         otherDocuments.add(pool("{roles: [broker], template: {kafkaContainer: "
                 + lines.at("/spec/kafka/template/kafkaContainer") + "}}"));
 
-        assertThat(error()).contains("before the Kafka resource has these volumes");
+        assertThat(error()).contains("no volume until the Kafka resource is applied");
     }
 
     @Test
