@@ -144,7 +144,8 @@ final class AccidentDrillTest {
             String event = accident.reach() == Reach.NONE
                     ? "failed: "
                     : "found " + accident.kind() + " in " + accident.signal().topic();
-            // The log has only the first example of each kind, so we look for the cause there only if no check can show it.
+            // The log has only the first example of each kind, so we look for the cause there only if no check can show
+            // it.
             String words = accident.reach() == Reach.MONITOR || accident.reach() == Reach.NONE ? accident.words() : "";
             assertThat(watched.monitor().log().lines())
                     .as("%s in the monitor's log", accident.name())
