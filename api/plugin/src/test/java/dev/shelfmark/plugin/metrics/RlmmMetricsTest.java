@@ -3,6 +3,9 @@ package dev.shelfmark.plugin.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.retry.Ticker;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -25,6 +28,21 @@ final class RlmmMetricsTest {
         metrics.requested("commit", 1, 1);
 
         assertThat(taken).contains("store-requests-total", "store-rows-total").doesNotHaveDuplicates();
+    }
+
+    @Test
+    void theWarningAboutASmallCacheNamesASettingThatFits() {
+        PrintStream before = System.err;
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
+        try {
+            metrics.cacheIsTooSmall(1_250_001, 1_000_000);
+        } finally {
+            System.setErr(before);
+        }
+
+        assertThat(log.toString(StandardCharsets.UTF_8))
+                .contains("The cache is too small", "Set rlmm.config.cache.max.segments=1876000,");
     }
 
     /** A late metric would never be unregistered. */

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Assumptions;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
 import software.amazon.awssdk.services.dynamodb.model.ResourceNotFoundException;
+import software.amazon.awssdk.services.dynamodb.model.TableDescription;
 
 /**
  * Runs the suite on a DynamoDB test server, or on AWS if {@code COMPAT_DYNAMODB_AWS_REGION} is set. Each contract gets a
@@ -210,21 +211,25 @@ public final class DynamoDbBackEnd implements StoreBackEnd {
             return new StoreContext(provider.configDef().parse(all), retention, "shelfmark-compat", listener);
         }
 
+        /** Keeps trying, because DynamoDB refuses while the table is being created, or was changed a moment ago. */
         private void deleteTable() {
+            Awaitility.await("the deletion of the table " + table)
+                    .atMost(Duration.ofMinutes(2))
+                    .pollDelay(Duration.ZERO)
+                    .pollInterval(Duration.ofSeconds(1))
+                    .pollInSameThread()
+                    .ignoreExceptionsInstanceOf(DynamoDbException.class)
+                    .untilAsserted(this::tryToDeleteTable);
+        }
+
+        private void tryToDeleteTable() {
             try {
-                if (client.describeTable(request -> request.tableName(table))
-                        .table()
-                        .deletionProtectionEnabled()) {
+                TableDescription found = client.describeTable(request -> request.tableName(table))
+                        .table();
+                if (Boolean.TRUE.equals(found.deletionProtectionEnabled())) {
                     client.updateTable(request -> request.tableName(table).deletionProtectionEnabled(false));
                 }
-                // DynamoDB refuses while the table is still being created or updated.
-                Awaitility.await("the deletion of the table " + table)
-                        .atMost(Duration.ofMinutes(2))
-                        .pollDelay(Duration.ZERO)
-                        .pollInterval(Duration.ofSeconds(1))
-                        .pollInSameThread()
-                        .ignoreExceptionsInstanceOf(DynamoDbException.class)
-                        .untilAsserted(() -> client.deleteTable(request -> request.tableName(table)));
+                client.deleteTable(request -> request.tableName(table));
             } catch (ResourceNotFoundException neverCreated) {
                 // There is nothing to delete.
             }
