@@ -71,6 +71,10 @@ abstract class WatchedTopic extends TieredCluster {
         long end;
         long stable = -1;
         long newestMs;
+
+        /** The size of later uploads. */
+        int size = SEGMENT;
+
         private long tieredEnd;
         private TopicInfo topic;
 
@@ -109,6 +113,7 @@ abstract class WatchedTopic extends TieredCluster {
             SegmentRecord segment = segment(tieredEnd, tieredEnd + 99).toBuilder()
                     .maxTimestampMs(newestRecord.toEpochMilli())
                     .brokerId(leader)
+                    .sizeInBytes(size)
                     .build();
             segments.add(segment);
             report(segment, COPY_SEGMENT_STARTED, COPY_SEGMENT_FINISHED);

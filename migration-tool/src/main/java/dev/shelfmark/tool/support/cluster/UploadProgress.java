@@ -216,7 +216,7 @@ public final class UploadProgress {
         // Kafka uploads a segment as soon as one of the two delays is over.
         long lagBytes = log.topic().copyLagBytes();
         long bySize = lagBytes > 0
-                ? offsetAfter(waitingBytes() - lagBytes - log.topic().segmentBytes(), log)
+                ? offsetAfter((double) waitingBytes() - lagBytes - log.topic().segmentBytes(), log)
                 : -1;
         return log.topic().copyLagMs() < 0 ? bySize : Math.max(bySize, lastOffsetDueByTime(log, now, first, brokers));
     }
