@@ -134,7 +134,7 @@ public final class JdbcListing implements CatalogueListing {
             """;
 
     /** A time in the year 33,658. */
-    private static final long MAX_SECONDS = 1_000_000_000_000L;
+    private static final double MAX_SECONDS = 1e12;
 
     private final CatalogueStore store;
     private final Database database;

@@ -69,8 +69,9 @@ record FeedPosition(Filter filter, Set<String> clustersInUse, Map<PartitionKey, 
         out.writeLong(cursor.commit().stamp());
         out.writeLong(cursor.liveSegments());
         out.writeLong(cursor.lastEntry().version());
-        out.writeLong(cursor.lastEntry().recordedAt().getEpochSecond());
-        out.writeInt(cursor.lastEntry().recordedAt().getNano());
+        Instant recordedAt = cursor.lastEntry().recordedAt();
+        out.writeLong(recordedAt.getEpochSecond());
+        out.writeInt(recordedAt.getNano());
         out.writeLong(cursor.gapsAcceptedUpTo());
     }
 
