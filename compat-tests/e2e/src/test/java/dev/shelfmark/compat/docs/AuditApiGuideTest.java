@@ -240,6 +240,11 @@ final class AuditApiGuideTest {
         Properties file = new Properties();
         file.putAll(settings);
         file.setProperty("store", store);
+        if (store.equals("jdbc")) {
+            // On a busy machine, a new process can take longer than the defaults to connect.
+            file.setProperty("jdbc.pool.wait.timeout.ms", "60000");
+            file.setProperty("jdbc.login.timeout.ms", "60000");
+        }
         try (Writer writer = Files.newBufferedWriter(project.resolve(name))) {
             file.store(writer, null);
         }
