@@ -16,6 +16,7 @@ import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionCommit;
+import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.Retention;
@@ -24,10 +25,12 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StateChangeReason;
 import dev.shelfmark.store.StoreListener;
+import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
+import java.lang.reflect.Proxy;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -239,6 +243,52 @@ final class HistoryFeedTest {
         assertThat(poll()).containsExactly(3L, 4L);
         position = oldest;
         assertThat(poll()).containsExactly(3L, 4L);
+    }
+
+    @Test
+    void entriesThatExpireBetweenThePiecesOfTheOldestHistoryAreAGap() {
+        for (int i = 0; i < 60; i++) {
+            change(ORDERS, update -> {
+                for (int j = 0; j < 100; j++) {
+                    upload(update);
+                }
+            });
+        }
+        position = catalogue().oldestPosition(Filter.all());
+        assertThat(poll()).hasSizeBetween(10_000, 11_000);
+        letEverythingExpire();
+        upload(ORDERS);
+
+        acceptGap("expired", "orders-0");
+        assertThat(poll()).containsExactly(12_001L, 12_002L);
+    }
+
+    @Test
+    void anEntryThatChangesNoRowIsNotSkippedIfItBecomesVisibleAfterItsSummary() {
+        upload(ORDERS);
+        poll();
+        change(
+                ORDERS,
+                update -> update.apply(
+                        "orders",
+                        new MetadataEvent.DeletePartition(
+                                PartitionDeletion.DELETE_PARTITION_MARKED, 1, now.toEpochMilli())));
+        CatalogueStore current = store(KEPT);
+        loseCommits(1);
+        CatalogueListing behind = store(KEPT).listing();
+        AtomicBoolean isFirstLook = new AtomicBoolean(true);
+        CatalogueListing late = (CatalogueListing) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {CatalogueListing.class},
+                (proxy, method, arguments) -> method.invoke(
+                        method.getName().equals("history") && isFirstLook.getAndSet(false) ? behind : current.listing(),
+                        arguments));
+
+        assertThat(ListingCatalogue.of(current, late, clock)
+                        .changesAfter(position)
+                        .changes())
+                .map(Change::version)
+                .containsExactly(3L);
     }
 
     @Test

@@ -57,6 +57,10 @@ record Cursor(String topicName, CommitId commit, long liveSegments, Entry lastEn
         return new Cursor(partition.topicName(), partition.lastCommit(), partition.liveSegments(), lastEntry, 0);
     }
 
+    Cursor acceptingNoGaps() {
+        return new Cursor(topicName, commit, liveSegments, lastEntry, 0);
+    }
+
     Cursor acceptingGapsUpTo(long version) {
         return new Cursor(topicName, commit, UNKNOWN, lastEntry, Math.max(version, gapsAcceptedUpTo));
     }

@@ -94,14 +94,18 @@ final class HistoryFeed {
         Map<ListedPartition, Step> steps = new HashMap<>();
         List<ListedPartition> suspects = new ArrayList<>();
         int room = CHANGES_OF_A_POLL;
+        boolean hasGap = false;
         for (ListedPartition partition : partitions) {
-            if (room <= 0 && suspects.isEmpty()) {
+            if (room <= 0 && !hasGap) {
                 break;
             }
             Step step = read(partition, Math.max(room, 1));
             steps.put(partition, step);
             room -= step.changes().size();
-            step.gap().ifPresent(gap -> suspects.add(partition));
+            hasGap |= step.gap().isPresent();
+            if (step.gap().isPresent() || endsWithoutEntry(partition, step)) {
+                suspects.add(partition);
+            }
         }
         if (!suspects.isEmpty()) {
             if (!Backoff.sleep(UNTIL_SECOND_LOOK)) {
@@ -110,6 +114,13 @@ final class HistoryFeed {
             suspects.forEach(partition -> steps.put(partition, read(partition, CHANGES_OF_A_POLL)));
         }
         return steps;
+    }
+
+    /** An entry about the whole partition changes no row, so it leaves no gap while it is not visible yet. */
+    private boolean endsWithoutEntry(ListedPartition partition, Step step) {
+        long reached = step.next().version();
+        return reached > cursor(partition).version()
+                && reached > step.next().lastEntry().version();
     }
 
     private Step read(ListedPartition partition, int limit) {

@@ -126,7 +126,8 @@ record PartitionFeed(CatalogueRows rows, ListedPartition partition, Cursor curso
             hasEntryBefore = true;
         }
         if (!areAll) {
-            return new Step(changes, next, Optional.empty());
+            // The remaining entries may expire before the next poll, and nobody has accepted that.
+            return new Step(changes, next.acceptingNoGaps(), Optional.empty());
         }
         return skip(next, partition.version(), hasEntryBefore)
                 .filter(end -> end.liveSegments() == Cursor.UNKNOWN || end.liveSegments() == partition.liveSegments())
