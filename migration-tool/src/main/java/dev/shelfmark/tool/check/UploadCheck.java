@@ -86,10 +86,19 @@ final class UploadCheck {
             PartitionOutcome.Uploads earlier,
             boolean isReported) {
         UploadProgress.FirstWaiting first = uploads.firstWaiting(earlier.firstWaiting());
-        long last = uploads.lastDueOffset(now, first, Objects.requireNonNull(brokers));
+        long last = uploads.lastDueOffset(
+                now,
+                first,
+                timestampMs -> earlier.lookups()
+                        .firstOffsetSince(
+                                Objects.requireNonNull(brokers),
+                                log.partition(),
+                                timestampMs,
+                                uploads.nextOffset(),
+                                now));
         if (uploads.lacksSize() && last < 0) {
             lackedSizes = true;
-            return new PartitionOutcome.Uploads(earlier.backlog(), first, null);
+            return new PartitionOutcome.Uploads(earlier.backlog(), first, null, earlier.lookups());
         }
         Backlog backlog = earlier.backlog().seen(uploads.nextOffset(), last, now);
         if (backlog.isMoving(now, limit)) {
@@ -102,7 +111,7 @@ final class UploadCheck {
                 waitingForUnknownTime.add(log.partition().toString());
             }
         });
-        return new PartitionOutcome.Uploads(backlog, first, backlog.lag(now));
+        return new PartitionOutcome.Uploads(backlog, first, backlog.lag(now), earlier.lookups());
     }
 
     /** Returns the findings for the backlogs. Call this after all partitions have been observed. */

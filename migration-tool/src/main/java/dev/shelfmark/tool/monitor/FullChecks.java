@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -51,11 +52,32 @@ final class FullChecks implements Job {
     /** Stands for the whole cluster among topic ids. Only another full check can end its findings. */
     private static final String CLUSTER = "";
 
-    /** A topic's findings, and the partitions that have them. */
-    private record Open(Tally findings, Set<Integer> partitions) {}
+    /**
+     * A topic's findings, and the partitions that have them.
+     *
+     * @param sawBucket whether a run that compared the bucket has contributed to them
+     */
+    private record Open(Tally findings, Set<Integer> partitions, boolean sawBucket) {
+
+        Open with(Open other) {
+            Open both = new Open(new Tally(), new HashSet<>(), sawBucket || other.sawBucket);
+            for (Open each : List.of(this, other)) {
+                both.findings.include(each.findings);
+                both.partitions.addAll(each.partitions);
+            }
+            return both;
+        }
+    }
 
     /** What one run has found, by topic id. */
-    private record Run(CheckSummary summary, Map<String, Open> found) {}
+    private record Run(CheckSummary summary, Map<String, Open> found, boolean sawBucket) {
+
+        /** Whether this run would have found the earlier findings again, if they were still true. */
+        boolean supersedes(Open earlier) {
+            return summary.coversAllOffsets()
+                    && (!earlier.sawBucket() || (sawBucket && !summary.omitted(Unexamined.OBJECTS)));
+        }
+    }
 
     private final Connections connections;
     private final CheckOptions thresholds;
@@ -70,6 +92,9 @@ final class FullChecks implements Job {
 
     /** The earliest time for another full check, if only that can end a finding. */
     private Instant restedAt = Instant.MIN;
+
+    /** Only a full check can tell a wrong bucket from a loss, so the rechecks go by its verdict. */
+    private boolean trustsBucket;
 
     private volatile Health health = Health.NOT_RUN;
 
@@ -117,11 +142,10 @@ final class FullChecks implements Job {
             connections.shrinkCopy();
             Run run = run(connections.selected(), true);
             segments = run.summary().segments();
-            open.putAll(run.found());
-            // If some partitions were not examined, their findings are left to the rechecks.
-            open.keySet()
-                    .removeIf(
-                            id -> !run.found().containsKey(id) && (id.equals(CLUSTER) || isConclusive(run.summary())));
+            trustsBucket = run.sawBucket();
+            Set<String> ids = new HashSet<>(open.keySet());
+            ids.addAll(run.found().keySet());
+            ids.forEach(id -> takeOver(id, run));
             health = Health.success(began, connections.now());
         } catch (RuntimeException e) {
             log.failure("the full check", e);
@@ -137,8 +161,15 @@ final class FullChecks implements Job {
         }
     }
 
-    private static boolean isConclusive(CheckSummary summary) {
-        return summary.coversAllOffsets() && !summary.omitted(Unexamined.OBJECTS);
+    /** Takes over what a run says about a topic. Findings that it could not examine stay for a later run. */
+    private void takeOver(String topicId, Run run) {
+        Open found = run.found().get(topicId);
+        open.compute(topicId, (id, earlier) -> {
+            if (earlier == null || id.equals(CLUSTER) || run.supersedes(earlier)) {
+                return found;
+            }
+            return found == null ? earlier : found.with(earlier);
+        });
     }
 
     private void bringFullCheckForward() {
@@ -174,7 +205,7 @@ final class FullChecks implements Job {
         long segments = 0;
         try {
             PartitionFilter filter = new PartitionFilter(connections.selected().cluster(), id, wanted.get(id));
-            Run run = run(filter, open.containsKey(id));
+            Run run = run(filter, trustsBucket && open.containsKey(id));
             segments = run.summary().segments();
             update(id, run);
         } catch (RuntimeException e) {
@@ -207,15 +238,12 @@ final class FullChecks implements Job {
     }
 
     private void update(String topicId, Run run) {
-        Open found = run.found().get(topicId);
-        if (found != null) {
-            open.put(topicId, found);
-        } else if (run.summary().partitions() == 0 && open.containsKey(topicId)) {
+        if (!run.found().containsKey(topicId) && run.summary().partitions() == 0 && open.containsKey(topicId)) {
             // Without the topic's name we cannot list its objects, so only the whole bucket's listing can tell.
             recheckedAt.put(topicId, nextFullAt);
             bringFullCheckForward();
-        } else if (isConclusive(run.summary())) {
-            open.remove(topicId);
+        } else {
+            takeOver(topicId, run);
         }
     }
 
@@ -234,30 +262,30 @@ final class FullChecks implements Job {
     private Run check(ConsistencyChecker checker) {
         Advice advice = Advice.of(checker.sources().listing());
         Map<String, Open> found = new HashMap<>();
+        boolean sawBucket = checker.bucketIndex() != null;
+        Consumer<Finding> add = finding -> {
+            Open topic = found.computeIfAbsent(
+                    finding.place().topicId(), id -> new Open(new Tally(), new HashSet<>(), sawBucket));
+            topic.findings().add(finding, advice);
+            Optional.ofNullable(finding.place().partition()).ifPresent(topic.partitions()::add);
+        };
         Observations sizesOnly = new Observations(rounds.sizes(), new KnownExcerpts(0));
         CheckSummary summary = checker.check(
                 sizesOnly,
-                findings ->
-                        findings.stream().filter(FullChecks::isOurs).forEach(finding -> add(finding, advice, found)));
+                findings -> findings.stream().filter(FullChecks::isOurs).forEach(add));
         // The rounds report the other omissions, and see at once when they end.
         Set<CheckSummary.Omission> ofBucket = summary.omissions().stream()
                 .filter(omission -> omission.what() == Unexamined.OBJECTS || omission.what() == Unexamined.SIZES)
                 .collect(Collectors.toSet());
         new CheckSummary(0, 0, ofBucket)
                 .omissionsAsFindings(checker.sources().clusterId())
-                .forEach(finding -> add(finding, advice, found));
-        return new Run(summary, found);
+                .forEach(add);
+        return new Run(summary, found, sawBucket);
     }
 
     private static boolean isOurs(Finding finding) {
         return finding.place().partition() == null
                 ? finding.kind() == FindingType.UPLOADS_NOT_IN_BUCKET
                 : !LEFT_TO_ROUNDS.contains(finding.kind());
-    }
-
-    private static void add(Finding finding, Advice advice, Map<String, Open> found) {
-        Open topic = found.computeIfAbsent(finding.place().topicId(), id -> new Open(new Tally(), new HashSet<>()));
-        topic.findings().add(finding, advice);
-        Optional.ofNullable(finding.place().partition()).ifPresent(topic.partitions()::add);
     }
 }

@@ -239,7 +239,7 @@ final class Probes implements Job, AutoCloseable {
                 if (reads.readAt().isAfter(oldest)) {
                     readable.put(name, true);
                 }
-            } else if (failure.isError() && reads.probedAt().isAfter(oldest)) {
+            } else if (failure.isError() && reads.failedAt().isAfter(oldest)) {
                 readable.put(name, false);
             }
         });

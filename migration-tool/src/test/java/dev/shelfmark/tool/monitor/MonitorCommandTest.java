@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
@@ -249,6 +250,61 @@ final class MonitorCommandTest extends WatchedTopic {
         Files.move(away, bucket);
         rounds(2);
         assertThat(gauge("monitor_success", "full")).contains(1.0);
+    }
+
+    @Test
+    void aRecheckDoesNotTakeAWrongPrefixForALoss() {
+        partition.tier(30);
+        partition.segments.forEach(this::upload);
+        partition.delete(15);
+        watch(Manager.SHELFMARK, " --bucket " + bucket + " --prefix wrong --full-check-interval 1h");
+
+        for (int round = 0; round < 4; round++) {
+            seconds(1);
+            assertThat(findings()).containsExactlyInAnyOrder("GAP orders", "NOT_EXAMINED");
+            rounds(1);
+        }
+
+        for (int i = 0; i < 15; i++) {
+            partition.delete(i);
+        }
+        partition.startAt(1_600);
+        rounds(2);
+        assertThat(findings()).containsExactly("NOT_EXAMINED");
+    }
+
+    @Test
+    void aCheckThatLeavesTheBucketOutEndsNoneOfItsFindings() throws IOException {
+        partition.tier(30);
+        partition.segments.stream().filter(row -> row.startOffset() != 1_000).forEach(this::upload);
+        partition.delete(10);
+        Files.delete(object(orders, partition.segments.get(15), "log"));
+        watch(Manager.SHELFMARK, " --bucket " + bucket + " --prefix prod --full-check-interval 1h");
+        assertThat(findings()).containsExactlyInAnyOrder("GAP orders", "MISSING_OBJECT orders");
+
+        Files.move(bucket, directory.resolve("away"));
+        Files.createDirectory(bucket);
+        rounds(15);
+
+        assertThat(findings()).containsExactlyInAnyOrder("GAP orders", "MISSING_OBJECT orders", "NOT_EXAMINED");
+    }
+
+    @Test
+    void roundsStopLookingUpTimestampsOnceTheLeaderHasReadATieredSegmentForThat() {
+        partition.configure("remote.copy.lag.ms=3600000");
+        Instant future = shell.now.plus(Duration.ofDays(365));
+        partition.produce(105);
+        for (int i = 0; i < 100; i++) {
+            partition.upload(i == 50 ? future : shell.now.minus(Duration.ofHours(2)));
+        }
+        shell.brokers.offsetsByTimestamp.put(future.toEpochMilli(), 5_000L);
+        partition.newestMs = shell.now.toEpochMilli();
+        partition.publish();
+
+        watch(Manager.SHELFMARK, "");
+        rounds(6);
+
+        assertThat(shell.brokers.offsetLookups).isEqualTo(1);
     }
 
     @Test

@@ -71,6 +71,35 @@ final class ProbesTest extends WatchedTopic {
     }
 
     @Test
+    void anOldErrorDoesNotShortenTheTimeToGetReady() {
+        ordersAnswers(Result.FAILED);
+        watch(Manager.SHELFMARK, "");
+        seconds(3);
+        ordersAnswers(Result.NOTHING_TO_READ);
+        minutes(15);
+
+        ordersAnswers(Result.NOT_READY);
+        minutes(8);
+        assertThat(findings()).isEmpty();
+
+        minutes(6);
+        assertThat(gauge("topic_readable", TOPIC)).contains(0.0);
+        ordersAnswers(Result.NOTHING_TO_READ);
+        minutes(12);
+        assertThat(gauge("topic_readable", TOPIC)).isEmpty();
+    }
+
+    @Test
+    void errorsAreConfirmedAlthoughEachProbeWaitsLongForItsTurn() {
+        ReadProbe failed = ReadProbe.of(partition.id.topicPartition(), 3, Result.FAILED);
+        TopicReads reads = TopicReads.NOT_PROBED;
+        for (int i = 0; i < 3; i++) {
+            reads = reads.after(failed, shell.now.plus(Duration.ofHours(i)), Duration.ofMinutes(10));
+        }
+        assertThat(reads.confirmed()).isTrue();
+    }
+
+    @Test
     void aBrokerThatTimesOutIsLeftAloneForAnHour() {
         new Partition("elsewhere", 0, 4).tier(2);
         watch(Manager.SHELFMARK, "");

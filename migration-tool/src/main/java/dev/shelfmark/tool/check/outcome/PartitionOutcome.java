@@ -20,7 +20,8 @@ public record PartitionOutcome(String topic, boolean isCurrent, Uploads uploads,
     public record Uploads(
             Backlog backlog,
             UploadProgress.@Nullable FirstWaiting firstWaiting,
-            @Nullable Duration lag) {}
+            @Nullable Duration lag,
+            TimestampLookups lookups) {}
 
     /**
      * What the remote storage holds, and what waits for its deletion.
@@ -35,7 +36,7 @@ public record PartitionOutcome(String topic, boolean isCurrent, Uploads uploads,
         return new PartitionOutcome(
                 topic,
                 false,
-                new Uploads(Backlog.NONE, null, null),
+                new Uploads(Backlog.NONE, null, null, new TimestampLookups()),
                 new Retention(Backlog.NONE, Duration.ZERO, -1, -1));
     }
 

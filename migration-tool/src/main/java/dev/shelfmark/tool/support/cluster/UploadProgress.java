@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.LongUnaryOperator;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -207,9 +208,9 @@ public final class UploadProgress {
      * Estimates the last offset that the leader should have uploaded by now, because its segment is closed and any
      * delay that the topic configures has passed. Returns -1 unless it is certain that there is such a segment.
      *
-     * @param brokers only asked for an offset if the topic delays its uploads by time
+     * @param firstOffsetSince looks up a timestamp, or returns -1. Only used if the topic delays its uploads by time
      */
-    public long lastDueOffset(Instant now, @Nullable FirstWaiting first, Brokers brokers) {
+    public long lastDueOffset(Instant now, @Nullable FirstWaiting first, LongUnaryOperator firstOffsetSince) {
         if (log == null || !log.topic().uploadsEnabled() || !recordsWait()) {
             return -1;
         }
@@ -218,10 +219,13 @@ public final class UploadProgress {
         long bySize = lagBytes > 0
                 ? offsetAfter((double) waitingBytes() - lagBytes - log.topic().segmentBytes(), log)
                 : -1;
-        return log.topic().copyLagMs() < 0 ? bySize : Math.max(bySize, lastOffsetDueByTime(log, now, first, brokers));
+        return log.topic().copyLagMs() < 0
+                ? bySize
+                : Math.max(bySize, lastOffsetDueByTime(log, now, first, firstOffsetSince));
     }
 
-    private long lastOffsetDueByTime(PartitionLog log, Instant now, @Nullable FirstWaiting first, Brokers brokers) {
+    private long lastOffsetDueByTime(
+            PartitionLog log, Instant now, @Nullable FirstWaiting first, LongUnaryOperator firstOffsetSince) {
         long lagMs = log.topic().copyLagMs();
         long segmentBytes = log.topic().segmentBytes();
         long dueMs = lagMs == 0 ? Long.MAX_VALUE : now.toEpochMilli() - lagMs;
@@ -235,7 +239,7 @@ public final class UploadProgress {
                 && !isInTheFuture(log.newestMs(), now)
                 // Looking up a timestamp that lies within the tiered segments would cause a remote read.
                 && max(tiered, SegmentRecord::maxTimestampMs) <= dueMs) {
-            long offset = brokers.firstOffsetSince(log.partition(), dueMs + 1);
+            long offset = firstOffsetSince.applyAsLong(dueMs + 1);
             // With a delay, a healthy partition is always close to the limit, so the estimate needs a margin.
             dueBytes = offset < 0 ? 0 : waitingBytesBefore(offset, log) - 2 * segmentBytes;
         }

@@ -92,7 +92,12 @@ final class ReadProber implements AutoCloseable {
     }
 
     private Result afterTimeout(TopicPartition partition) {
-        return offset(partition, OffsetSpec.earliest()).isPresent() ? Result.TIMED_OUT : Result.LEADER_LOST;
+        try {
+            return offset(partition, OffsetSpec.earliest()).isPresent() ? Result.TIMED_OUT : Result.LEADER_LOST;
+        } catch (CommandException e) {
+            // The caller must learn that the read may still hold a thread. A lasting error also fails the next probe.
+            return Result.LEADER_LOST;
+        }
     }
 
     /** A leader that has just started fails every lookup until it has loaded the metadata of its tiered segments. */

@@ -198,7 +198,7 @@ final class UploadProgressTest {
     }
 
     private long lastDue(PartitionLog log, @Nullable FirstWaiting first) {
-        return progress(log).lastDueOffset(NOW, first, brokers);
+        return progress(log).lastDueOffset(NOW, first, timestampMs -> brokers.firstOffsetSince(PARTITION, timestampMs));
     }
 
     private UploadProgress progress(@Nullable PartitionLog log) {

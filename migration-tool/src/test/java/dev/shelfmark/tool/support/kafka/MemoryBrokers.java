@@ -400,8 +400,12 @@ public final class MemoryBrokers implements Brokers {
     /** The offset of the first record with each timestamp. */
     public final NavigableMap<Long, Long> offsetsByTimestamp = new TreeMap<>();
 
+    /** How often {@link #firstOffsetSince} was called. */
+    public int offsetLookups;
+
     @Override
     public long firstOffsetSince(TopicPartition partition, long timestampMs) {
+        offsetLookups++;
         Map.Entry<Long, Long> first = offsetsByTimestamp.ceilingEntry(timestampMs);
         return first == null ? -1 : first.getValue();
     }
