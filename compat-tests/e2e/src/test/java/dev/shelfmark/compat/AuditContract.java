@@ -146,7 +146,7 @@ abstract class AuditContract extends StoreContract {
                 .toList();
         List<Change> seen = new ArrayList<>();
         Runnable poll = () -> {
-            Changes next = catalogue.changesAfter(position.get());
+            Changes next = catalogue.changesAfter(Objects.requireNonNull(position.get()));
             seen.addAll(next.changes());
             position.set(next.position());
         };

@@ -244,7 +244,8 @@ final class TopicImport {
             if (record.offset() >= applied.getOrDefault(key, 0L)) {
                 List<Event> events = window.computeIfAbsent(key, unused -> new ArrayList<>());
                 // Share the partition object, because a copy in each event would take a third of the window's memory.
-                TopicIdPartition first = events.isEmpty() ? null : events.get(0).partition();
+                TopicIdPartition first =
+                        events.isEmpty() ? partition : events.get(0).partition();
                 events.add(new Event(record, partition.equals(first) ? first : partition, change));
             }
         }

@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -204,7 +205,8 @@ final class FullChecks implements Job {
         recheckedAt.put(id, began);
         long segments = 0;
         try {
-            PartitionFilter filter = new PartitionFilter(connections.selected().cluster(), id, wanted.get(id));
+            PartitionFilter filter =
+                    new PartitionFilter(connections.selected().cluster(), id, Objects.requireNonNull(wanted.get(id)));
             Run run = run(filter, trustsBucket && open.containsKey(id));
             segments = run.summary().segments();
             update(id, run);

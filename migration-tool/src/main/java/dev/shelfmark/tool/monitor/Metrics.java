@@ -103,11 +103,11 @@ final class Metrics implements MultiCollector {
         probes.readable(now)
                 .forEach((topic, readable) ->
                         samples.add(Gauge.TOPIC_READABLE, labels(probes.clusterId(), topic), readable ? 1 : 0));
-        findings().entries().forEach((key, entry) -> samples.add(Gauge.FINDINGS, labels(key), entry.count()));
+        findings().entries().forEach((key, entry) -> samples.add(Gauge.FINDINGS, labels(key), (double) entry.count()));
         addHealth("round", round.health(), samples);
         addHealth("full", full.health(), samples);
         samples.add(Gauge.MONITOR_PROBING, Labels.EMPTY, probes.isProbing() ? 1 : 0);
-        samples.add(Gauge.MONITOR_START_TIMESTAMP_SECONDS, Labels.EMPTY, started.getEpochSecond());
+        samples.add(Gauge.MONITOR_START_TIMESTAMP_SECONDS, Labels.EMPTY, (double) started.getEpochSecond());
         return samples.build();
     }
 
@@ -123,9 +123,7 @@ final class Metrics implements MultiCollector {
 
     private static void addHealth(String scope, Health health, Samples samples) {
         Labels labels = Labels.of("scope", scope);
-        samples.add(
-                Gauge.MONITOR_LAST_SUCCESS_TIMESTAMP_SECONDS,
-                labels,
+        samples.add(Gauge.MONITOR_LAST_SUCCESS_TIMESTAMP_SECONDS, labels, (double)
                 health.succeededAt().getEpochSecond());
         if (health.hasRun()) {
             samples.add(Gauge.MONITOR_SUCCESS, labels, health.succeeded() ? 1 : 0);
@@ -160,7 +158,7 @@ final class Metrics implements MultiCollector {
                     .mapToLong(each -> each.retention().remoteBytes())
                     .summaryStatistics();
             if (bytes.getMin() >= 0) {
-                samples.add(Gauge.TOPIC_REMOTE_SIZE_BYTES, labels, bytes.getSum());
+                samples.add(Gauge.TOPIC_REMOTE_SIZE_BYTES, labels, (double) bytes.getSum());
             }
             // Rows only tell when a segment's newest record was written, so a probe's answer is better.
             LongStream.concat(

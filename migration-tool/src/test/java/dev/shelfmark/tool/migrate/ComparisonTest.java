@@ -309,10 +309,9 @@ final class ComparisonTest {
                         .containsExactly(2, 2);
             }
         }
-
-        /** An emulator on a busy machine is slower than DynamoDB. */
     }
 
+    /** An emulator on a busy machine is slower than DynamoDB. */
     static Map<String, String> patient(DynamoDbServer server) {
         Map<String, String> settings = new HashMap<>(server.settings("shelfmark-" + UUID.randomUUID()));
         settings.putAll(Map.of("dynamodb.request.timeout.ms", "15000", "dynamodb.call.timeout.ms", "45000"));

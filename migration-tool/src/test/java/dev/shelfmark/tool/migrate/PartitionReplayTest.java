@@ -20,6 +20,7 @@ import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.MetadataRecord;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
@@ -58,7 +59,9 @@ class PartitionReplayTest {
         SkippedEvents skipped = new SkippedEvents(null);
         PartitionReplay replay = PartitionReplay.read(fixture.store, KEY, events);
         List<PartitionLoad> loads = replay.apply(events, LoadLimits.of(loader), skipped, dropped -> {});
-        PartitionLoad load = replay.isFirst() ? replay.takeLoad().orElseThrow() : Iterables.getOnlyElement(loads);
+        PartitionLoad load = replay.isFirst()
+                ? replay.takeLoad().orElseThrow()
+                : Objects.requireNonNull(Iterables.getOnlyElement(loads));
         assertThat(skipped.count()).isZero();
         assertThat(loader.load(List.of(load))).isEqualTo(LoadResult.LOADED);
         return load;

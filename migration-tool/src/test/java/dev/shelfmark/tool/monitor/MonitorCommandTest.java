@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -346,7 +347,7 @@ final class MonitorCommandTest extends WatchedTopic {
     void aLeaderThatDoesNotAnswerHidesOnlyItsOwnPartitions() {
         Partition silent = new Partition("payments", 0, 4);
         silent.tier(1);
-        PartitionLog log = shell.brokers.logs.get(silent.id);
+        PartitionLog log = Objects.requireNonNull(shell.brokers.logs.get(silent.id));
         shell.brokers.logs.put(silent.id, new PartitionLog(log.partition(), log.topic(), 4, -1, -1, -1, -1, -1, -1));
         shell.brokers.unanswered.add(log.partition());
         partition.produce(5);

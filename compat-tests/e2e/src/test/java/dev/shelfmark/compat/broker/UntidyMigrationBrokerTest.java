@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.MatchResult;
@@ -149,7 +150,7 @@ final class UntidyMigrationBrokerTest {
                             .electLeaders(ElectionType.UNCLEAN, Set.of(topic.partition(0)))
                             .all(),
                     "the election");
-            Ledger ledger = ledgers.get(topic);
+            Ledger ledger = ledgerOf(topic);
             ledger.lost(RECORDS);
             topic.await(0, "led again", now -> now.latestTiered() == RECORDS - 1);
             String check = "check --only OUTSIDE_LOG --output csv";
@@ -180,7 +181,7 @@ final class UntidyMigrationBrokerTest {
         }
 
         private void write(TieredTopic topic) {
-            ledgers.get(topic).write(RECORDS);
+            ledgerOf(topic).write(RECORDS);
             long active = Collections.max(topic.leader(0).baseOffsets(topic.partition(0)));
             topic.await(0, "uploaded", now -> now.latestTiered() + 1 == active);
         }
@@ -240,8 +241,12 @@ final class UntidyMigrationBrokerTest {
             write(topic);
             topic.configure("local.retention.bytes", "1");
             assertThat(topic.awaitTiered(0).start()).isZero();
-            assertThat(ledgers.get(topic).verify().records())
-                    .isEqualTo(ledgers.get(topic).size());
+            assertThat(ledgerOf(topic).verify().records())
+                    .isEqualTo(ledgerOf(topic).size());
+        }
+
+        private Ledger ledgerOf(TieredTopic topic) {
+            return Objects.requireNonNull(ledgers.get(topic));
         }
 
         private void keepTheForgottenObjects(TieredTopic topic) {
