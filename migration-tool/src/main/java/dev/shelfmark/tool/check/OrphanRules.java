@@ -10,8 +10,11 @@ import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,9 +34,10 @@ public final class OrphanRules {
     private final RecordSet intactRecords;
     private final List<Finding> gaps;
 
-    // These two go through all rows, and most partitions never need them.
+    // These go through all rows or objects, and most partitions never need them.
     private final Supplier<Boolean> isFull = Suppliers.memoize(this::isFull);
-    private final Supplier<Long> afterRecordedDeletions = Suppliers.memoize(this::afterRecordedDeletions);
+    private final Supplier<NavigableMap<Long, Long>> recordedDeletions = Suppliers.memoize(this::recordedDeletions);
+    private final Supplier<Boolean> hasPossibleLastCopy = Suppliers.memoize(this::hasPossibleLastCopy);
 
     private OrphanRules(PartitionSnapshot snapshot, SegmentCoverage coverage, List<Finding> gaps) {
         this.snapshot = snapshot;
@@ -129,12 +133,11 @@ public final class OrphanRules {
                     objects,
                     outsideLog.get());
         }
-        Optional<String> unwanted = segment.flatMap(known -> whyUnwanted(known, isDeleted));
+        Optional<String> unwanted = segment.flatMap(known -> whyUnwanted(known, objects, isDeleted));
         if (unwanted.isPresent()) {
             return orphan(objects, unwanted.get());
         }
-        boolean isFailedUpload = !objects.complete() && !wasEverFinished(row);
-        if (isFailedUpload
+        if (looksLikeFailedUpload(objects, row)
                 && (isLogProvedComplete()
                         || segment.filter(snapshot::isBelowLogStart).isPresent())) {
             return orphan(objects, "an upload or deletion did not finish; " + objects.problem());
@@ -150,8 +153,8 @@ public final class OrphanRules {
     }
 
     /** Returns the evidence that none of a segment's records depends on its objects; empty if there is none. */
-    private Optional<String> whyUnwanted(SegmentRecord segment, boolean isDeleted) {
-        long firstWanted = firstWantedOffset(segment);
+    private Optional<String> whyUnwanted(SegmentRecord segment, SegmentObjects objects, boolean isDeleted) {
+        long firstWanted = firstWantedOffset(segment, objects);
         if (segment.endOffset() < firstWanted) {
             return Optional.of("the segment has expired, and ends before the log start offset "
                     + snapshot.log().start());
@@ -166,12 +169,18 @@ public final class OrphanRules {
 
     /**
      * Returns the offset below which a segment's records are known to have expired. That is the log start offset if
-     * retention would delete the segment. Otherwise, only the offsets up to a recorded deletion count.
+     * retention would delete the segment. Otherwise, only the offsets up to a recorded deletion count, and only if
+     * the objects existed by then: turning tiering off deletes segments whose records are uploaded again later.
      */
-    private long firstWantedOffset(SegmentRecord segment) {
+    private long firstWantedOffset(SegmentRecord segment, SegmentObjects objects) {
         TopicInfo topic = snapshot.topic().info();
         boolean hasExpired = topic != null && (Expiry.isOld(segment, topic, snapshot.now()) || isFull.get());
-        return hasExpired ? snapshot.log().start() : Math.min(snapshot.log().start(), afterRecordedDeletions.get());
+        if (hasExpired) {
+            return snapshot.log().start();
+        }
+        Map.Entry<Long, Long> deleted =
+                recordedDeletions.get().ceilingEntry(objects.stored().writtenMs());
+        return Math.min(snapshot.log().start(), deleted == null ? 0 : deleted.getValue());
     }
 
     private boolean isFull() {
@@ -181,17 +190,22 @@ public final class OrphanRules {
     }
 
     /**
-     * Returns the offset after the last segment that a broker has deleted from the start of the log. Kafka deletes a log
-     * from its beginning, so all earlier records were meant to go too. The deletion of a failed upload says nothing about
-     * its records, because they are uploaded again.
+     * Maps times to the offset after the last segment that a broker has deleted from the start of the log, then or later.
+     * Kafka deletes a log from its beginning, so all earlier records were meant to go too. The deletion of a failed upload
+     * says nothing about its records, because they are uploaded again.
      */
-    private long afterRecordedDeletions() {
-        return snapshot.rows().all().stream()
+    private NavigableMap<Long, Long> recordedDeletions() {
+        NavigableMap<Long, Long> deletions = new TreeMap<>();
+        snapshot.rows().all().stream()
                 .filter(row -> row.state().inDeletion() && row.brokerId() != Actor.REPAIR && wasEverFinished(row))
                 .filter(snapshot::isBelowLogStart)
-                .mapToLong(row -> row.endOffset() + 1)
-                .max()
-                .orElse(0);
+                .forEach(row -> deletions.merge(row.eventTimestampMs(), row.endOffset() + 1, Math::max));
+        long highest = 0;
+        for (Map.Entry<Long, Long> deletion : deletions.descendingMap().entrySet()) {
+            highest = Math.max(highest, deletion.getValue());
+            deletion.setValue(highest);
+        }
+        return deletions;
     }
 
     /**
@@ -240,6 +254,10 @@ public final class OrphanRules {
         return Optional.ofNullable(row).filter(known -> known.sizeInBytes() > 0);
     }
 
+    private static boolean looksLikeFailedUpload(SegmentObjects objects, @Nullable SegmentRecord row) {
+        return !objects.complete() && !wasEverFinished(row);
+    }
+
     private static boolean wasEverFinished(@Nullable SegmentRecord row) {
         return row != null && row.finishedVersion() != 0;
     }
@@ -252,7 +270,18 @@ public final class OrphanRules {
         return gaps.isEmpty()
                 && coverage.isIntact()
                 && snapshot.log().start() >= 0
-                && !TieredOffsets.UNKNOWN.equals(snapshot.tiered());
+                && !TieredOffsets.UNKNOWN.equals(snapshot.tiered())
+                && !hasPossibleLastCopy.get();
+    }
+
+    /** Forgotten segments leave no gap once the log start offset has moved past them, and some may have lost an object. */
+    private boolean hasPossibleLastCopy() {
+        return snapshot.decidableObjects().stream()
+                .filter(objects -> !isNeeded(objects))
+                .filter(objects ->
+                        !looksLikeFailedUpload(objects, snapshot.rows().find(objects.id())))
+                .flatMap(objects -> classify(objects).stream())
+                .anyMatch(finding -> finding.cause() == FindingCause.POSSIBLE_LAST_COPY);
     }
 
     /** Reports objects as an orphan, unless they were written within {@code --age}. */

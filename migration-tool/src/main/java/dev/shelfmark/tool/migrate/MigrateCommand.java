@@ -218,6 +218,7 @@ public final class MigrateCommand extends ToolCommand {
             default -> throw run.state.wrongState();
         }
         switchover.confirm();
+        MissingOffsets.warnAfterCutover(run);
         progress().line("done: the migration is complete, and the brokers do not need another restart");
     }
 

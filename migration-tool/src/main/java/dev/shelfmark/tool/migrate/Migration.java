@@ -43,6 +43,7 @@ final class Migration {
     final Cancellation cancellation;
     final StateChanges state;
     final TopicAccess topic;
+    final AcceptedLoss acceptedLoss;
 
     private final Set<Integer> knownBrokers = new TreeSet<>();
 
@@ -64,6 +65,7 @@ final class Migration {
         ClusterRecords records = new ClusterRecords(administration, context.clock(), context.user());
         this.state = new StateChanges(records, clusterId, progress, cancellation);
         this.topic = new TopicAccess(kafka, state, cancellation);
+        this.acceptedLoss = new AcceptedLoss(options.acceptedMissing);
     }
 
     /**

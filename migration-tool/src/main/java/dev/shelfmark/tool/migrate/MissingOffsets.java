@@ -2,15 +2,18 @@ package dev.shelfmark.tool.migrate;
 
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
+import dev.shelfmark.store.StoreException;
 import dev.shelfmark.tool.check.BucketComparison;
 import dev.shelfmark.tool.migrate.MissingRecords.Part;
 import dev.shelfmark.tool.migrate.MissingRecords.Place;
 import dev.shelfmark.tool.support.cluster.Coverage;
+import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** Finds offsets that brokers count as tiered, but for which the catalogue has no segment, and says what to do. */
 final class MissingOffsets {
     private static final String RUN_AGAIN = "and then run this command again";
+    private static final String RUN_CHECK = "Run 'shelfmark check' with the bucket to see how to save the records";
 
     private MissingOffsets() {}
 
@@ -81,7 +85,7 @@ final class MissingOffsets {
         return "no segment is known for " + count(gaps) + " tiered offsets: " + Coverage.describe(gaps);
     }
 
-    private static long count(List<Coverage.Gap> gaps) {
+    static long count(List<Coverage.Gap> gaps) {
         return gaps.stream().mapToLong(gap -> gap.end() - gap.start() + 1).sum();
     }
 
@@ -94,27 +98,42 @@ final class MissingOffsets {
 
     /** Returns the obstacle that missing offsets are to a rollback; see {@link #obstacle}. */
     static Optional<Obstacle> beforeRollback(Migration run) {
-        return obstacle(
-                run,
-                find(run, () -> {}),
-                () -> null,
-                missing -> "Run 'shelfmark check' with the bucket to see how to save the records");
+        return obstacle(run, find(run, () -> {}), () -> null, missing -> RUN_CHECK);
+    }
+
+    /**
+     * Warns of offsets that have gone missing since the last look, for example because a topic's tiering came back
+     * before the cutover could make it safe. The cutover has happened, so nothing here may fail the command.
+     */
+    static void warnAfterCutover(Migration run) {
+        run.cancellation.endIn(run.options.deadline());
+        try {
+            List<Coverage.Gap> gaps = find(run, () -> {}).stream()
+                    .filter(gap -> !run.acceptedLoss.covers(gap))
+                    .toList();
+            if (!gaps.isEmpty()) {
+                run.progress.warning(describe(gaps) + ". Do not restart any broker yet. " + RUN_CHECK);
+            }
+        } catch (CommandException | StoreException e) {
+            run.progress.warning("could not look for missing offsets after the cutover, so run 'shelfmark check': "
+                    + e.getMessage());
+        }
     }
 
     /**
      * Prints where each of the missing records is, so that the operator knows what accepting the loss would mean.
-     * Returns an error if too many offsets are missing, a warning if the operator has accepted them, or empty if none are
-     * missing.
+     * Returns a warning if the operator has accepted them all, an error if not, or empty if none are missing.
      */
     private static Optional<Obstacle> obstacle(
             Migration run,
             List<Coverage.Gap> gaps,
             Supplier<@Nullable BucketComparison> bucket,
             Function<MissingRecords, String> advice) {
+        run.acceptedLoss.found(gaps);
         if (gaps.isEmpty()) {
             return Optional.empty();
         }
-        boolean isAccepted = count(gaps) <= run.options.acceptedMissing;
+        boolean isAccepted = gaps.stream().allMatch(run.acceptedLoss::covers);
         // Listing a bucket takes long, and a cutover that continues must end before its deadline.
         MissingRecords missing = new MissingRecords(run, gaps, isAccepted ? () -> null : bucket);
         missing.parts().forEach(part -> run.progress.warning(part.toString()));
@@ -148,9 +167,11 @@ final class MissingOffsets {
         }
         // Only now is it safe to rely on the disks, because local retention no longer deletes anything.
         List<String> whollyOnDisk = onDisk.stream()
-                .filter(topic -> isWhollyOnDisk(missing.logsOf(topic)))
+                .filter(topic -> isWhollyOnDisk(missing.logsOf(topic)) && !hasSmallerFollower(run, topic))
                 .toList();
         if (!whollyOnDisk.isEmpty()) {
+            run.progress.warning("the next command deletes the topic's tiered segments, and any replica may become the"
+                    + " leader. First make sure that every follower is in sync, and as large as its leader");
             printCommands(run, whollyOnDisk, "remote.storage.enable=false,remote.log.delete.on.disable=true");
             return "The leaders have all records of " + Obstacles.some(whollyOnDisk) + " on disk, so turn tiering off"
                     + " with the kafka-configs.sh command above, " + RUN_AGAIN + ". When you turn tiering on after the"
@@ -186,6 +207,18 @@ final class MissingOffsets {
     private static boolean isWhollyOnDisk(List<PartitionLog> logs) {
         return !logs.isEmpty()
                 && logs.stream().allMatch(log -> log.localStart() >= 0 && log.localStart() <= log.start());
+    }
+
+    /**
+     * A follower applies local retention on its own, and the rolling restart can make it the leader. We read the leaders'
+     * sizes first, so that a follower which merely trails a busy leader has time to catch up.
+     */
+    private static boolean hasSmallerFollower(Migration run, String topic) {
+        Collection<PartitionLog> leaders = run.kafka.logs(Set.of(topic)).values();
+        Map<TopicPartition, Map<Integer, Long>> sizes = run.kafka.replicaSizes(topic);
+        return leaders.stream()
+                .anyMatch(log -> sizes.getOrDefault(log.partition(), Map.of()).values().stream()
+                        .anyMatch(size -> size < log.bytes()));
     }
 
     private static void printCommands(Migration run, List<String> topics, String settings) {

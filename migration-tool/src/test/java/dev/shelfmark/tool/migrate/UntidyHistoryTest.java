@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicIdPartition;
 import org.junit.jupiter.api.AutoClose;
@@ -204,6 +205,66 @@ final class UntidyHistoryTest extends TieredCluster {
                 .anyMatch(line -> line.contains("on the brokers' disks; a restart"));
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {400, 1000})
+    void tieringIsNotTurnedOffIfAFollowerHasLessThanItsLeader(long follower) {
+        delete(tier(0, 99));
+        TopicInfo topic = configure();
+        leaderHas(7, 0, 99, topic);
+        shell.brokers.logs.put(
+                partition, new PartitionLog(partition.topicPartition(), topic, 1, 0, 0, 900, 900, 1000, -1));
+        shell.brokers.replicaSizes.put(partition.topicPartition(), Map.of(1, 1000L, 2, follower));
+
+        assertThat(migrate(" --import-only").exits(1).err())
+                .contains(follower < 1000 ? "copying them from orders" : OFF);
+    }
+
+    @Test
+    void tieringThatComesBackDuringTheCutoverIsReported() {
+        delete(tier(0, 99));
+        configure(OFF);
+        shell.brokers.onChange = () -> leaderHas(7, 0, 99, configure());
+
+        Result migrated = migrate(" --yes").exits(0);
+
+        assertThat(migrated.warnings()).anyMatch(line -> line.contains("orders-7 (offsets 0 to 99)"));
+        assertThat(shell.runConfigured(advice(migrated, "no segment is known").get(0))
+                        .exits(1)
+                        .out())
+                .contains("ONLY_LOCAL");
+    }
+
+    @Test
+    void aFailedLookAfterTheCutoverIsOnlyAWarning() {
+        delete(tier(0, 99));
+        shell.brokers.onChange = () -> {
+            leaderHas(7, 0, 99, configure());
+            shell.brokers.unanswered.add(partition.topicPartition());
+        };
+
+        assertThat(migrate(" --yes").exits(0).warnings())
+                .anyMatch(line -> line.contains("could not look for missing offsets"));
+    }
+
+    @Test
+    void anAcceptedLossDoesNotCoverALaterOne() {
+        tier(100, 199);
+        leaderHas(7, 200, 199, configure());
+        shell.typed = "yes\n";
+        shell.brokers.onTieredOffsets = () -> {
+            if (shell.latestErr.toString().contains("Type 'yes'")) {
+                shell.logStart(TOPIC, 7, 100, 2);
+                leaderHas(8, 0, 49, configure());
+            }
+        };
+
+        assertThat(migrate(" --accept-missing-offsets 100").exits(1).err())
+                .contains("error: no segment is known for 50 tiered offsets: orders-8");
+        assertThat(state()).isEqualTo(ClusterState.IMPORTING);
+
+        migrate(" --yes --accept-missing-offsets 50").exits(0);
+    }
+
     @Test
     void eachMissingRangeIsFoundWhereItIs() throws IOException {
         upload(segment(0, 99));
@@ -274,7 +335,7 @@ final class UntidyHistoryTest extends TieredCluster {
         leaderHas(7, 0, -1, configure("remote.log.copy.disable=true"));
 
         assertThat(migrate(" --import-only").exits(1).warnings())
-                .singleElement()
+                .first()
                 .asString()
                 .contains("offsets 0 to 99 of orders-7 are on the brokers' disks");
     }

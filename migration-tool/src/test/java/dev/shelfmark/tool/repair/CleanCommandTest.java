@@ -492,6 +492,33 @@ final class CleanCommandTest extends TieredCluster {
         assertThat(List.of(orphan, later)).filteredOn(this::exists).containsExactly(later);
     }
 
+    /** Tiering was turned off and on again, and Kafka's manager has forgotten the new upload of the first segment. */
+    @Test
+    void aDeletionSaysNothingAboutObjectsThatWereWrittenAfterIt() {
+        retain("retention.ms=-1");
+        SegmentRecord again = upload(at(MONTH_AGO.plusSeconds(60), segment(0, 99)));
+        row(at(MONTH_AGO.plusSeconds(30), in(DELETE_SEGMENT_FINISHED, segment(0, 99))).toBuilder()
+                .finishedVersion(1)
+                .build());
+
+        planAndApply("");
+
+        assertThat(List.of(orphan, again)).filteredOn(this::exists).containsExactly(again);
+    }
+
+    @Test
+    void aLogWithoutItsManifestStaysBesideAPossibleLastCopy() {
+        SegmentRecord partial = upload(segment(0, 49), "log");
+        localStart(300);
+        assertThat(clean("").exits(0).err()).contains("2 x ORPHAN");
+
+        retain("retention.ms=-1");
+        assertThat(causes()).containsExactlyInAnyOrder("POSSIBLE_LAST_COPY", "UNREADABLE_SEGMENT");
+        planAndApply("");
+
+        assertThat(exists(partial)).isTrue();
+    }
+
     @Test
     void objectsBeforeALogThatHasReachedItsSizeAreOrphans() {
         TopicInfo topic = retain("retention.bytes=10000");
