@@ -11,7 +11,7 @@ class EstimatesTest {
     @ParameterizedTest
     @CsvSource({"2600000, 19", "10000000, 39"})
     void monitoringTenThousandPartitionsCostsLessThanFiftyDollars(long segments, long dollars) {
-        assertThat(Math.round(Estimates.monitoringDollars(10_000, segments * 37 / 30.0, segments)))
+        assertThat(Math.round(Estimates.monitoringDollars(10_000, segments * 37 / 30, (double) segments)))
                 .isEqualTo(dollars);
     }
 }
