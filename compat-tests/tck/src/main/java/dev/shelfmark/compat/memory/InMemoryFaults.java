@@ -13,7 +13,15 @@ import java.util.Set;
 final class InMemoryFaults extends Faults {
 
     private static final Set<String> LOCAL = Set.of(
-            "maxSegmentsPerCommit", "address", "listing", "close", "serverChanges", "toString", "hashCode", "equals");
+            "maxSegmentsPerCommit",
+            "address",
+            "connectionWarning",
+            "listing",
+            "close",
+            "serverChanges",
+            "toString",
+            "hashCode",
+            "equals");
     private static final Set<String> WRITES =
             Set.of("commit", "heartbeat", "begin", "putBrokerRecord", "putRegistration");
 
