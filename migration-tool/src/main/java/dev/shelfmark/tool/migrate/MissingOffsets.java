@@ -8,6 +8,7 @@ import dev.shelfmark.tool.migrate.MissingRecords.Part;
 import dev.shelfmark.tool.migrate.MissingRecords.Place;
 import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
@@ -167,7 +168,7 @@ final class MissingOffsets {
         }
         // Only now is it safe to rely on the disks, because local retention no longer deletes anything.
         List<String> whollyOnDisk = onDisk.stream()
-                .filter(topic -> isWhollyOnDisk(missing.logsOf(topic)) && !hasSmallerFollower(run, topic))
+                .filter(topic -> isWhollyOnDisk(missing.logsOf(topic)) && followersHaveAsMuch(run, topic))
                 .toList();
         if (!whollyOnDisk.isEmpty()) {
             run.progress.warning("the next command deletes the topic's tiered segments, and any replica may become the"
@@ -213,12 +214,21 @@ final class MissingOffsets {
      * A follower applies local retention on its own, and the rolling restart can make it the leader. We read the leaders'
      * sizes first, so that a follower which merely trails a busy leader has time to catch up.
      */
-    private static boolean hasSmallerFollower(Migration run, String topic) {
+    private static boolean followersHaveAsMuch(Migration run, String topic) {
         Collection<PartitionLog> leaders = run.kafka.logs(Set.of(topic)).values();
         Map<TopicPartition, Map<Integer, Long>> sizes = run.kafka.replicaSizes(topic);
-        return leaders.stream()
-                .anyMatch(log -> sizes.getOrDefault(log.partition(), Map.of()).values().stream()
-                        .anyMatch(size -> size < log.bytes()));
+        Map<Integer, List<Integer>> replicas = run.kafka.layout().topics().stream()
+                .filter(each -> each.name().equals(topic))
+                .flatMap(each -> each.partitions().stream())
+                .collect(Collectors.toMap(ClusterLayout.Partition::number, ClusterLayout.Partition::replicas));
+        return leaders.stream().allMatch(log -> {
+            List<Integer> assigned = replicas.getOrDefault(log.partition().partition(), List.of());
+            // A replica that is out of sync or does not answer has no size, and may have anything.
+            long asLarge = sizes.getOrDefault(log.partition(), Map.of()).values().stream()
+                    .filter(size -> log.bytes() >= 0 && size >= log.bytes())
+                    .count();
+            return assigned.size() == 1 || (!assigned.isEmpty() && asLarge >= assigned.size());
+        });
     }
 
     private static void printCommands(Migration run, List<String> topics, String settings) {

@@ -206,14 +206,16 @@ final class UntidyHistoryTest extends TieredCluster {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {400, 1000})
-    void tieringIsNotTurnedOffIfAFollowerHasLessThanItsLeader(long follower) {
+    @ValueSource(longs = {-1, 400, 1000})
+    void tieringIsNotTurnedOffIfAFollowerMayHaveLessThanItsLeader(long follower) {
         delete(tier(0, 99));
         TopicInfo topic = configure();
         leaderHas(7, 0, 99, topic);
         shell.brokers.logs.put(
                 partition, new PartitionLog(partition.topicPartition(), topic, 1, 0, 0, 900, 900, 1000, -1));
-        shell.brokers.replicaSizes.put(partition.topicPartition(), Map.of(1, 1000L, 2, follower));
+        shell.brokers.replicas = List.of(1, 2);
+        shell.brokers.replicaSizes.put(
+                partition.topicPartition(), follower < 0 ? Map.of(1, 1000L) : Map.of(1, 1000L, 2, follower));
 
         assertThat(migrate(" --import-only").exits(1).err())
                 .contains(follower < 1000 ? "copying them from orders" : OFF);
