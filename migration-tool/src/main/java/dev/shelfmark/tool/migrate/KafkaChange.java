@@ -71,7 +71,9 @@ final class KafkaChange {
 
     /** Whether the plugin is in the operator's Kafka image, whose files the command cannot see, instead of a volume. */
     boolean isPluginInKafkaImage() {
-        return after.json().at("/spec/kafka").hasNonNull("image")
+        JsonNode image = after.json().at("/spec/kafka/image");
+        return image.isTextual()
+                && (before.hasPlugin() || !image.equals(before.json().at("/spec/kafka/image")))
                 && !settings().getOrDefault(BrokerFile.CLASS_PATH, "").startsWith(MOUNTS)
                 && after.pools().stream()
                         .noneMatch(pool -> PodVolumes.ofPool(pool, after).hasVolume(PLUGIN_VOLUME));

@@ -180,6 +180,11 @@ final class KafkaChangeTest {
         edited.withArray("/spec/kafka/template/kafkaContainer/volumeMounts").remove(1);
         assertThat(change().isPluginInKafkaImage()).isTrue();
         assertThat(change().obstacles()).isEmpty();
+
+        running.withObject("/spec/kafka").put("image", "kafka-with-shelfmark:1");
+        assertThat(change().isPluginInKafkaImage())
+                .as("if the user forgets the new image")
+                .isFalse();
     }
 
     @Test
