@@ -69,7 +69,10 @@ final class RefusedCatalogueTest {
                 + ARGUMENTS.getOrDefault(name, "")
                 + (spec.findOption("--bootstrap-server") == null ? "" : " --bootstrap-server b:1");
         Stream<String> below = command.getSubcommands().values().stream().flatMap(RefusedCatalogueTest::lines);
-        return spec.userObject() instanceof ToolCommand ? Stream.concat(Stream.of(line), below) : below;
+        // The monitor never ends, and reports a refusal as a finding.
+        return spec.userObject() instanceof ToolCommand && !name.equals("monitor")
+                ? Stream.concat(Stream.of(line), below)
+                : below;
     }
 
     @ParameterizedTest

@@ -71,8 +71,8 @@ final class HistoryTest {
             assertThatThrownBy(store::verify)
                     .isInstanceOf(StoreException.AccessDenied.class)
                     .hasMessageContaining("the role broker lacks ")
-                    .hasMessageContaining("delete on state_change, insert on state_change")
-                    .hasMessageContaining("delete on state_change_group")
+                    .hasMessageContaining("insert on state_change, select on state_change")
+                    .hasMessageContaining("insert on state_change_group")
                     .hasMessageContaining("jdbc.grant.broker");
         }
     }

@@ -59,7 +59,7 @@ final class InspectionCommandsTest {
     @Test
     @Tag("integration")
     void interruptedListingNeverLooksComplete() {
-        Map<String, Integer> pages = Map.of("topics", 9, "segments", 6, "history", 5, "check", 9);
+        Map<String, Integer> pages = Map.of("topics", 9, "segments", 6, "history", 9, "check", 9);
         pages.forEach((command, enough) -> {
             String json = "";
             for (int page = 0; page <= enough; page++) {
