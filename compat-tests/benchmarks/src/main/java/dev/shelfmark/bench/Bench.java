@@ -57,7 +57,7 @@ public final class Bench implements Callable<Integer> {
     /** How many deleted segments the aged shape has for each live one. */
     private static final List<Integer> AGES = List.of(0, 10, 100);
 
-    private static final Pattern COLLECTION = Pattern.compile("Pause .*->(\\d+)M\\(");
+    static final Pattern COLLECTION = Pattern.compile("Pause .*->(\\d+)M\\(");
 
     @Option(
             names = "--size",
@@ -81,7 +81,8 @@ public final class Bench implements Callable<Integer> {
     @Option(
             names = "--partition-size",
             defaultValue = "1000",
-            description = "How many segments each partition of the loaded shape has. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "How many segments each partition has, for the loaded shape and --monitor. Default: ${DEFAULT-VALUE}.")
     private int partitionSize;
 
     @Option(
@@ -91,6 +92,11 @@ public final class Bench implements Callable<Integer> {
 
     @Option(names = "--commands", description = "Measures 'repair' and 'check --read-data' instead.")
     private boolean commands;
+
+    @Option(
+            names = "--monitor",
+            description = "Measures the rounds of 'shelfmark monitor' instead, with a real broker.")
+    private boolean monitor;
 
     @Option(
             names = "--fleet",
@@ -157,6 +163,10 @@ public final class Bench implements Callable<Integer> {
         try {
             if (fleet) {
                 Fleet.measure(fleetSize(), directory, results);
+            } else if (monitor) {
+                LoadedCatalogue loaded = loadedCatalogue();
+                new Monitoring(loaded.partitions(), loaded.depth())
+                        .measure(directory, Duration.ofSeconds(quick ? 5 : 40), results);
             } else if (commands) {
                 measureCommands(directory);
             } else if (shape == Shape.AGED) {

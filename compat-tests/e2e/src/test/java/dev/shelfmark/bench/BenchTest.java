@@ -48,6 +48,14 @@ final class BenchTest {
     }
 
     @Test
+    void theMonitorIsMeasured() {
+        assertThat(rowsOf("--quick", "--monitor"))
+                .hasSize(7)
+                .filteredOn(row -> row.contains("statements") || row.contains("requests"))
+                .noneMatch(row -> row.endsWith(",0"));
+    }
+
+    @Test
     void segmentsOfOneGibAreVerifiedInASmallHeap(@TempDir Path directory) throws IOException {
         try (JdbcCatalogue database = JdbcCatalogue.start()) {
             new Verifying(database, directory, 1 << 30).checkInOwnJvm(4, "-Xmx64m");
