@@ -79,12 +79,15 @@ final class Comparison {
         expected.set(firstProtected, log.records());
         expected.andNot(log.aborted());
         expected.andNot(written.doubtful());
+        expected.andNot(log.excused());
         BitSet lostByUs = without(expected, our.served());
         BitSet lostByDefault = without(expected, their.served());
         tally = tally.plus(new Tally(expected.cardinality(), lostByUs.cardinality(), lostByDefault.cardinality()));
 
         String outcomes = "\n    Shelfmark: " + our + "\n    default:   " + their;
         BitSet lost = without(lostByUs, lostByDefault);
+        // Kafka's manager loses these records, but a migration must save them.
+        lost.or(lostByUs.get(0, written.inheritedBelow()));
         if (!lost.isEmpty()) {
             differences.add(log.id() + " has LOST the records " + Outcome.ranges(lost) + outcomes);
         } else if (!lostByUs.isEmpty()) {

@@ -49,7 +49,9 @@ public record Differential(KafkaDistribution kafka, CatalogueServer catalogue, P
         System.out.println("Running " + run + "; the logs are in " + logs);
         List<Verdict> verdicts;
         try (Side theirs = Side.withKafkasManager(kafka, logs);
-                Side ours = Side.withShelfmark(kafka, catalogue, plugin, logs)) {
+                Side ours = Migration.isPartOf(seed)
+                        ? Side.migrating(kafka, catalogue, plugin, logs)
+                        : Side.withShelfmark(kafka, catalogue, plugin, logs)) {
             Concurrently.run(
                     List.of(Executors.callable(() -> theirs.run(script)), Executors.callable(() -> ours.run(script))),
                     RUN_LIMIT);

@@ -18,6 +18,8 @@ record Fault(Kind kind, int broker, Moment moment, Duration length) {
         KILL_ALL,
         /** The broker is down for the whole round. Then it takes over from the other one, without that one's newest records. */
         UNCLEAN_ELECTION,
+        /** Both brokers restart, one after the other, and Shelfmark's cluster migrates. No topic changes meanwhile. */
+        MIGRATION,
         DATABASE_OUTAGE,
         REFUSED_UPLOADS,
         UNACKNOWLEDGED_UPLOADS,
@@ -36,7 +38,7 @@ record Fault(Kind kind, int broker, Moment moment, Duration length) {
         }
 
         boolean stopsBrokers() {
-            return this == RESTART || this == KILL || this == KILL_ALL || this == UNCLEAN_ELECTION;
+            return this == RESTART || this == KILL || this == KILL_ALL || this == UNCLEAN_ELECTION || this == MIGRATION;
         }
     }
 
@@ -61,7 +63,8 @@ record Fault(Kind kind, int broker, Moment moment, Duration length) {
 
     @Override
     public String toString() {
-        boolean hitsOneBroker = kind.stopsBrokers() && kind != Kind.KILL_ALL && moment instanceof After;
+        boolean hitsOneBroker =
+                kind.stopsBrokers() && kind != Kind.KILL_ALL && kind != Kind.MIGRATION && moment instanceof After;
         return kind.name().toLowerCase(Locale.ROOT).replace('_', ' ') + (hitsOneBroker ? " of broker " + broker : "")
                 + " " + moment + ", for " + length.toSeconds() + " s";
     }

@@ -51,6 +51,7 @@ final class LivePartition {
     private final List<Long> offsets = new ArrayList<>();
 
     private final BitSet aborted = new BitSet();
+    private final BitSet excused = new BitSet();
 
     LivePartition(TestCluster cluster, TopicPartition partition) {
         this.cluster = cluster;
@@ -77,6 +78,21 @@ final class LivePartition {
     /** Returns the numbers of the records in aborted transactions. */
     BitSet aborted() {
         return (BitSet) aborted.clone();
+    }
+
+    /** Returns the numbers of the records that were lost before a migration, or whose loss its operator has accepted. */
+    BitSet excused() {
+        return (BitSet) excused.clone();
+    }
+
+    void excuse(long firstOffset, long lastOffset) {
+        excused.set(recordsBelow(firstOffset), recordsBelow(lastOffset + 1));
+    }
+
+    void excuseWhatIsNotServed() {
+        BitSet lost = served(0);
+        lost.flip(0, offsets.size());
+        excused.or(lost);
     }
 
     long logStartOffset() {

@@ -77,6 +77,10 @@ final class LiveTopic implements TopicOperations {
                 .toList();
     }
 
+    List<LivePartition> partitions() {
+        return List.copyOf(partitions);
+    }
+
     LivePartition partition(int number) {
         return partitions.get(number);
     }

@@ -75,7 +75,7 @@ record Script(List<Round> rounds) {
             rounds.add(new Round(steps, faults(random, faultKinds, largestDeletion)));
         }
         rounds.add(new Round(histories.stream().map(HistoryGenerator::end).toList(), List.of()));
-        return new Script(rounds);
+        return new Script(Migration.isPartOf(seed) ? Migration.insertInto(rounds, random) : rounds);
     }
 
     /** Every second topic has an obstacle to its expiry, and each kind of obstacle is equally common. */

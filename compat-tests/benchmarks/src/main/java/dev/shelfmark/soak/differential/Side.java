@@ -29,6 +29,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -56,6 +57,7 @@ final class Side implements AutoCloseable {
     private final KafkaDistribution kafka;
     private final TestCluster cluster;
     private final @Nullable CatalogueServer database;
+    private final @Nullable Migration migration;
     private final Path logs;
     private final List<LiveTopic> topics;
     private final Map<Integer, String> abandoned = new ConcurrentHashMap<>();
@@ -68,11 +70,17 @@ final class Side implements AutoCloseable {
     private record Deletion(Path directory, int objects, int leader) {}
 
     private Side(
-            String name, KafkaDistribution kafka, TestCluster cluster, @Nullable CatalogueServer database, Path logs) {
+            String name,
+            KafkaDistribution kafka,
+            TestCluster cluster,
+            @Nullable CatalogueServer database,
+            @Nullable Migration migration,
+            Path logs) {
         this.name = name;
         this.kafka = kafka;
         this.cluster = cluster;
         this.database = database;
+        this.migration = migration;
         this.logs = logs;
         this.topics = IntStream.range(0, Differential.HISTORIES)
                 .mapToObj(topic -> new LiveTopic(this, Script.topicName(topic)))
@@ -81,23 +89,41 @@ final class Side implements AutoCloseable {
 
     /** Starts a cluster with Kafka's default manager. The brokers' output is collected in {@code logs}. */
     static Side withKafkasManager(KafkaDistribution kafka, Path logs) {
-        TestCluster cluster = builder(kafka)
-                .brokerConfig("rlmm.config.remote.log.metadata.topic.replication.factor", "2")
-                // A deletion blocks the metadata thread, so a broker that should take over the metadata topic meanwhile
-                // waits for itself. By default that lasts two minutes for each deleted partition.
-                .brokerConfig("rlmm.config.remote.log.metadata.producer.request.timeout.ms", "10000")
-                .brokerConfig("rlmm.config.remote.log.metadata.producer.delivery.timeout.ms", "15000")
-                .brokerConfig("rlmm.config.remote.log.metadata.consume.wait.ms", "15000")
-                .start();
-        return new Side("default", kafka, cluster, null, logs);
+        TestCluster cluster = builder(kafka).catalogue(kafkasManager()).start();
+        return new Side("default", kafka, cluster, null, null, logs);
     }
 
     /** Starts a cluster with the plugin whose jars are in a directory. */
     static Side withShelfmark(KafkaDistribution kafka, CatalogueServer database, Path plugin, Path logs) {
+        TestCluster cluster =
+                builder(kafka).catalogue(shelfmark(database, plugin)).startAfter(database::register);
+        return new Side("shelfmark", kafka, cluster, database, null, logs);
+    }
+
+    /** Starts a cluster with Kafka's manager, which gets the plugin when the script migrates. */
+    static Side migrating(KafkaDistribution kafka, CatalogueServer database, Path plugin, Path logs) {
+        Map<String, String> withPlugin = kafkasManager();
+        withPlugin.putAll(shelfmark(database, plugin));
+        TestCluster cluster = builder(kafka).catalogue(kafkasManager()).start();
+        Migration migration = new Migration(database, withPlugin, cluster.directory());
+        return new Side("shelfmark", kafka, cluster, database, migration, logs);
+    }
+
+    private static Map<String, String> kafkasManager() {
+        Map<String, String> properties = new HashMap<>(TestCluster.KAFKAS_CATALOGUE);
+        properties.put("rlmm.config.remote.log.metadata.topic.replication.factor", "2");
+        // A deletion blocks the metadata thread, so a broker that should take over the metadata topic meanwhile
+        // waits for itself. By default that lasts two minutes for each deleted partition.
+        properties.put("rlmm.config.remote.log.metadata.producer.request.timeout.ms", "10000");
+        properties.put("rlmm.config.remote.log.metadata.producer.delivery.timeout.ms", "15000");
+        properties.put("rlmm.config.remote.log.metadata.consume.wait.ms", "15000");
+        return properties;
+    }
+
+    private static Map<String, String> shelfmark(CatalogueServer database, Path plugin) {
         Map<String, String> properties = new HashMap<>(database.brokerProperties());
         properties.put("remote.log.metadata.manager.class.path", plugin + "/*");
-        TestCluster cluster = builder(kafka).catalogue(properties).startAfter(database::register);
-        return new Side("shelfmark", kafka, cluster, database, logs);
+        return properties;
     }
 
     private static TestCluster.Builder builder(KafkaDistribution kafka) {
@@ -127,6 +153,15 @@ final class Side implements AutoCloseable {
 
     LiveTopic topic(int number) {
         return topics.get(number);
+    }
+
+    /** Returns the partitions of the histories that are still going on. */
+    List<LivePartition> partitions() {
+        return IntStream.range(0, topics.size())
+                .filter(topic -> !abandoned.containsKey(topic))
+                .boxed()
+                .flatMap(topic -> topics.get(topic).partitions().stream())
+                .toList();
     }
 
     boolean willElectUncleanly(TopicPartition partition) {
@@ -250,6 +285,7 @@ final class Side implements AutoCloseable {
                 startAfter(length, cluster.brokers());
             }
             case UNCLEAN_ELECTION -> throw new IllegalArgumentException("an unclean election needs a round of its own");
+            case MIGRATION -> migrate();
             case COPY_QUOTA -> {
                 changeQuota(AlterConfigOp.OpType.SET);
                 Patience.sleep(length);
@@ -268,6 +304,24 @@ final class Side implements AutoCloseable {
                         (storage, point) -> storage.slowAt(point, length.dividedBy(SLOW_REQUESTS)),
                         length,
                         StoragePoint.values());
+        }
+    }
+
+    /** The cluster with Kafka's manager only restarts, so that both clusters get new leaders. */
+    private void migrate() {
+        if (migration == null) {
+            restartEachBroker(broker -> {});
+        } else {
+            migration.run(this);
+        }
+    }
+
+    void restartEachBroker(Consumer<Broker> whileStopped) {
+        for (Broker broker : cluster.brokers()) {
+            broker.stop();
+            whileStopped.accept(broker);
+            startAfter(Duration.ZERO, List.of(broker));
+            awaitMetadata();
         }
     }
 
@@ -321,7 +375,7 @@ final class Side implements AutoCloseable {
     }
 
     /** Writes the time of an operation or a fault down, for comparison with the brokers' logs. */
-    private synchronized void note(String what) {
+    synchronized void note(String what) {
         try {
             Files.writeString(
                     logs.resolve(name + "-operations.log"),

@@ -55,7 +55,7 @@ final class TopicModel implements TopicOperations {
     /** A record's age, and the size of the log up to and including the record. */
     private record Written(int ageDays, int logBytes) {}
 
-    /** The records of a partition. Each field that ends in "Below" is a record's number, and only grows. */
+    /** The records of a partition. Each field that ends in "Below" is a record's number. */
     static final class Partition {
         private final List<Written> records = new ArrayList<>();
         private final Set<Integer> brokers = new HashSet<>();
@@ -69,6 +69,7 @@ final class TopicModel implements TopicOperations {
         private int offDiskBelow;
         private int withoutObjectBelow;
         private int deletedBelow;
+        private int inheritedBelow;
 
         /** Retention may not notice the last delete-records call before the next round. */
         private int deletionCountsUntilRound = -1;
@@ -84,6 +85,18 @@ final class TopicModel implements TopicOperations {
          */
         BitSet doubtful() {
             return doubtful;
+        }
+
+        /** The number of records that the partition had when the cluster migrated, if its tiering was off then; else 0. */
+        int inheritedBelow() {
+            return inheritedBelow;
+        }
+
+        /** The restarted brokers no longer take any record for uploaded, so whatever is on disk is protected again. */
+        private void migrateWhileTieringIsOff() {
+            unprotectedBelow = firstProtected();
+            withoutObjectBelow = 0;
+            inheritedBelow = records.size();
         }
 
         /** Returns the brokers that have had a replica at any time. */
@@ -145,6 +158,9 @@ final class TopicModel implements TopicOperations {
             if (turnedOffInThisRound) {
                 partition.withoutObjectBelow = partition.records.size();
             }
+        }
+        if (!settings().tiered() && faults.stream().anyMatch(fault -> fault.kind() == Fault.Kind.MIGRATION)) {
+            current().partitions.forEach(Partition::migrateWhileTieringIsOff);
         }
         for (Incarnation incarnation : incarnations) {
             incarnation.interrupted |= incarnation.lastDeletionRound == round && lastDisturbedRound >= round;
