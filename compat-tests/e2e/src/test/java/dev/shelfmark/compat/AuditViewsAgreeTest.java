@@ -209,7 +209,7 @@ final class AuditViewsAgreeTest {
             List<String> all = new ArrayList<>();
             while (rows.next()) {
                 all.add(row(
-                        rows.getString("kind"),
+                        rows.getString("cause"),
                         rows.getString("finding"),
                         rows.getString("topic_id"),
                         rows.getString("segment_id"),

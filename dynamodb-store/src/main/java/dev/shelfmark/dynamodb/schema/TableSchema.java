@@ -93,7 +93,7 @@ public record TableSchema(int version, int oldestBuild) {
         if (version == 1) {
             throw table.mismatch(
                     "is at schema version 1, which is too old for this release: first upgrade the brokers and"
-                            + " the schema to Shelfmark 0.3.0, one release at a time");
+                            + " the schema to Shelfmark 0.5.0, one release at a time");
         }
     }
 

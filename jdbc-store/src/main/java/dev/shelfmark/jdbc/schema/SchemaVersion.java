@@ -17,9 +17,6 @@ public record SchemaVersion(int oldest, int supported) {
     /** The first version in which brokers can neither change nor delete history entries that have not expired. */
     static final int APPEND_ONLY_HISTORY = 5;
 
-    /** The last release that can upgrade a schema older than {@link #oldest}. */
-    private static final String UPGRADES_OLDER_SCHEMAS = "0.3.0";
-
     /** Throws {@link StoreException.SchemaMismatch} unless this build can work with the version found. */
     public void require(int found, SchemaName schema) {
         if (found > supported) {
@@ -37,8 +34,7 @@ public record SchemaVersion(int oldest, int supported) {
         if (found > 0 && found < oldest) {
             throw new StoreException.SchemaMismatch(
                     "the schema " + schema.name() + " is at version " + found + ", which is too old for this release:"
-                            + " first upgrade the brokers and the schema to Shelfmark " + UPGRADES_OLDER_SCHEMAS
-                            + ", one release at a time",
+                            + " first upgrade the brokers and the schema to Shelfmark 0.5.0, one release at a time",
                     null);
         }
     }

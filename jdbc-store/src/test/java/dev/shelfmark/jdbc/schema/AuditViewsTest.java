@@ -78,7 +78,7 @@ final class AuditViewsTest {
         assertThat(other.query(
                         "select segments || ' ' || delete_started || ' ' || deletion from shelfmark_audit.partitions"))
                 .containsExactly("0 1 ALL_SEGMENTS_IN_DELETION");
-        assertThat(other.query("select kind from shelfmark_audit.anomalies")).isEmpty();
+        assertThat(other.query("select finding from shelfmark_audit.anomalies")).isEmpty();
     }
 
     /** For example from a producer that sends nanoseconds instead of milliseconds. */
@@ -215,7 +215,7 @@ final class AuditViewsTest {
                     where p.partition_id = s.partition_id and p.topic_name = 'PURGE_BACKLOG' and s.deleted_at is not null;
                     """);
         }
-        List<String> found = other.query("select topic || ' is ' || kind from shelfmark_audit.anomalies order by 1");
+        List<String> found = other.query("select topic || ' is ' || cause from shelfmark_audit.anomalies order by 1");
         assertThat(found)
                 .containsExactly(
                         "DANGLING_COPY is DANGLING_COPY",
@@ -225,6 +225,24 @@ final class AuditViewsTest {
                         "HIGHEST_OFFSET_TOO_LOW is HIGHEST_OFFSET_TOO_LOW",
                         "PURGE_BACKLOG is PURGE_BACKLOG",
                         "UNREADABLE_ROW is UNREADABLE_ROW");
+    }
+
+    @Test
+    void anUpgradeRenamesTheColumnKindAndKeepsGrantsAndOtherViews() {
+        TestDatabase old = TestServer.shared().database();
+        old.execute("""
+                alter view shelfmark_audit.anomalies rename column cause to kind;
+                update shelfmark.schema_history set checksum = 1 where description = 'audit views';
+                grant select on shelfmark_audit.anomalies to broker;
+                create view public.mine as select kind from shelfmark_audit.anomalies;
+                """);
+
+        assertThat(old.migrate()).contains("audit views");
+
+        assertThat(old.query("select cause from shelfmark_audit.anomalies union select kind from public.mine"))
+                .isEmpty();
+        assertThat(old.query("select has_table_privilege('broker', 'shelfmark_audit.anomalies', 'select')::text"))
+                .containsExactly("true");
     }
 
     private static AuditFixture healthy(CatalogueStore store, String topic) {

@@ -114,7 +114,7 @@ final class MigrationTest {
             for (Runnable use : List.<Runnable>of(administration::migrate, administration::schema, store::verify)) {
                 assertThatThrownBy(use::run)
                         .isInstanceOf(StoreException.SchemaMismatch.class)
-                        .hasMessageContaining("first upgrade the brokers and the schema to Shelfmark 0.3.0");
+                        .hasMessageContaining("first upgrade the brokers and the schema to Shelfmark 0.5.0");
             }
         }
     }

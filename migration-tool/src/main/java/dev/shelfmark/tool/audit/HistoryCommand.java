@@ -49,7 +49,7 @@ public final class HistoryCommand extends InspectCommand {
             Column.of("topic", row -> row.change.partition().topic(), Form.GROUP),
             Column.of("topicId", row -> row.change.partition().topicId(), Form.GROUP, Form.WIDE),
             Column.of("partition", row -> row.change.partition().number(), Form.GROUP),
-            Column.of("version", row -> row.change.version()),
+            Column.titled("versionText", "VERSION", row -> versionText(row.change.version()), Form.ZERO_PADDED),
             Column.of("recordedAt", row -> row.change.recordedAt(), Form.TIME),
             Column.of("changedAt", row -> row.change.changedAt().orElse(null), Form.TIME, Form.WIDE),
             Column.of("brokerId", row -> broker(row.change.brokerId())),
@@ -64,8 +64,7 @@ public final class HistoryCommand extends InspectCommand {
                     row -> row.change.segment().map(Segment::endOffset).orElse(null)),
             Column.of("from", row -> row.change.from().orElse(null), Form.WIDE),
             Column.of("to", row -> row.change.to()),
-            Column.of("why", row -> ChangeReason.of(row.change, row.topic), Form.NOTE),
-            Column.of("versionText", row -> versionText(row.change.version()), Form.FOR_SCRIPTS));
+            Column.of("why", row -> ChangeReason.of(row.change, row.topic), Form.NOTE));
 
     private record Row(Change change, @Nullable TopicInfo topic) {}
 

@@ -67,13 +67,17 @@ public final class SegmentsCommand extends InspectCommand {
             Column.of("customMetadata", Row::customMetadata, Form.WIDE),
             Column.of("brokerId", row -> row.segment.brokerId(), Form.WIDE),
             Column.of("changedAt", row -> row.segment.changedAt(), Form.TIME),
-            Column.of("version", row -> row.segment.version(), Form.WIDE),
-            Column.of("finishedVersion", row -> row.segment.finishedVersion(), Form.WIDE),
+            Column.titled(
+                    "versionText", "VERSION", row -> versionText(row.segment.version()), Form.ZERO_PADDED, Form.WIDE),
+            Column.titled(
+                    "finishedVersionText",
+                    "FINISHED VERSION",
+                    row -> versionText(row.segment.finishedVersion()),
+                    Form.ZERO_PADDED,
+                    Form.WIDE),
             Column.of("answer", row -> row.candidate == null ? null : row.candidate.answer(), Form.WIDE),
             Column.of("why", row -> row.candidate == null ? null : row.candidate.why(), Form.NOTE),
-            Column.of("objectKeys", Row::objectKeys, Form.NOTE),
-            Column.of("versionText", row -> versionText(row.segment.version()), Form.FOR_SCRIPTS),
-            Column.of("finishedVersionText", row -> versionText(row.segment.finishedVersion()), Form.FOR_SCRIPTS));
+            Column.of("objectKeys", Row::objectKeys, Form.NOTE));
 
     @Option(names = "--offset", paramLabel = "OFFSET", description = "Look up this offset in the same way as a broker.")
     private @Nullable Long offset;

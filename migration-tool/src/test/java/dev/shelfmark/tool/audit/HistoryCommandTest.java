@@ -97,8 +97,8 @@ final class HistoryCommandTest {
                         .lines()
                         .map(line -> line.replaceFirst("\\d{4}-[^,]*Z,", "RECORDED,")))
                 .containsExactly(
-                        "cluster,topic,topicId,partition,version,recordedAt,changedAt,brokerId,segmentId,startOffset,"
-                                + "endOffset,from,to,why,versionText",
+                        "cluster,topic,topicId,partition,versionText,recordedAt,changedAt,brokerId,segmentId,startOffset,"
+                                + "endOffset,from,to,why",
                         line(1, "2026-05-03T09:15:30Z,7," + id(first) + ",0,99,,COPY_SEGMENT_STARTED"),
                         line(2, MOMENT + ",2," + id(first) + ",0,99,COPY_SEGMENT_STARTED,COPY_SEGMENT_FINISHED"),
                         line(3, "2026-05-03T09:15:30Z,7," + id(second) + ",100,199,,COPY_SEGMENT_STARTED"),
@@ -107,12 +107,24 @@ final class HistoryCommandTest {
     }
 
     private String line(int version, String rest) {
-        return Shell.CLUSTER + ",orders," + TextualId.of(orders.topicId()) + ",7," + version + ",RECORDED," + rest
-                + ",," + "0".repeat(18) + version;
+        return Shell.CLUSTER + ",orders," + TextualId.of(orders.topicId()) + ",7," + "0".repeat(18) + version
+                + ",RECORDED," + rest + ",";
     }
 
     private static String id(SegmentRecord segment) {
         return TextualId.of(segment.segmentId());
+    }
+
+    @Test
+    void aTableShowsVersionsWithoutLeadingZeros() {
+        fill();
+
+        assertThat(shell.runConfigured("history --topic orders --columns versionText")
+                        .exits(0)
+                        .out()
+                        .lines()
+                        .map(String::strip))
+                .containsExactly("VERSION", "1", "2", "3", "4", "5");
     }
 
     /** The deletion mark begins a generation, whose versions are too large for a double. */
@@ -125,11 +137,9 @@ final class HistoryCommandTest {
         JsonNode changes = Json.MAPPER.readTree(
                 shell.runConfigured("history --output json").exits(0).out());
 
-        assertThat(changes.get(changes.size() - 1).get("version").asLong()).isGreaterThan(1L << 53);
-        assertThat(changes)
-                .allSatisfy(change -> assertThat(
-                                Long.parseLong(change.get("versionText").textValue()))
-                        .isEqualTo(change.get("version").asLong()));
+        assertThat(Long.parseLong(
+                        changes.get(changes.size() - 1).get("versionText").textValue()))
+                .isGreaterThan(1L << 53);
         assertThat(changes.findValuesAsText("versionText"))
                 .hasSizeGreaterThan(2)
                 .doesNotHaveDuplicates()

@@ -379,7 +379,7 @@ final class SafeguardsTest extends TieredCluster {
                         record().state() == ClusterState.BRIDGED
                                 ? BrokerHeartbeat.Mode.BRIDGE
                                 : BrokerHeartbeat.Mode.CATALOGUE,
-                        "0.4.0",
+                        "0.6.0",
                         record().state(),
                         record().revision(),
                         Duration.ofSeconds(30),

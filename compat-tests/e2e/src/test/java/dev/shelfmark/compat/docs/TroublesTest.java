@@ -95,8 +95,6 @@ class TroublesTest {
         quote("Database missing", 3, with("jdbc.url", catalogue.server().url("catalog")), "check");
         quote("Schema missing", 3, with("jdbc.url", catalogue.server().url(EMPTY)), "check");
         quote("Cluster unknown", 1, owner, "state", "set", "lkc-7", "ready", "--yes", "--note", "reconciled");
-        quote("A typo in a command", 2, owner, "chekc");
-        quote("A typo in an option", 2, owner, "check", "--outptu", "json");
         hold();
     }
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A program that was written for the audit API or the SPI of a release still compiles and links. Each release after 0.4.0
+ * A program that was written for the audit API or the SPI of a release still compiles and links. Each release
  * records the classes of these packages, and japicmp compares them with this build's.
  */
 final class PublishedApiTest {
@@ -85,14 +85,12 @@ final class PublishedApiTest {
     @Test
     void thisBuildKeepsTheApiOfEachRelease() throws IOException {
         for (Path release : Releases.all()) {
-            if (!release.endsWith("0.4.0")) {
-                assertThat(release.resolve(RECORDED))
-                        .as("see docs/development/release.md#make-a-release")
-                        .exists();
-                assertThat(incompatibilities(release.resolve(RECORDED), current))
-                        .as("see docs/reference/versions.md#what-an-upgrade-keeps")
-                        .isSubsetOf(ANNOUNCED);
-            }
+            assertThat(release.resolve(RECORDED))
+                    .as("see docs/development/release.md#make-a-release")
+                    .exists();
+            assertThat(incompatibilities(release.resolve(RECORDED), current))
+                    .as("see docs/reference/versions.md#what-an-upgrade-keeps")
+                    .isSubsetOf(ANNOUNCED);
         }
     }
 

@@ -126,7 +126,7 @@ class UpgradeTest {
             catalogue.migrate(catalogue.ownerSettings());
             Dumps.claimVersion1(catalogue);
             ShelfmarkCommand unused = ShelfmarkCommand.in(scratch, catalogue.ownerSettings(), "");
-            String advice = "first upgrade the brokers and the schema to Shelfmark 0.3.0";
+            String advice = "first upgrade the brokers and the schema to Shelfmark 0.5.0";
 
             for (String command : List.of(
                     "upgrade-schema",

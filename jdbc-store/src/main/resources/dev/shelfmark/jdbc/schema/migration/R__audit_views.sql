@@ -157,11 +157,21 @@ left join epoch_highest_offset h on h.partition_id = p.partition_id and h.leader
 where s.deleted_at is null;
 comment on view epoch_coverage is 'One row per live segment and leader epoch, with the offsets that the segment holds in that epoch. highest_offset is the highest offset tiered in the epoch. It survives retention, but is null if no upload has finished, or if the offset was withdrawn because the topic was deleted or its tiering was turned off.';
 
+-- Up to release 0.5.0, the column "cause" of the next view was called "kind". We rename it because PostgreSQL can only
+-- drop a column together with its view, which would take the view's grants and the users' own views with it.
+do $$
+begin
+  if exists (select from pg_catalog.pg_attribute where attrelid = to_regclass('anomalies') and attname = 'kind') then
+    alter view anomalies rename column kind to cause;
+  end if;
+end
+$$;
+
 -- Reports the problems that are evident from the rows alone, using the default age limits of `shelfmark check`.
--- Problems that need more context, such as gaps, are left to that command. The column "finding" uses the same names as
--- the command's output. The older column "kind" names the individual rule, and is kept for queries written for 0.4.0.
+-- Problems that need more context, such as gaps, are left to that command. The columns "finding" and "cause" have the
+-- same values as the fields "kind" and "cause" in the command's JSON.
 create or replace view anomalies as
-with found (finding, kind, partition_id, segment_id, start_offset, end_offset, leader_epoch, since_ms, detail) as (
+with found (finding, cause, partition_id, segment_id, start_offset, end_offset, leader_epoch, since_ms, detail) as (
   select 'INCOMPLETE_ROW', case s.state when 0 then 'DANGLING_COPY' else 'DANGLING_DELETE' end, s.partition_id, s.segment_id, s.start_offset,
          s.end_offset, null::integer, s.event_timestamp_ms, segment_state(s.state) || ' by broker ' || s.broker_id
   from segment s
@@ -207,7 +217,7 @@ with found (finding, kind, partition_id, segment_id, start_offset, end_offset, l
   where s.deleted_at < now() - interval '10 days'
   group by s.partition_id
 )
-select f.kind,
+select f.cause,
        p.cluster_id,
        p.topic_name as topic,
        textual_id(p.topic_id) as topic_id,
@@ -223,7 +233,7 @@ from found f
 join topic_partition p on p.partition_id = f.partition_id
 -- Setting the deletion mark withdraws the highest offsets at once, but the segments' rows are only updated later. A
 -- missing highest offset is therefore normal in a marked partition.
-where p.deletion is distinct from 3 or f.kind <> 'HIGHEST_OFFSET_TOO_LOW';
+where p.deletion is distinct from 3 or f.cause <> 'HIGHEST_OFFSET_TOO_LOW';
 comment on view anomalies is 'Problems that are evident from the catalogue''s rows alone, such as damaged rows and overdue uploads. `shelfmark check` finds more. This view reads every live segment, so do not use it in a dashboard.';
 
 -- Each half of the union has its own join with topic_partition. PostgreSQL would not push a single join down into the

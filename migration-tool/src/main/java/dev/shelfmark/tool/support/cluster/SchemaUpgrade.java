@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The brokers on which an upgrade of the schema would pause tiered storage, because their last heartbeat is from the previous release.
+ * The brokers on which an upgrade of the schema would pause tiered storage, because their last heartbeat is from an earlier release.
  * Brokers that were forgotten have no heartbeat.
  *
  * @param running the brokers that still use the catalogue. The upgrade waits for them
@@ -22,12 +22,12 @@ import java.util.stream.Collectors;
  */
 public record SchemaUpgrade(List<BrokerHeartbeat> running, List<BrokerHeartbeat> stopped) {
 
-    /** The releases that work with the schema versions below, and whose brokers this command can work with. */
-    private static final Pattern PREVIOUS_RELEASES = Pattern.compile("0\\.[45]\\..*");
+    private static final String PREVIOUS_RELEASE = "0.5.0";
 
-    private static final String OLDEST_PREVIOUS_RELEASE = "0.4.0";
+    /** The previous release and all before it. None of them can use a schema after {@link #PREVIOUS_SCHEMA}. */
+    private static final Pattern EARLIER_RELEASES = Pattern.compile("0\\.[1-5]\\..*");
 
-    private static final Pattern OLDER_RELEASES = Pattern.compile("0\\.[123]\\..*");
+    private static final Pattern UNSUPPORTED_RELEASES = Pattern.compile("0\\.[1-4]\\..*");
 
     /** The oldest PostgreSQL schema that the previous release works with. */
     private static final int OLDEST_PREVIOUS_SCHEMA = 3;
@@ -51,7 +51,7 @@ public record SchemaUpgrade(List<BrokerHeartbeat> running, List<BrokerHeartbeat>
         for (ClusterStatus status :
                 pausesThem ? ClusterStatus.readAll(administration, now) : List.<ClusterStatus>of()) {
             for (BrokerHeartbeat beat : status.heartbeats()) {
-                if (isOfPreviousRelease(beat)) {
+                if (isOfEarlierRelease(beat)) {
                     (status.liveness(beat) == ClusterStatus.Liveness.RUNNING ? running : stopped).add(beat);
                 }
             }
@@ -68,18 +68,18 @@ public record SchemaUpgrade(List<BrokerHeartbeat> running, List<BrokerHeartbeat>
         List<BrokerHeartbeat> older = clusters.stream()
                 .filter(status -> status.whyHeartbeatsAreUnknown().isEmpty())
                 .flatMap(status -> status.runningBrokers().stream())
-                .filter(beat -> OLDER_RELEASES.matcher(beat.version()).matches())
+                .filter(beat -> UNSUPPORTED_RELEASES.matcher(beat.version()).matches())
                 .toList();
         if (!older.isEmpty()) {
             throw CommandException.refused(
                     "this release cannot work with Shelfmark " + older.get(0).version()
                             + ", which runs on " + describe(older) + ": first upgrade the brokers to Shelfmark "
-                            + OLDEST_PREVIOUS_RELEASE + " (" + STEPS + ")");
+                            + PREVIOUS_RELEASE + " (" + STEPS + ")");
         }
     }
 
-    private static boolean isOfPreviousRelease(BrokerHeartbeat beat) {
-        return PREVIOUS_RELEASES.matcher(beat.version()).matches();
+    private static boolean isOfEarlierRelease(BrokerHeartbeat beat) {
+        return EARLIER_RELEASES.matcher(beat.version()).matches();
     }
 
     /** Returns why the schema must not be upgraded yet. */

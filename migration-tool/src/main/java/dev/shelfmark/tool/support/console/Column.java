@@ -30,6 +30,8 @@ public record Column<R>(String name, String title, Function<R, @Nullable Object>
         DATE,
         /** Milliseconds, with a unit. */
         DURATION,
+        /** Digits, without their leading zeros. */
+        ZERO_PADDED,
         /** Long text, printed below the row on lines of its own. */
         NOTE,
         /** Printed once above the rows that share it. A new value starts a new section. */
@@ -87,6 +89,8 @@ public record Column<R>(String name, String title, Function<R, @Nullable Object>
             return Formats.count(number.longValue());
         } else if (value instanceof Number number && is(Form.BYTES)) {
             return Formats.bytes(number.longValue());
+        } else if (value instanceof String digits && is(Form.ZERO_PADDED)) {
+            return digits.replaceFirst("^0+(?=\\d)", "");
         }
         return value instanceof Number number && is(Form.DURATION) ? Formats.duration(number.longValue()) : exact(row);
     }

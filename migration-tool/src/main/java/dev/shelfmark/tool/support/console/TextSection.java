@@ -62,7 +62,8 @@ final class TextSection<R> {
             } else {
                 widths.put(column, column.title().length());
             }
-            if (rows.stream().map(column.getter()).allMatch(value -> value == null || value instanceof Number)) {
+            if (column.is(Form.ZERO_PADDED)
+                    || rows.stream().map(column.getter()).allMatch(value -> value == null || value instanceof Number)) {
                 numbers.add(column);
             }
         }

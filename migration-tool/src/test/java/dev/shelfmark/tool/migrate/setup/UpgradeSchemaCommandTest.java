@@ -78,16 +78,16 @@ class UpgradeSchemaCommandTest {
     @Test
     void commandsRefuseWhileABrokerOfAnOlderReleaseRuns() {
         shell.registered();
-        heartbeat(1, "0.3.0", Duration.ofMinutes(1));
+        heartbeat(1, "0.4.0", Duration.ofMinutes(1));
 
         for (String command : List.of("upgrade-schema", "state", "check", "repair --yes")) {
             assertThat(shell.runConfigured(command).exits(1).err())
                     .as(command)
                     .hasLineCount(1)
-                    .contains("0.3.0, which runs on broker 1", "first upgrade the brokers to Shelfmark 0.4.0");
+                    .contains("0.4.0, which runs on broker 1", "first upgrade the brokers to Shelfmark 0.5.0");
         }
 
-        heartbeat(1, "0.3.0", Duration.ofMinutes(6));
+        heartbeat(1, "0.4.0", Duration.ofMinutes(6));
         shell.runConfigured("state").exits(0);
     }
 
