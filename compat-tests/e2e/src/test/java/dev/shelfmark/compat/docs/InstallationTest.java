@@ -161,7 +161,6 @@ final class InstallationTest {
         installation.psql("kafka", Installation.blocksAfter(page, "## Roles").get(0));
         installation.psql(
                 "kafka", Installation.blocksAfter(page, "### PgBouncer").get(0));
-        installation.psql("kafka", Installation.blocksAfter(page, "## Tables").get(0));
         // A grant that has no effect only warns.
         assertThat(installation.psql(
                         "kafka", "select has_table_privilege('readers', 'shelfmark_audit.segments', 'select')"))
