@@ -73,6 +73,10 @@
     <tests.excluded>integration,dynamodb,long</tests.excluded>
     <!-- JVMs with tests at a time, because tests wait more than they compute. -->
     <tests.forks>2</tests.forks>
+    <!-- After this time, a test without a @Timeout of its own is interrupted and fails. -->
+    <tests.timeout>10m</tests.timeout>
+    <!-- After this time, a JVM with tests is killed, which also ends a test that ignores the interrupt. -->
+    <tests.jvm.timeout.seconds>1800</tests.jvm.timeout.seconds>
     <!-- How often a failed test is repeated. Those that then pass are listed as "Flakes" at the end. -->
     <tests.reruns>1</tests.reruns>
     <!-- What tests print goes to target/surefire-reports/*-output.txt. -->
@@ -821,7 +825,12 @@
             <excludedGroups>${tests.excluded}</excludedGroups>
             <systemPropertyVariables>
               <compat.excluded.tags>${tests.excluded}</compat.excluded.tags>
+              <!-- Tests stay on their own thread, because the plugin tells Kafka's callers apart by the thread's name. -->
+              <junit.jupiter.execution.timeout.default>${tests.timeout}</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.execution.timeout.mode>disabled_on_debug</junit.jupiter.execution.timeout.mode>
+              <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
             </systemPropertyVariables>
+            <forkedProcessTimeoutInSeconds>${tests.jvm.timeout.seconds}</forkedProcessTimeoutInSeconds>
             <forkCount>${tests.forks}</forkCount>
             <redirectTestOutputToFile>${tests.logs.to.files}</redirectTestOutputToFile>
             <rerunFailingTestsCount>${tests.reruns}</rerunFailingTestsCount>
@@ -1022,6 +1031,8 @@
       <properties>
         <tests.included></tests.included>
         <tests.excluded></tests.excluded>
+        <tests.timeout>60m</tests.timeout>
+        <tests.jvm.timeout.seconds>14400</tests.jvm.timeout.seconds>
         <downloads.phase>package</downloads.phase>
         <tests.jars.phase>generate-test-resources</tests.jars.phase>
         <tests.npm.phase>generate-test-resources</tests.npm.phase>
@@ -1035,6 +1046,10 @@
     <profile>
       <!-- The tests of the images and manifests that bin/release has built. They need Podman and Kubernetes' API server. -->
       <id>containers</id>
+      <properties>
+        <tests.timeout>60m</tests.timeout>
+        <tests.jvm.timeout.seconds>14400</tests.jvm.timeout.seconds>
+      </properties>
       <modules>
         <module>compat-tests/containers</module>
       </modules>

@@ -70,7 +70,11 @@ public final class BridgedBrokers implements AutoCloseable {
     /** Stops a broker's heartbeats after one more. */
     public void stopAfterNextBeat(String clusterId, int id) {
         long seen = beats(clusterId, id);
+        long limit = System.nanoTime() + Duration.ofSeconds(30).toNanos();
         while (beats(clusterId, id) == seen) {
+            if (System.nanoTime() > limit) {
+                throw new AssertionError("broker " + id + " of " + clusterId + " writes no further heartbeat");
+            }
             Thread.onSpinWait();
         }
         synchronized (this) {
