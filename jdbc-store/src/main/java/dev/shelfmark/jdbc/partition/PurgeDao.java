@@ -9,12 +9,12 @@ public final class PurgeDao {
 
     /**
      * Deletes the rows of deleted segments once they have been kept for the configured time. Rows that another broker
-     * has locked for its own purge are skipped.
+     * has locked for its own purge are skipped. A row that is restored during the purge stays, because
+     * {@code for update} checks the condition again on the row's latest version, and then keeps the row from changing.
      *
      * <p>The keys are passed as arrays because the planner cannot see their length, so it assumes that they are short
      * and looks up each row by its key. With a plain join, it would expect a tenth of all expired rows, and scan the
-     * whole table. The last condition checks again that the row has expired, in case it has just changed, and
-     * {@code is true} keeps the planner from using an index for that condition.
+     * whole table.
      */
     public static final String PURGE = """
             with due as materialized (
@@ -27,14 +27,12 @@ public final class PurgeDao {
             )
             delete from <schema>.segment
             using unnest(array(select partition_id from due), array(select segment_id from due)) as d (partition_id, segment_id)
-            where segment.partition_id = d.partition_id
-              and segment.segment_id = d.segment_id
-              and (deleted_from = :clusterId and deleted_at < now() - :retentionMillis * interval '1 millisecond') is true
+            where segment.partition_id = d.partition_id and segment.segment_id = d.segment_id
             """;
 
     /**
-     * Deletes expired history rows like {@link #PURGE}, but needs no second check, because they never change. Brokers
-     * may delete them only through a view that shows nothing else.
+     * Deletes expired history rows like {@link #PURGE}. Brokers may delete them only through a view that shows nothing
+     * else.
      */
     public static final String PURGE_CHANGES = purgeOf("expired_state_change");
 

@@ -2,6 +2,8 @@ package dev.shelfmark.jdbc.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.compat.store.Segments;
+import dev.shelfmark.compat.store.TestPartition;
 import dev.shelfmark.jdbc.fixture.Fixtures;
 import dev.shelfmark.jdbc.fixture.TestDatabase;
 import dev.shelfmark.jdbc.fixture.TestServer;
@@ -21,10 +23,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A purge removes only expired tombstones. Only the owner discards unreadable rows. */
 final class PurgeTest {
@@ -97,6 +103,53 @@ final class PurgeTest {
         Fixtures.commit(store, key, 1, Fixtures.with(deleted, SegmentState.COPY_SEGMENT_STARTED, 2));
         assertThat(store.purgeDeleted(key.clusterId(), 10)).isZero();
         assertThat(Fixtures.read(store, key, new Selection.All())).hasSize(1);
+    }
+
+    /** The trigger holds up the purge after PostgreSQL has taken its snapshot, in which the row is still expired. */
+    @Test
+    void aSegmentThatIsRestoredDuringAPurgeStays() throws Exception {
+        SegmentRecord deleted =
+                put(key, SegmentState.DELETE_SEGMENT_FINISHED, 2).get(0);
+        SegmentRecord restored = Fixtures.with(deleted, SegmentState.COPY_SEGMENT_STARTED, 3);
+        age("8 days");
+        database.execute("""
+                create function shelfmark.hold() returns trigger language plpgsql
+                  as 'begin perform pg_advisory_xact_lock(4711); return null; end';
+                create trigger hold before delete on shelfmark.segment execute function shelfmark.hold()
+                """);
+        CompletableFuture<Integer> purged;
+        try (Connection holder = database.connect();
+                Statement statement = holder.createStatement()) {
+            statement.execute("select pg_advisory_lock(4711)");
+            purged = CompletableFuture.supplyAsync(
+                    () -> store.purgeDeleted(key.clusterId(), 10), task -> new Thread(task).start());
+            Awaitility.await("the purge to wait")
+                    .atMost(Duration.ofSeconds(30))
+                    .until(() -> !database.query("select pid from pg_locks where objid = 4711 and not granted")
+                            .isEmpty());
+            Fixtures.commit(store, key, 2, restored);
+        }
+
+        assertThat(purged.get()).isEqualTo(1);
+        assertThat(all(key)).containsExactly(restored);
+    }
+
+    /** A commit of one segment is kept in one table, and a larger commit in another. */
+    @ParameterizedTest
+    @CsvSource({"1, state_change", "2, state_change_group"})
+    void aPurgeOfTheHistoryDeletesNeitherAnEarlierNorALaterVersionThanItHasChosen(int size, String table) {
+        TestPartition partition = new TestPartition(store, key);
+        for (int commit = 0; commit < 3; commit++) {
+            partition.put(Segments.finished(size));
+        }
+        String expire = "update shelfmark." + table + " set expires_at = now() - interval ";
+        database.execute(expire + "'1 hour'");
+        database.execute(expire + "'2 hours' where version = " + 2 * size);
+
+        assertThat(store.purgeHistory(1)).isEqualTo(1);
+
+        assertThat(database.query("select version from shelfmark." + table + " order by version"))
+                .containsExactly(Integer.toString(size), Integer.toString(3 * size));
     }
 
     @Test

@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.catalogue.BoundedReads;
+import dev.shelfmark.catalogue.KnownSegments;
 import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
 import dev.shelfmark.catalogue.StoreTrust;
+import dev.shelfmark.catalogue.index.IndexEditor;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.catalogue.rules.PartitionUpdate;
 import dev.shelfmark.plugin.config.PluginEnvironment;
@@ -49,6 +51,7 @@ class JournalWriterTest {
     private final Path directory;
     private final Journal journal;
     private final JournalWriter writer;
+    private Optional<KnownSegments> cached = Optional.empty();
 
     JournalWriterTest(@TempDir Path directory) throws IOException {
         this.directory = directory;
@@ -56,7 +59,7 @@ class JournalWriterTest {
         thread.pace = ManualThread.Pace.WHEN_AWAITED;
         ReadPolicy policy = new ReadPolicy(Duration.ofSeconds(5), Duration.ZERO, true);
         BoundedReads reads = new BoundedReads(store, StoreTrust.unconditional(), Runnable::run, () -> policy);
-        writer = new JournalWriter(journal, reads, key -> Optional.empty(), Clock.systemUTC());
+        writer = new JournalWriter(journal, reads, key -> cached, Clock.systemUTC());
     }
 
     private Journal open(ManualThread on) throws IOException {
@@ -234,6 +237,49 @@ class JournalWriterTest {
                 ORDERS, commit(report(new UUID(1, 0), DELETE_SEGMENT_STARTED, StateChangeReason.TOPIC_DELETION)));
 
         assertThat(journal.watermark(ORDERS).offsets()).isEqualTo(Map.of(1, 19L));
+    }
+
+    /** A repair has begun a generation, and has replaced the cached row with another one for the same offsets. */
+    @Test
+    void cachedRowsOfAnEarlierGenerationAreNotJournalled() {
+        upload(1, 0, 9);
+        cacheAnotherRow();
+        beginGeneration();
+
+        writer.beforeAnswering(ORDERS, 1, 9);
+
+        assertThat(lastEntry().segments()).extracting(SegmentRecord::segmentId).containsExactly(new UUID(1, 0));
+    }
+
+    @Test
+    void cachedRowsOfTheWatermarksGenerationAreJournalledWithoutARead() {
+        upload(1, 0, 9);
+        beginGeneration();
+        SegmentRecord onlyInCache = cacheAnotherRow();
+
+        writer.beforeAnswering(ORDERS, 1, 9);
+
+        assertThat(lastEntry().segments()).containsExactly(onlyInCache);
+    }
+
+    /** Caches the store's summary with a row that the store lacks, so that an entry shows where its rows came from. */
+    private SegmentRecord cacheAnotherRow() {
+        SegmentRecord other = SegmentRecord.builder(new UUID(7, 7), 0, 9, LeaderEpochs.of(1, 0))
+                .state(COPY_SEGMENT_FINISHED)
+                .build();
+        IndexEditor rows = new IndexEditor();
+        rows.put(other);
+        cached = Optional.of(new KnownSegments(rows.index(store.listing().summary(ORDERS)), Long.MIN_VALUE));
+        return other;
+    }
+
+    /** Begins a generation that this broker knows of. */
+    private void beginGeneration() {
+        PartitionCommit commit = newGeneration();
+        store.commit(ORDERS, commit);
+        journal.append(
+                ORDERS,
+                new JournalEntry.Position(Watermark.atVersion(commit.summary().version())));
     }
 
     private PartitionCommit newGeneration() {

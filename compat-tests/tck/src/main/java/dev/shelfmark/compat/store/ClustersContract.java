@@ -99,13 +99,16 @@ public abstract class ClustersContract extends StoreContract {
     void revisions() {
         assertThat(administration.putCluster(record(ClusterState.READY, 2))).isFalse();
         assertThat(store().cluster(clusterId)).isEmpty();
-        ClusterRecord first = record(ClusterState.IMPORTING, 1);
-        assertThat(administration.putCluster(first)).isTrue();
-        for (long wrong : new long[] {1, 3}) {
-            assertThat(administration.putCluster(record(ClusterState.READY, wrong)))
-                    .isFalse();
+        for (long revision = 1; revision <= 3; revision++) {
+            ClusterRecord stored = record(ClusterState.IMPORTING, revision);
+            assertThat(administration.putCluster(stored)).isTrue();
+            for (long wrong : new long[] {1, revision, revision + 2}) {
+                assertThat(administration.putCluster(record(ClusterState.READY, wrong)))
+                        .as("%s after %s", wrong, revision)
+                        .isFalse();
+            }
+            assertThat(store().cluster(clusterId)).contains(stored);
         }
-        assertThat(store().cluster(clusterId)).contains(first);
     }
 
     @Test

@@ -17,6 +17,7 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.StoreException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,8 @@ import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@link CatalogueStore#commit}. */
 @DisplayName("Committing: a commit applies atomically, and only at the expected version")
@@ -92,18 +95,20 @@ public abstract class CommittingContract extends StoreContract {
         assertThat(partition.through(open()).summary().highestOffsets()).isEqualTo(Map.of(0, 4L));
     }
 
-    @Test
-    @DisplayName("A commit for any other version changes nothing, even in a new partition")
-    void wrongVersion() {
-        assertThat(partition.commit(moved(partition.next(Map.of(1, 5L), Segments.finished(0, 9)), 1)))
+    /** This test and the next two vary the size, because a store may write a single segment in a cheaper way. */
+    @ParameterizedTest(name = "segments: {0}")
+    @ValueSource(ints = {1, 2})
+    @DisplayName("A commit for a lower or a higher version changes nothing, even in a new partition")
+    void wrongVersion(int size) {
+        assertThat(partition.commit(moved(partition.next(Map.of(1, 5L), Segments.finished(size)), 1)))
                 .isEqualTo(CONFLICT);
         assertThat(partition.summary()).isEqualTo(PartitionSummary.NEW);
         assertThat(listing().partitions(cluster, null, 10).items()).isEmpty();
         SegmentRecord kept = partition.putOne(Segments.finished(0, 9));
         partition.putOne(Segments.finished(10, 19));
         Snapshot before = partition.read(new Selection.ChangedSince(0));
-        PartitionCommit next = partition.next(
-                Map.of(3, 500L), Segments.in(SegmentState.DELETE_SEGMENT_STARTED, kept), Segments.finished(20, 29));
+        SegmentRecord[] changes = {Segments.in(SegmentState.DELETE_SEGMENT_STARTED, kept), Segments.finished(20, 29)};
+        PartitionCommit next = partition.next(Map.of(3, 500L), Arrays.copyOf(changes, size));
         for (long expected : new long[] {0, 1, 3, 4}) {
             assertThat(partition.commit(moved(next, expected))).isEqualTo(CONFLICT);
             assertThat(partition.read(new Selection.ChangedSince(0))).isEqualTo(before);
@@ -111,30 +116,34 @@ public abstract class CommittingContract extends StoreContract {
         partition.apply(next);
     }
 
-    @Test
+    @ParameterizedTest(name = "segments: {0}")
+    @ValueSource(ints = {0, 1, 2})
     @DisplayName("A commit that was decided on another commit with the same version changes nothing")
-    void wrongStamp() {
+    void wrongStamp(int size) {
         partition.apply(stamped(partition.next(Map.of(1, 9L), Segments.finished(0, 9)), CommitId.NO_STAMP, 7));
         Snapshot before = partition.read(new Selection.All());
         assertThat(before.summary().stamp()).isEqualTo(7);
-        PartitionCommit next = partition.next(Map.of(1, 19L), Segments.finished(10, 19));
+        PartitionCommit next = partition.next(Map.of(1, 19L), Segments.finished(size));
 
-        assertThat(partition.commit(stamped(next, 8, 9))).isEqualTo(CONFLICT);
-        assertThat(partition.read(new Selection.All())).isEqualTo(before);
+        for (long expected : new long[] {6, 8}) {
+            assertThat(partition.commit(stamped(next, expected, 9))).isEqualTo(CONFLICT);
+            assertThat(partition.read(new Selection.All())).isEqualTo(before);
+        }
 
         partition.apply(stamped(next, 7, Long.MAX_VALUE - 1));
         assertThat(partition.read(new Selection.ChangedSince(2)).summary().stamp())
                 .isEqualTo(Long.MAX_VALUE - 1);
     }
 
-    @Test
+    @ParameterizedTest(name = "segments: {0}")
+    @ValueSource(ints = {1, 2})
     @DisplayName("Where the summary or the commit has no stamp, the version decides")
-    void noStamp() {
+    void noStamp(int size) {
         partition.putOne(Segments.finished(0, 9));
-        partition.apply(stamped(partition.next(Map.of(), Segments.finished(10, 19)), 7, 8));
-        partition.apply(stamped(partition.next(Map.of(), Segments.finished(20, 29)), CommitId.NO_STAMP, 9));
+        partition.apply(stamped(partition.next(Segments.finished(size)), 7, 8));
+        partition.apply(stamped(partition.next(Segments.finished(size)), CommitId.NO_STAMP, 9));
 
-        assertThat(partition.summary().lastCommit()).isEqualTo(new CommitId(3, 9));
+        assertThat(partition.summary().lastCommit()).isEqualTo(new CommitId(1 + 2L * size, 9));
     }
 
     private static PartitionCommit stamped(PartitionCommit commit, long expectedStamp, long stamp) {
@@ -142,20 +151,19 @@ public abstract class CommittingContract extends StoreContract {
         return new PartitionCommit(expected, commit.summary().withStamp(stamp), commit.segments(), commit.changes());
     }
 
-    /** Returns the same commit with another expected version. */
+    /** Returns a commit of the same segments, as a writer would make it who had read another version. */
     private static PartitionCommit moved(PartitionCommit commit, long expectedVersion) {
+        List<SegmentRecord> segments = new ArrayList<>();
+        List<StateChange> changes = new ArrayList<>();
+        long version = expectedVersion;
+        for (SegmentRecord segment : commit.segments()) {
+            StateChange.OfSegment change =
+                    (StateChange.OfSegment) commit.changes().get(changes.size());
+            segments.add(Segments.at(++version, segment));
+            changes.add(new StateChange.OfSegment(version, segment.segmentId(), change.from(), change.to(), 1, 1));
+        }
         PartitionSummary summary = commit.summary();
-        return new PartitionCommit(
-                expectedVersion,
-                new PartitionSummary(
-                        Math.max(summary.version(), expectedVersion + 1),
-                        summary.topicName(),
-                        summary.liveSegments(),
-                        summary.maxOffsetSpan(),
-                        summary.deletion(),
-                        summary.highestOffsets()),
-                commit.segments(),
-                List.of());
+        return new PartitionCommit(expectedVersion, summary.with(version, summary.storedOffsets()), segments, changes);
     }
 
     @Test

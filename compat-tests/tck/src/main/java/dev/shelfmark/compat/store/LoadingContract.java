@@ -51,6 +51,31 @@ public abstract class LoadingContract extends StoreContract {
     }
 
     @Test
+    @DisplayName("A load for a lower or a higher version changes nothing, with or without a checkpoint")
+    void wrongVersion() {
+        String clusterId = newClusterId();
+        setState(harness(), clusterId, ClusterState.IMPORTING, 1);
+        PartitionKey key = new PartitionKey(clusterId, UUID.randomUUID(), 0);
+        BulkLoader loader = claim(clusterId);
+        for (long version = 1; version <= 3; version++) {
+            load(loader, SOURCE, key, version, version);
+        }
+
+        for (long expected : new long[] {0, 1, 2, 4}) {
+            List<PartitionLoad> loads = List.of(next(SOURCE, key, expected + 1, 50));
+            assertThat(loader.load(loads)).as("expecting %s", expected).isEqualTo(LoadResult.VERSION_CONFLICT);
+            assertThat(loader.loadAndCheckpoint(loads, SOURCE, new Checkpoint("topic", 50)))
+                    .as("expecting %s", expected)
+                    .isEqualTo(LoadResult.VERSION_CONFLICT);
+        }
+
+        assertThat(new TestPartition(store(), key).summary().version()).isEqualTo(3);
+        assertThat(loader.progress(SOURCE)).isEqualTo(Map.of(key, 3L));
+        assertThat(loader.checkpoints()).isEmpty();
+        load(loader, SOURCE, key, 4, 50);
+    }
+
+    @Test
     @DisplayName("A highest offset that a load raises is among the changes since the version before")
     void raisedOffsetsAreChanges() {
         String clusterId = newClusterId();

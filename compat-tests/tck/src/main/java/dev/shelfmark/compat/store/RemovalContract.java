@@ -122,15 +122,17 @@ public abstract class RemovalContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("A summary stays if it has changed, or if its partition has any record of a segment")
+    @DisplayName(
+            "A summary stays if it has a higher or a lower version, or if its partition has any record of a segment")
     void keepsASummary() {
         StoreAdministration administration = administration();
         TestPartition changed = newPartition();
         changed.apply(changed.next(Map.of(0, 9L)));
-        long listedVersion = changed.summary().version();
         changed.apply(changed.next(Map.of(0, 19L)));
+        long version = changed.summary().version();
 
-        assertThat(administration.removeSummary(changed.key(), listedVersion)).isFalse();
+        assertThat(administration.removeSummary(changed.key(), version - 1)).isFalse();
+        assertThat(administration.removeSummary(changed.key(), version + 1)).isFalse();
         assertThat(changed.summary().highestOffsets()).isEqualTo(Map.of(0, 19L));
         for (SegmentRecord row : List.of(Segments.started(0, 9), Segments.deleted(0, 9))) {
             TestPartition withRow = newPartition();
