@@ -61,10 +61,13 @@ abstract class LostRecordsScenarios {
             List<String> pauses = brokers.broker(2).warningsOf(ClusterGate.class.getName());
 
             ledger.write(300);
+            long unlocked = brokers.coordination().repairLock().revision();
             assertThat(brokers.shelfmark("repair --yes", quarantined).exits(0).output())
-                    .contains("verified 1 partition")
-                    .as("no warning lists brokers that failed to acknowledge the lock")
-                    .doesNotContainPattern("\\[[12](, 2)?]");
+                    .contains("verified 1 partition");
+            assertThat(List.of(1, 2))
+                    .as("the repair locks that the brokers have acknowledged")
+                    .map(id -> brokers.coordination().statusOf(id).quarantine().acknowledgedLock())
+                    .allMatch(revision -> revision > unlocked);
 
             other.awaitTiered(0);
             assertThat(ledger.verify().records()).isEqualTo(600);

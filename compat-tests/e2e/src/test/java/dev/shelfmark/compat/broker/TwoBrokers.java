@@ -7,6 +7,8 @@ import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.CoordinationState;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -72,6 +74,12 @@ final class TwoBrokers implements AutoCloseable {
     }
 
     /** Returns the packaged command, with the owner's login. */
+    CoordinationState coordination() {
+        try (StoreAdministration administration = catalogue.administration()) {
+            return administration.coordination(cluster.clusterId()).orElseThrow();
+        }
+    }
+
     ShelfmarkCommand command() {
         return ShelfmarkCommand.in(
                 cluster.directory().resolve("tool"), catalogue.ownerSettings(), cluster.bootstrapServers());

@@ -8,11 +8,14 @@ import dev.shelfmark.CatalogueRemoteLogMetadataManager;
 import dev.shelfmark.compat.harness.FaultyStore;
 import dev.shelfmark.compat.harness.StoreHarness;
 import dev.shelfmark.compat.store.CountingListener;
+import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.cluster.ProcessRefusal;
 import dev.shelfmark.store.cluster.Refusal;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,17 +106,28 @@ public abstract class GateContract extends PluginContract {
         awaitFile(CHECKPOINT, "counter 1 ");
     }
 
-    /** Waits until the command can read why a process of broker 1 stays closed. */
-    private void awaitRefusal(String inReason) {
-        Awaitility.await()
+    /** Waits until broker 1 has recorded this kind of refusal for the command to read, and returns the refusal. */
+    private Refusal awaitRefusal(CatalogueStore in, Refusal.Kind kind) {
+        return Awaitility.await("a refusal of the kind " + kind)
                 .atMost(SOON)
-                .until(
-                        () -> brokerRecord()
-                                .registration()
-                                .refusedBecause()
-                                .map(notice -> notice.refusal().reason())
-                                .orElse("no refusal"),
-                        reason -> reason.contains(inReason));
+                .until(() -> refusal(in).filter(found -> found.kind() == kind), Optional::isPresent)
+                .orElseThrow();
+    }
+
+    /** Returns why broker 1 has paused the cluster, or else why one of its processes stays closed. */
+    private Optional<Refusal> refusal(CatalogueStore in) {
+        return in.coordination(cluster)
+                .map(coordination -> coordination.broker(1))
+                .flatMap(broker -> broker.status()
+                        .pausedBecause()
+                        .or(() -> broker.registration().refusedBecause().map(ProcessRefusal::refusal)));
+    }
+
+    /** Waits until a process has recorded this kind of refusal, and gives Kafka the same reason. */
+    private Refusal awaitRefused(CatalogueRemoteLogMetadataManager manager, Refusal.Kind kind) {
+        Refusal refusal = awaitRefusal(store(), kind);
+        awaitPaused(manager, refusal.reason());
+        return refusal;
     }
 
     private void awaitFile(String name, String start) {
@@ -149,7 +163,8 @@ public abstract class GateContract extends PluginContract {
         String recovered = restoreEarlierCatalogueId();
 
         CatalogueRemoteLogMetadataManager manager = start(1, onDisk);
-        awaitPaused(manager, "but this broker has worked with " + recovered);
+        assertThat(awaitRefused(manager, Refusal.Kind.OLDER_CATALOGUE).seenIds())
+                .contains(recovered);
         manager.close();
 
         CatalogueRemoteLogMetadataManager restarted = start(1, onDisk);
@@ -174,8 +189,8 @@ public abstract class GateContract extends PluginContract {
         }
 
         CatalogueRemoteLogMetadataManager twin = start(1, Map.of("log.dir", copy.toString()));
-        awaitPaused(twin, "another process is running as broker 1");
-        awaitRefusal("this process has no record of");
+        awaitRefusal(store(), Refusal.Kind.OLDER_DISKS);
+        awaitPaused(twin, copy.resolve(CHECKPOINT).toString());
         assertThat(manager.isReady(anotherPartition())).isTrue();
 
         Files.delete(copy.resolve(CHECKPOINT));
@@ -191,15 +206,16 @@ public abstract class GateContract extends PluginContract {
         CatalogueRemoteLogMetadataManager second = start(1, Map.of("cluster.state.poll.ms", "2000"));
         // It belongs to another Kafka cluster, which has accepted it.
         second.onPartitionLeadershipChanges(Set.of(orders), Set.of());
-        awaitPaused(second, "and restart this one");
-        awaitRefusal("another process is running as broker 1");
+        awaitRefusal(store(), Refusal.Kind.DUPLICATE_BROKER);
+        // Only the advice tells an operator that this refusal, unlike that of a replacement, will not end by itself.
+        awaitPaused(second, "restart this one");
         copy(first, started(anotherPartition(), 0, 9));
 
         first.close();
         Awaitility.await()
                 .during(Duration.ofMillis(1500))
                 .atMost(SOON)
-                .untilAsserted(() -> assertPaused(second, "another process is running as broker 1"));
+                .untilAsserted(() -> assertPaused(second, "broker 1"));
         copy(broker(1), started(anotherPartition(), 0, 9));
     }
 
@@ -209,7 +225,7 @@ public abstract class GateContract extends PluginContract {
         CatalogueRemoteLogMetadataManager old = broker(1);
         copy(old, started(orders, 0, 9));
         CatalogueRemoteLogMetadataManager replacement = start(1, Map.of("cluster.state.poll.ms", "2000"));
-        awaitRefusal("If this process replaces the other");
+        awaitRefusal(store(), Refusal.Kind.DUPLICATE_BROKER);
 
         old.close();
         replacement.onPartitionLeadershipChanges(Set.of(orders), Set.of());
@@ -241,12 +257,12 @@ public abstract class GateContract extends PluginContract {
         store().putRegistration(cluster, 3, BrokerRegistration.stopped(""));
 
         CatalogueRemoteLogMetadataManager moved = start(1, onDisk);
-        awaitPaused(moved, "the brokers [2, 3] do not answer there");
-        awaitRefusal("was given another database");
+        awaitRefusal(store(), Refusal.Kind.MOVED_ALONE);
+        awaitPaused(moved, "[2, 3]");
         broker(3);
         broker(2);
         awaitReady(moved);
-        awaitRefusal("no refusal");
+        Awaitility.await().atMost(SOON).until(() -> refusal(store()).isEmpty());
     }
 
     @Test
@@ -254,11 +270,11 @@ public abstract class GateContract extends PluginContract {
     void detectedRestoreClosesAllBrokers(@TempDir Path second) throws Exception {
         String recovered = restoreEarlierCatalogueId();
         CatalogueRemoteLogMetadataManager manager = start(1, onDisk);
-        awaitPaused(manager, "but this broker has worked with " + recovered);
+        Refusal refusal = awaitRefused(manager, Refusal.Kind.OLDER_CATALOGUE);
         // A late write of the counter replaces the notice, which is then written again.
         open().putBrokerRecord(cluster, new BrokerRecord(1, 0, BrokerStatus.NONE));
         CatalogueRemoteLogMetadataManager other = start(2, Map.of("log.dir", second.toString()));
-        awaitPaused(other, "broker 1 reports");
+        awaitPaused(other, refusal.reason());
         accept(Set.of(recovered));
         awaitReady(manager);
         awaitReady(other);
@@ -271,9 +287,12 @@ public abstract class GateContract extends PluginContract {
         awaitFile(CHECKPOINT, "source-of-truth yes");
         try (StoreHarness another = another()) {
             CatalogueRemoteLogMetadataManager moved = start(another::open, 1, onDisk);
-            awaitPaused(moved, "is unknown to the database");
+            awaitPaused(moved, store().coordination(cluster).orElseThrow().catalogueId());
             setState(another, cluster, ClusterState.READY, 1);
-            awaitPaused(moved, "but this broker has worked with");
+            try (CatalogueStore there = another.open(LONG_RETENTION, StoreListener.NONE)) {
+                awaitPaused(
+                        moved, awaitRefusal(there, Refusal.Kind.OTHER_CATALOGUE).reason());
+            }
             moved.close();
         }
         awaitReady(start(1, onDisk));
@@ -287,16 +306,10 @@ public abstract class GateContract extends PluginContract {
         setState(staging, cluster, ClusterState.READY, 1);
         awaitReady(start(staging::open, 1, onDisk)).close();
 
-        awaitPaused(start(1, onDisk), "but this broker has worked with");
+        awaitRefused(start(1, onDisk), Refusal.Kind.STRANGER);
 
-        Awaitility.await("the real broker reports an unregistered process")
-                .atMost(SOON)
-                .until(() -> brokerRecord()
-                        .registration()
-                        .refusedBecause()
-                        .filter(notice -> notice.refusal().kind() == Refusal.Kind.STRANGER)
-                        .filter(notice -> notice.process().contains("@"))
-                        .isPresent());
+        assertThat(brokerRecord().registration().refusedBecause().orElseThrow().process())
+                .contains("@");
         assertThat(brokerRecord().status().pausedBecause()).isEmpty();
         copy(real, started(orders, 0, 9));
         copy(broker(2), started(orders, 10, 19));
