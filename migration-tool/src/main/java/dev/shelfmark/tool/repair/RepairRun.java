@@ -91,7 +91,7 @@ final class RepairRun implements AutoCloseable {
      */
     RepairPlan run(CheckScope scope) {
         if (executor == null) {
-            return run(scope, policy, selected -> Set.of(), Outcome.WOULD_REPAIR);
+            return checkAndRepair(scope, policy, selected -> Set.of(), Outcome.WOULD_REPAIR);
         }
         if (scope.mode() == CatalogueMode.PAUSED && policy.permits(Permission.REWRITE_ROWS)) {
             long unreadablePartitions = removeDamagedRows(scope, executor);
@@ -102,7 +102,7 @@ final class RepairRun implements AutoCloseable {
             repaired += unreadablePartitions;
         }
         // This pass restores the removed rows from their objects. Rows that are still damaged are only reported.
-        return run(scope, policy.without(Permission.REWRITE_ROWS), executor::apply, Outcome.REPAIRED);
+        return checkAndRepair(scope, policy.without(Permission.REWRITE_ROWS), executor::apply, Outcome.REPAIRED);
     }
 
     /**
@@ -137,7 +137,7 @@ final class RepairRun implements AutoCloseable {
      * @param writer repairs the selected findings of one partition, and returns those that could not be applied
      * @param success the outcome to show for the findings that were applied
      */
-    private RepairPlan run(
+    private RepairPlan checkAndRepair(
             CheckScope scope, RepairPolicy permitted, Function<List<Finding>, Set<Finding>> writer, Outcome success) {
         RepairPlan.Builder builder = new RepairPlan.Builder(permitted);
         CheckSummary summary;

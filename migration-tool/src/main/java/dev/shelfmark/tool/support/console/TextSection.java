@@ -23,6 +23,15 @@ import java.util.stream.Collectors;
  *   <li>A <em>note</em> is long text, and is wrapped on lines of its own below each row.
  * </ul>
  *
+ * <p>For example, if the topic is shared and the time does not fit, a section looks like this:
+ *
+ * <pre>
+ * topic: orders
+ * PARTITION  SEGMENTS
+ *         0        13
+ *     newest (UTC): 2026-12-28 05:01
+ * </pre>
+ *
  * <p>With {@code --wide} or {@code --columns}, all columns stay in the rows. Numbers are aligned to the right.
  */
 final class TextSection<R> {
@@ -40,8 +49,11 @@ final class TextSection<R> {
     private final List<Column<R>> overflow = new ArrayList<>();
 
     private final List<Column<R>> numbers = new ArrayList<>();
+
+    /** The ordinary columns, in their order, each with the width of its longest text so far. */
     private final Map<Column<R>, Integer> widths = new LinkedHashMap<>();
-    private boolean begun;
+
+    private boolean hasPrintedHeadings;
 
     /**
      * Decides where each column goes.
@@ -49,7 +61,6 @@ final class TextSection<R> {
      * @param rows the section's first rows, which determine the layout. There must be at least one
      */
     TextSection(OutputOption options, List<Column<R>> columns, List<R> rows, PrintWriter out) {
-
         this.out = out;
         this.first = rows.get(0);
         for (Column<R> column : columns) {
@@ -101,12 +112,18 @@ final class TextSection<R> {
         }
     }
 
+    /** Whether a column is printed once above the headings, which requires the same value in all rows. */
     private boolean isShared(Column<R> column, List<R> rows) {
-        // Keep non-zero counts and sizes in the rows, because above them they would look like a total.
-        boolean measure = (column.is(Form.COUNT) || column.is(Form.BYTES))
+        if (!rows.stream().allMatch(row -> column.same(first, row))) {
+            return false;
+        }
+        if (column.json(first) == null || column.is(Form.GROUP)) {
+            return true;
+        }
+        // A single row would lose all of its columns, and a count or size above the rows would look like their total.
+        boolean isAmount = (column.is(Form.COUNT) || column.is(Form.BYTES))
                 && !column.exact(first).equals("0");
-        return (column.json(first) == null || column.is(Form.GROUP) || (rows.size() > 1 && !measure))
-                && rows.stream().allMatch(row -> column.same(first, row));
+        return rows.size() > 1 && !isAmount;
     }
 
     /** Whether a row can be added to this section, because it has the shared values that were printed above it. */
@@ -116,8 +133,8 @@ final class TextSection<R> {
 
     void print(List<R> rows) {
         widen(rows);
-        if (!begun) {
-            begun = true;
+        if (!hasPrintedHeadings) {
+            hasPrintedHeadings = true;
             Formats.wrap(out, "", 0, WIDE_GAP, labelled(shared, first));
             printLine(Column::title);
         }
