@@ -168,10 +168,10 @@ public final class Shelfmark implements Callable<Integer>, ToolContext.Root, Top
         } else if (errIsTerminal) {
             err = Terminal.detect(err);
         }
-        PrintWriter notices = new MessageWriter(err);
+        MessageWriter notices = new MessageWriter(err);
         ToolContext context = new ToolContext(
                 providers,
-                connection -> new KafkaBrokers(connection, notices::println),
+                connection -> new KafkaBrokers(connection, notices),
                 Clock.systemUTC(),
                 System.getenv(),
                 OperatingSystemUser.name(),

@@ -38,7 +38,8 @@ import picocli.CommandLine.Spec;
                     + " waits while you restart every broker with the plugin. After you confirm, it cuts over"
                     + " and writes the cutover marker, which stops Kafka's own manager from using the"
                     + " outdated topic.",
-            "The checks of --dry-run always run first. During the cutover, uploads and remote"
+            "The checks of --dry-run run first, unless the command has to finish an interrupted"
+                    + " cutover. During the cutover, uploads and remote"
                     + " deletions pause for a few seconds, while producers and consumers continue. If the"
                     + " command is interrupted, run it again. On a cluster that is already migrated, it checks"
                     + " the brokers and the cutover marker."

@@ -8,8 +8,9 @@ import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.tool.migrate.setup.ExpectedPartitions;
+import dev.shelfmark.tool.migrate.setup.KafkaResource;
 import dev.shelfmark.tool.support.cli.ToolCommand;
+import dev.shelfmark.tool.support.cluster.ExpectedPartitions;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
@@ -27,7 +28,8 @@ import picocli.CommandLine.Mixin;
                     + " checks that every broker can start Kafka's own manager, writes the catalogue to"
                     + " __remote_log_metadata, and verifies the result with Kafka's own cache. After you"
                     + " confirm, it deletes the topic's outdated records and switches the brokers over.",
-            "The checks of --dry-run always run first. During the switch, uploads and remote"
+            "The checks of --dry-run run before anything is written to the topic. During the"
+                    + " switch, uploads and remote"
                     + " deletions pause for a few seconds, while producers and consumers continue. If the"
                     + " command is interrupted, run it again."
         },
@@ -49,7 +51,9 @@ public final class RollbackCommand extends ToolCommand {
             kafka.requireReleaseFor("'shelfmark rollback'");
             Migration run = new Migration(kafka, store, administration, options, progress(), context());
             if ((options.strimzi != null || options.createTopic != null) && !kafka.hasMetadataTopic()) {
-                ExpectedPartitions.of(kafka, run.readKafkaResource().orElse(null))
+                run.readKafkaResource()
+                        .map(KafkaResource::metadataPartitions)
+                        .or(() -> ExpectedPartitions.of(kafka))
                         .ifPresent(this::createTopicWith);
             }
             if (options.check) {

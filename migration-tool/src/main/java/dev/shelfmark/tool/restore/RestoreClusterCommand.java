@@ -272,7 +272,8 @@ public final class RestoreClusterCommand extends ToolCommand {
 
     private void showNextSteps(Plan plan, List<Node> nodes) {
         err().println("tiered storage is paused in cluster " + clusterId + ", and the new cluster is "
-                + plan.clusterId() + ". Copy the following into empty directories, including hidden files:");
+                + plan.clusterId() + ". Copy the following into empty directories, including hidden files, and make"
+                + " Kafka's user the owner of the copies:");
         for (Node node : nodes) {
             for (String directory : node.directories()) {
                 err().println("  " + node.written(to, directory) + "/. to " + directory + " on node " + node.id());

@@ -1,15 +1,22 @@
 package dev.shelfmark.tool.restore;
 
+import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.ToolCommand;
+import dev.shelfmark.tool.support.cluster.CutoverMarker;
+import dev.shelfmark.tool.support.cluster.ExpectedPartitions;
+import dev.shelfmark.tool.support.cluster.MarkerStatus;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.KafkaClients;
+import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import picocli.CommandLine.Command;
@@ -23,7 +30,8 @@ import picocli.CommandLine.Option;
             "Completes the restore of a cluster. The command checks that the new cluster started"
                     + " from the restored directories, commits the saved group offsets, writes the saved"
                     + " records, and aborts transactions whose end was lost. It then resumes tiered storage,"
-                    + " and reads the first and last tiered record of each partition as a test.",
+                    + " reads the first and last tiered record of each partition as a test, and writes the"
+                    + " cutover marker.",
             "Keep clients away until the command has succeeded. It is safe to run it again. Needs"
                     + " the owner's privileges and a Kafka super user."
         },
@@ -69,7 +77,7 @@ public final class RestoreFinishCommand extends ToolCommand {
         if (!isReady) {
             catalogue.requireCopied(plan);
         }
-        try (KafkaClients kafka = new KafkaClients(brokers.required(), progress()::line)) {
+        try (KafkaClients kafka = new KafkaClients(brokers.required(), progress())) {
             RestoredCluster cluster = new RestoredCluster(
                     kafka, plan, timeout, progress(), context().stopped());
             if (isReady) {
@@ -90,6 +98,7 @@ public final class RestoreFinishCommand extends ToolCommand {
             }
             report("cluster " + plan.clusterId() + " is ready");
             report("partitions whose first and last tiered record were read: " + Formats.count(cluster.readEnds()));
+            writeMarker(plan.clusterId());
             handleRetention(plan, cluster, catalogue);
         }
     }
@@ -115,6 +124,48 @@ public final class RestoreFinishCommand extends ToolCommand {
         cluster.writeSavedRecords(this::report);
         report("groups whose offsets were committed: " + cluster.commitAllOffsets());
         cluster.abortOpenTransactions(this::report);
+    }
+
+    /**
+     * Gives the new cluster the cutover marker that {@code init} would write. This comes after tiered storage has
+     * resumed, so that a problem with the marker does not keep clients from their records.
+     */
+    private void writeMarker(String clusterId) {
+        ClusterRecord cluster = target().clusters().get(clusterId);
+        try (Brokers kafka = context().brokers().connect(brokers.required())) {
+            MarkerStatus status = MarkerStatus.read(target().administration(), cluster, kafka);
+            if (status.kind() == MarkerStatus.Kind.NEVER_WRITTEN) {
+                createMarkedTopic(kafka, cluster);
+            } else if (status.kind() == MarkerStatus.Kind.MISSING && isUnusedTopic(kafka)) {
+                // An earlier run was interrupted after it had created the topic.
+                CutoverMarker.putFirst(kafka, Optional.empty(), target().clusters(), cluster);
+                report(CutoverMarker.WRITTEN);
+            } else if (status.kind() != MarkerStatus.Kind.FINE) {
+                progress().warning(status.text() + ". Run 'shelfmark repair' to see the next step");
+            }
+        } catch (CommandException e) {
+            throw CommandException.as(
+                    e,
+                    "cluster " + clusterId + " is ready, but has no cutover marker yet: " + e.getMessage()
+                            + ". Run this command again");
+        }
+    }
+
+    private static boolean isUnusedTopic(Brokers kafka) {
+        return kafka.hasMetadataTopic() && !CutoverMarker.topicHasHistory(kafka);
+    }
+
+    private void createMarkedTopic(Brokers kafka, ClusterRecord cluster) {
+        Optional<Integer> partitions = ExpectedPartitions.of(kafka);
+        if (partitions.isPresent()) {
+            CutoverMarker.putFirst(kafka, partitions, target().clusters(), cluster);
+            report(CutoverMarker.WRITTEN);
+        } else {
+            progress()
+                    .next("the cutover marker was not written, because the brokers hide the value of their "
+                            + MetadataTopic.PARTITIONS_SETTING
+                            + ". Run 'shelfmark init --create-topic PARTITIONS' with that value");
+        }
     }
 
     /** Shows what the saved retention would delete, and applies it if {@code --resume-retention} was given. */

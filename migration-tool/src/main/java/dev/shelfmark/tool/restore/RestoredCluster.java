@@ -197,7 +197,7 @@ final class RestoredCluster {
                         + Formats.count(topic.records().size(), "saved record"));
                 long unsaved = CompactedRecords.countUnsaved(kafka, topic);
                 if (unsaved > 0) {
-                    report.accept("warning: " + topic.name() + ": a client wrote " + Formats.count(unsaved, "record")
+                    progress.warning(topic.name() + ": a client wrote " + Formats.count(unsaved, "record")
                             + " before the restore had finished, which may for example have reused a schema id. The"
                             + " saved records have replaced those with the same key. Check the remaining records, and"
                             + " restart that client");

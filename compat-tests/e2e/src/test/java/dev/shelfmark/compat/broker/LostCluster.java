@@ -99,6 +99,9 @@ final class LostCluster {
     void copyDirectories() throws IOException, InterruptedException {
         for (Broker node : cluster.nodes()) {
             String command = command(Step.COPY)
+                    // The brokers of a test run as the test's own user.
+                    .replace("sudo ", "")
+                    .replace(" kafka: ", " $(id -u):$(id -g) ")
                     .replace("node-1", "node-" + node.id())
                     .replace("/var/lib/kafka", "'" + Files.createDirectories(node.data()) + "'");
             Process copy = new ProcessBuilder("sh", "-c", command)

@@ -14,6 +14,11 @@ import dev.shelfmark.servers.Ports;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.support.cluster.CutoverMarker;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.KafkaBrokers;
+import dev.shelfmark.tool.support.kafka.KafkaConnection;
+import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +31,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Future;
@@ -334,6 +340,7 @@ class RestoreBrokerTest {
             assertThat(lost.finishInArabic(admin).exits(0).output())
                     .contains("were read: 8", "of payments-0, whose end", "_schemas: a client wrote 1 record ")
                     .containsPattern("orders: retention.ms=1000 deletes at least (\\d+) of \\1 segments");
+            assertOneMarkerInEachPartition(cluster);
         }
 
         void compareWithTheLostCluster() throws Exception {
@@ -396,6 +403,8 @@ class RestoreBrokerTest {
                             "hidden from this login: doomed",
                             "orders: keeps retention.ms=" + MONTH_MS,
                             "payments: retention.bytes=1000000 ");
+            // Later runs have left the marker alone.
+            assertOneMarkerInEachPartition(cluster);
             lost.run(Step.DELETE).exits(0);
             Awaitility.await("retention to delete " + oldest).atMost(LIMIT).until(() -> !Files.exists(oldest));
             assertThat(orders.offsets(0).start()).isZero();
@@ -494,6 +503,7 @@ class RestoreBrokerTest {
             old.start();
             try {
                 lost.run(Step.FINISH).exits(0);
+                assertOneMarkerInEachPartition(cluster);
                 write(Map.of("bootstrap.servers", "127.0.0.1:" + oldPort), partition, 3_000);
                 Awaitility.await("the old broker to stay closed")
                         .atMost(LIMIT)
@@ -661,6 +671,17 @@ class RestoreBrokerTest {
         try (var consumer = consumer(client, Map.of("group.id", group))) {
             consumer.assign(List.of(partition));
             return consumer.poll(LIMIT).iterator().next().offset();
+        }
+    }
+
+    private static void assertOneMarkerInEachPartition(TestCluster cluster) {
+        Properties login = new Properties();
+        login.putAll(cluster.clientSettings());
+        try (Brokers kafka = new KafkaBrokers(new KafkaConnection(cluster.bootstrapServers(), login), line -> {})) {
+            MetadataTopic topic = kafka.metadataTopic().orElseThrow();
+            assertThat(topic.partitions()).hasSize(MetadataTopic.DEFAULT_PARTITIONS);
+            assertThat(CutoverMarker.count(kafka, topic)).isEqualTo(MetadataTopic.DEFAULT_PARTITIONS);
+            assertThat(topic.records()).isEqualTo(MetadataTopic.DEFAULT_PARTITIONS);
         }
     }
 }

@@ -11,6 +11,7 @@ import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.cluster.CutoverMarker;
+import dev.shelfmark.tool.support.cluster.ExpectedPartitions;
 import dev.shelfmark.tool.support.cluster.MarkerStatus;
 import dev.shelfmark.tool.support.cluster.SchemaUpgrade;
 import dev.shelfmark.tool.support.console.Formats;
@@ -169,9 +170,10 @@ public final class InitCommand extends ToolCommand {
         if (createTopic != null) {
             return createTopic;
         }
-        KafkaResource resource =
-                strimzi == null ? null : KafkaResource.read(strimzi, context().environment(), kafka.clusterId());
-        return ExpectedPartitions.ofNewCluster(kafka, resource);
+        return strimzi == null
+                ? ExpectedPartitions.ofNewCluster(kafka)
+                : KafkaResource.read(strimzi, context().environment(), kafka.clusterId())
+                        .metadataPartitions();
     }
 
     /**
@@ -191,7 +193,7 @@ public final class InitCommand extends ToolCommand {
                 }
                 return;
             }
-            if (hasHistory(kafka)) {
+            if (CutoverMarker.topicHasHistory(kafka)) {
                 err().warning(status.text() + ". Run 'shelfmark repair' to see the next step");
                 return;
             }
@@ -201,14 +203,7 @@ public final class InitCommand extends ToolCommand {
             }
         }
         try {
-            newTopic.ifPresent(partitions -> CutoverMarker.createTopic(kafka, partitions, () -> {}));
-            MetadataTopic topic = kafka.metadataTopic()
-                    .orElseThrow(() -> CommandException.kafka("the brokers do not know the new topic yet", null));
-            CutoverMarker.put(kafka, topic, () -> {
-                if (!target().clusters().get(cluster.clusterId()).equals(cluster)) {
-                    throw CommandException.refused("someone else changed the cluster's record meanwhile");
-                }
-            });
+            CutoverMarker.putFirst(kafka, newTopic, target().clusters(), cluster);
         } catch (CommandException e) {
             throw CommandException.as(
                     e,
@@ -216,12 +211,7 @@ public final class InitCommand extends ToolCommand {
                             + e.getMessage() + ". Run 'shelfmark init' again, with a Kafka login that may create,"
                             + " read and write " + MetadataTopic.NAME);
         }
-        out().println("wrote the cutover marker: a broker without the plugin cannot delete tiered data");
-    }
-
-    private static boolean hasHistory(Brokers kafka) {
-        return kafka.metadataTopic().filter(topic -> topic.removed() > 0).isPresent()
-                || CutoverMarker.topicMayBeInUse(kafka);
+        out().println(CutoverMarker.WRITTEN);
     }
 
     private void askForSecondRun(String why) {

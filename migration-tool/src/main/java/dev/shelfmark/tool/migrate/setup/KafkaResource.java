@@ -74,7 +74,7 @@ public record KafkaResource(JsonNode json, List<JsonNode> pools) {
     }
 
     /** Returns how many partitions Kafka's own manager expects in the metadata topic. */
-    int metadataPartitions() {
+    public int metadataPartitions() {
         String key = RlmmConfig.BROKER_PREFIX + MetadataTopic.PARTITIONS_SETTING;
         String partitions = settings().getOrDefault(key, Integer.toString(MetadataTopic.DEFAULT_PARTITIONS));
         if (!partitions.matches("[1-9]\\d{0,8}")) {

@@ -156,7 +156,7 @@ public final class RestoreTopicCommand extends InspectCommand {
                 return;
             }
             requireComplete(plans, missing);
-            try (KafkaClients kafka = new KafkaClients(connection, progress()::line)) {
+            try (KafkaClients kafka = new KafkaClients(connection, progress())) {
                 restore(plans, new TargetTopic(kafka, to, storage, () -> showProgress(storage)));
             }
         }

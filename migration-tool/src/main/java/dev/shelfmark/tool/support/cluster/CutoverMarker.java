@@ -2,6 +2,7 @@ package dev.shelfmark.tool.support.cluster;
 
 import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.MetadataReader;
@@ -12,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Keeps Kafka's own manager from using the metadata topic while the catalogue is the source of truth. The cutover
@@ -33,6 +35,10 @@ public final class CutoverMarker {
     /** The message that tells the operator that the cutover marker is in place. */
     public static final String IN_PLACE =
             MetadataTopic.NAME + " is marked as out of date: Kafka's own manager cannot use it any more";
+
+    /** The message that follows {@link #putFirst}. */
+    public static final String WRITTEN =
+            "wrote the cutover marker: a broker without the plugin cannot delete tiered data";
 
     private static final Duration FOR_A_NEW_TOPIC = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofMillis(200);
@@ -71,6 +77,29 @@ public final class CutoverMarker {
                 .filter(offsets -> offsets.end() > offsets.start())
                 .count();
         return withRecords > 0 && count(kafka, topic) < withRecords;
+    }
+
+    /** Whether the topic holds metadata, or has ever held any. */
+    public static boolean topicHasHistory(Brokers kafka) {
+        return kafka.metadataTopic().filter(topic -> topic.removed() > 0).isPresent() || topicMayBeInUse(kafka);
+    }
+
+    /**
+     * Writes the marker of a cluster that has never used Kafka's own manager, as long as the cluster's record stays
+     * the same.
+     *
+     * @param newTopic the number of partitions with which to create the topic, or empty if the topic exists
+     */
+    public static void putFirst(
+            Brokers kafka, Optional<Integer> newTopic, ClusterRecords records, ClusterRecord cluster) {
+        newTopic.ifPresent(partitions -> createTopic(kafka, partitions, () -> {}));
+        MetadataTopic topic = kafka.metadataTopic()
+                .orElseThrow(() -> CommandException.kafka("the brokers do not know the new topic yet", null));
+        put(kafka, topic, () -> {
+            if (!records.get(cluster.clusterId()).equals(cluster)) {
+                throw CommandException.refused("someone else changed the cluster's record meanwhile");
+            }
+        });
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.shelfmark.tool.support.kafka;
 
 import com.google.common.collect.Maps;
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
 import java.time.Duration;
@@ -79,9 +80,9 @@ public final class KafkaBrokers implements Brokers {
     /**
      * Creates a client for a Kafka cluster.
      *
-     * @param notices receives a message for the user when the brokers are slow to answer
+     * @param notices receives a message for the user when the brokers are slow to answer, or cannot describe a log
      */
-    public KafkaBrokers(KafkaConnection connection, Consumer<String> notices) {
+    public KafkaBrokers(KafkaConnection connection, Messages notices) {
         this.connection = connection;
         this.kafka = new KafkaClients(connection, notices);
         this.admin = kafka.admin();

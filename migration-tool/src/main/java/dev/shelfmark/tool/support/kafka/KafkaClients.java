@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.support.kafka;
 
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,7 +61,7 @@ public final class KafkaClients implements AutoCloseable {
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final KafkaConnection connection;
-    private final Consumer<String> notices;
+    private final Messages notices;
     private final Admin admin;
     private boolean noticed;
     private @Nullable Deadline deadline;
@@ -70,7 +71,7 @@ public final class KafkaClients implements AutoCloseable {
      *
      * @param notices receives a message for the user when the brokers are slow to answer
      */
-    public KafkaClients(KafkaConnection connection, Consumer<String> notices) {
+    public KafkaClients(KafkaConnection connection, Messages notices) {
         this.connection = connection;
         this.notices = notices;
         this.admin = connection.admin();
@@ -130,7 +131,7 @@ public final class KafkaClients implements AutoCloseable {
                 return answer.get(QUIET_NANOS, TimeUnit.NANOSECONDS);
             } catch (TimeoutException e) {
                 noticed = true;
-                notices.accept("waiting for the brokers at " + connection.bootstrapServers());
+                notices.line("waiting for the brokers at " + connection.bootstrapServers());
             }
         }
         return answer.get(nanosLeft(), TimeUnit.NANOSECONDS);

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.support.kafka;
 
+import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.util.Collection;
 import java.util.HashMap;
@@ -8,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
@@ -32,10 +32,10 @@ final class PartitionLogs {
     private static final int TIMEOUT_MS = 10_000;
 
     private final KafkaClients kafka;
-    private final Consumer<String> notices;
+    private final Messages notices;
     private final Set<String> failed = new HashSet<>();
 
-    PartitionLogs(KafkaClients kafka, Consumer<String> notices) {
+    PartitionLogs(KafkaClients kafka, Messages notices) {
         this.kafka = kafka;
         this.notices = notices;
     }
@@ -143,7 +143,7 @@ final class PartitionLogs {
             return Optional.of(kafka.get(action, future));
         } catch (CommandException e) {
             if (failed.add(action)) {
-                notices.accept("warning: " + e.getMessage());
+                notices.warning(String.valueOf(e.getMessage()));
             }
             return Optional.empty();
         }

@@ -1,4 +1,4 @@
-package dev.shelfmark.tool.migrate.setup;
+package dev.shelfmark.tool.support.cluster;
 
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
@@ -6,7 +6,6 @@ import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.util.Collection;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Config;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out how many partitions a new metadata topic needs. Kafka's own manager stops its broker if the topic's
@@ -18,27 +17,18 @@ public final class ExpectedPartitions {
 
     /**
      * Returns the partition count that the brokers expect, or empty if they do not reveal it. Brokers list the names of
-     * a plugin's settings but hide the values, so without Strimzi's resource we know the count only if all brokers use
+     * a plugin's settings but hide the values, so we know the count only if all brokers use
      * the default.
      */
-    public static Optional<Integer> of(Brokers kafka, @Nullable KafkaResource resource) {
-        if (resource != null) {
-            return Optional.of(resource.metadataPartitions());
-        }
+    public static Optional<Integer> of(Brokers kafka) {
         Collection<Config> settings = settingsOf(kafka);
         return settings.isEmpty() || isSetIn(settings)
                 ? Optional.empty()
                 : Optional.of(MetadataTopic.DEFAULT_PARTITIONS);
     }
 
-    /**
-     * Returns the partition count for a new cluster, taken from Strimzi's resource if there is one. Otherwise returns
-     * Kafka's default, or fails if a broker is known to override it.
-     */
-    static int ofNewCluster(Brokers kafka, @Nullable KafkaResource resource) {
-        if (resource != null) {
-            return resource.metadataPartitions();
-        }
+    /** Returns the partition count for a new cluster, which is Kafka's default. Fails if a broker is known to override it. */
+    public static int ofNewCluster(Brokers kafka) {
         if (isSetIn(settingsOf(kafka))) {
             throw CommandException.usage("the cutover marker needs the topic " + MetadataTopic.NAME
                     + ", but the brokers hide the value of their " + MetadataTopic.PARTITIONS_SETTING
