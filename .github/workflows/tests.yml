@@ -99,6 +99,18 @@ jobs:
       - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
         with:
           init-shell: none
+      - name: Download Aiven's storage plugin for AivenPluginBrokerTest
+        shell: bash
+        env:
+          VERSION: 1.1.1
+        run: |
+          mkdir "$RUNNER_TEMP/aiven"
+          for part in core filesystem; do
+            curl --fail --silent --show-error --location --retry 3 --output "$RUNNER_TEMP/$part.tgz" \
+              "https://github.com/Aiven-Open/tiered-storage-for-apache-kafka/releases/download/v$VERSION/$part-$VERSION.tgz"
+            tar -xzf "$RUNNER_TEMP/$part.tgz" -C "$RUNNER_TEMP/aiven" --strip-components=1
+          done
+          echo "COMPAT_AIVEN_PLUGIN=$RUNNER_TEMP/aiven" >> "$GITHUB_ENV"
       - run: .ci/run -Pfull
       - run: bin/release --verify
       - run: .ci/scan
