@@ -28,7 +28,7 @@ import picocli.CommandLine.Mixin;
                     + " checks that every broker can start Kafka's own manager, writes the catalogue to"
                     + " __remote_log_metadata, and verifies the result with Kafka's own cache. After you"
                     + " confirm, it deletes the topic's outdated records and switches the brokers over.",
-            "The checks of --dry-run run before anything is written to the topic. During the"
+            "The checks of --dry-run run before the catalogue is exported. During the"
                     + " switch, uploads and remote"
                     + " deletions pause for a few seconds, while producers and consumers continue. If the"
                     + " command is interrupted, run it again."
