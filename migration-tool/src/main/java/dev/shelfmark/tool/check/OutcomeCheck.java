@@ -79,6 +79,15 @@ final class OutcomeCheck {
         return logs.get(partition);
     }
 
+    /** Returns by how many bytes a leader's log has grown since a check first saw this offset waiting; 0 if none has. */
+    long growthSince(PartitionKey key, PartitionLog log, long waitingOffset) {
+        UploadProgress.FirstWaiting first =
+                observations.earlier(key, log.topic().name()).uploads().firstWaiting();
+        return first == null || first.offset() != waitingOffset || first.logBytes() < 0
+                ? 0
+                : log.bytes() - first.logBytes();
+    }
+
     /** Returns the partitions that have a leader which did not answer, with that leader. */
     Map<TopicIdPartition, Integer> unanswered() {
         return logs.entrySet().stream()

@@ -176,7 +176,7 @@ final class SnapshotReader {
         boolean isNewestEnough = earlier != null
                 && tiered != null
                 && estimateLocalSegments(key, earlier, tiered) > FEW_LOCAL_SEGMENTS
-                && estimateWaitingBytes(earlier, tiered) <= earlier.topic().segmentBytes();
+                && estimateWaitingBytes(key, earlier, tiered) <= earlier.topic().segmentBytes();
         return new Excerpt.Request(key, log == null ? -1 : log.start(), isNewestEnough ? Long.MAX_VALUE : localStart);
     }
 
@@ -187,9 +187,13 @@ final class SnapshotReader {
         return listed == null ? 0 : listed.liveSegments() * share;
     }
 
-    /** Estimates the size of the records that are not tiered, from their share of the offsets on the leader's disk. */
-    private static double estimateWaitingBytes(PartitionLog log, TieredOffsets tiered) {
-        return (double) log.bytes() * (log.end() - tiered.end()) / Math.max(1, log.end() - log.localStart());
+    /**
+     * Estimates the size of the records that are not tiered, from their share of the offsets on the leader's disk. That is
+     * far too low if records have become larger, but whatever the log has gained since the last upload is waiting too.
+     */
+    private double estimateWaitingBytes(PartitionKey key, PartitionLog log, TieredOffsets tiered) {
+        double share = (double) (log.end() - tiered.end()) / Math.max(1, log.end() - log.localStart());
+        return Math.max(log.bytes() * share, outcomes == null ? 0 : outcomes.growthSince(key, log, tiered.end()));
     }
 
     private CatalogueMode modeOf(PartitionKey key) {

@@ -84,6 +84,23 @@ final class OutcomesTest extends WatchedTopic {
     }
 
     @Test
+    void aFewLargeRecordsWaitBehindManySmallOnesOnDisk() {
+        partition.keepsAllOnDisk = true;
+        partition.tier(100);
+        watch(Manager.SHELFMARK, "");
+
+        for (int round = 0; round < 5; round++) {
+            partition.end += 2;
+            partition.waitingBytes += 2 * SEGMENT;
+            partition.newestMs = shell.now.toEpochMilli() + 1;
+            partition.publish();
+            rounds(1);
+        }
+
+        assertThat(findings()).containsExactly("STALLED_UPLOAD orders");
+    }
+
+    @Test
     void aPartitionThatWaitsForItsTurnIsBehindButNotStalled() {
         Partition queued = new Partition("payments", 0, 3);
         queued.produce(50);

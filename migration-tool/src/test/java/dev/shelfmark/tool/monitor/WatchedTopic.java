@@ -75,6 +75,9 @@ abstract class WatchedTopic extends TieredCluster {
         /** The size of later uploads. */
         int size = SEGMENT;
 
+        /** Whether the leader keeps the segments that it has uploaded. */
+        boolean keepsAllOnDisk;
+
         private long tieredEnd;
         private TopicInfo topic;
 
@@ -158,7 +161,8 @@ abstract class WatchedTopic extends TieredCluster {
         void publish() {
             shell.brokers.topics.put(id.topicId(), topic);
             shell.logStart(id.topic(), id.partition(), start, 2);
-            shell.brokers.localStarts.put(id, tieredEnd);
+            long localStart = keepsAllOnDisk ? start : tieredEnd;
+            shell.brokers.localStarts.put(id, localStart);
             shell.brokers.latestTiered.put(id.topicPartition(), tieredEnd - 1);
             shell.brokers.logs.put(
                     id,
@@ -167,10 +171,10 @@ abstract class WatchedTopic extends TieredCluster {
                             topic,
                             leader,
                             start,
-                            tieredEnd,
+                            localStart,
                             stable < 0 ? end : stable,
                             end,
-                            waitingBytes,
+                            waitingBytes + (tieredEnd - localStart) / 100 * SEGMENT,
                             newestMs));
         }
     }

@@ -62,8 +62,10 @@ public final class UploadProgress {
      * A snapshot from when we first saw an offset waiting for upload. Kafka closes a segment at the first record that
      * is more than {@code segment.ms} newer than the segment's first batch, and {@code newestMs} is an upper bound for
      * that batch's timestamp. We cannot use the first record's own timestamp, because a mirror's batch can span days.
+     *
+     * @param logBytes the size of the leader's log at that time, or -1
      */
-    public record FirstWaiting(long offset, long newestMs, long segmentMs) {}
+    public record FirstWaiting(long offset, long newestMs, long segmentMs, long logBytes) {}
 
     private final PartitionSummary summary;
     private final @Nullable PartitionLog log;
@@ -201,7 +203,7 @@ public final class UploadProgress {
         }
         long segmentMs = log.topic().segmentMs();
         boolean isValid = earlier != null && earlier.offset() == nextOffset() && earlier.segmentMs() == segmentMs;
-        return isValid ? earlier : new FirstWaiting(nextOffset(), log.newestMs(), segmentMs);
+        return isValid ? earlier : new FirstWaiting(nextOffset(), log.newestMs(), segmentMs, log.bytes());
     }
 
     /**
