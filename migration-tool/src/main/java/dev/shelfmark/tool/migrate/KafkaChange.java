@@ -215,15 +215,20 @@ final class KafkaChange {
 
     /** Finds paths in the plugin's settings for which the brokers of a pool would have no volume. */
     private Optional<Obstacle> missingFiles(JsonNode pool, PodVolumes pod) {
-        List<String> missing = settings().entrySet().stream()
+        List<String> missing = mountedPaths()
+                .filter(path -> hasBrokers(pool) && pod.volumesAt(path).isEmpty())
+                .toList();
+        return unlessEmpty(missing, pool, "would have no volume for ", cure(pool));
+    }
+
+    /** Returns the paths in the plugin's settings that need a volume. */
+    private Stream<String> mountedPaths() {
+        return settings().entrySet().stream()
                 .filter(setting -> setting.getKey().startsWith(RlmmConfig.BROKER_PREFIX)
                         || setting.getKey().equals(BrokerFile.CLASS_PATH))
                 .flatMap(setting -> MOUNTED_PATH.matcher(setting.getValue()).results())
                 .map(MatchResult::group)
-                .filter(path -> hasBrokers(pool) && !pod.isMounted(path))
-                .distinct()
-                .toList();
-        return unlessEmpty(missing, pool, "would have no volume for ", cure(pool));
+                .distinct();
     }
 
     /** Finds what makes Kubernetes reject a pod. By that time, Strimzi has already deleted the old pod. */
@@ -241,8 +246,10 @@ final class KafkaChange {
         if (tested == null) {
             return Optional.empty();
         }
-        List<JsonNode> untested = new ArrayList<>(pod.named(ownVolumes));
-        untested.removeAll(tested.named(ownVolumes));
+        Set<String> used = new TreeSet<>(ownVolumes);
+        mountedPaths().map(pod::volumesAt).forEach(used::addAll);
+        List<JsonNode> untested = new ArrayList<>(pod.named(used));
+        untested.removeAll(tested.named(used));
         return unlessEmpty(
                 untested,
                 pool,

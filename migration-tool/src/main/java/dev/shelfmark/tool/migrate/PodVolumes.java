@@ -41,11 +41,13 @@ record PodVolumes(List<JsonNode> volumes, List<JsonNode> mounts) {
         return volumes.stream().anyMatch(volume -> name(volume).equals(name));
     }
 
-    boolean isMounted(String path) {
+    /** Returns the names of the volumes that are mounted at a path or above it. */
+    List<String> volumesAt(String path) {
         return mounts.stream()
-                .filter(mount -> hasVolume(name(mount)))
-                .anyMatch(mount ->
-                        Path.of(path).startsWith(mount.path("mountPath").asText()));
+                .filter(mount -> Path.of(path).startsWith(mount.path("mountPath").asText()))
+                .map(PodVolumes::name)
+                .filter(this::hasVolume)
+                .toList();
     }
 
     /** Returns the names of the mounts that have no volume. Kubernetes rejects such a pod. */

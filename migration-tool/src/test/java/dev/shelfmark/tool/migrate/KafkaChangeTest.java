@@ -198,6 +198,15 @@ final class KafkaChangeTest {
     }
 
     @Test
+    void aVolumeThatTheBrokersAlreadyHaveMustBeTestedIfThePluginReadsFromIt() throws IOException {
+        edited.withObject("/spec/kafka/config").put("rlmm.config.jdbc.password.file", "/mnt/s3/password");
+        job.withArray("/spec/template/spec/volumes").add(yaml("{name: other, secret: {secretName: other}}"));
+        job.withArray("/spec/template/spec/containers/0/volumeMounts").add(yaml("{name: other, mountPath: /mnt/s3}"));
+
+        assertThat(error()).contains("cannot test: {\"name\":\"shelfmark-s3\"");
+    }
+
+    @Test
     void withoutTheJobsManifestTheVolumesAreReportedAsUntested() throws IOException {
         otherDocuments.clear();
 
