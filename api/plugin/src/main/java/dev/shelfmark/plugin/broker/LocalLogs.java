@@ -32,7 +32,7 @@ public interface LocalLogs {
      *     Without a metric that belongs to the log, it is too low in a replica that was built from the remote tier
      * @param epoch the log's first leader epoch
      * @param localOffset the base offset of the first segment on the broker's disk
-     * @param isMetricHidden whether a JMX filter hides Kafka's metric of the log start offset
+     * @param isMetricHidden whether a JMX filter hides a metric that we need to learn the log start offset
      */
     record LogStart(long offset, int epoch, long localOffset, boolean isMetricHidden) {
 

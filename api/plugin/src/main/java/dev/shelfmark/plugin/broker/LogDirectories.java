@@ -120,7 +120,7 @@ public final class LogDirectories implements LocalLogs {
             if (measured.orElse(0) > offset && !hasNamesake(log) && describes(metrics, log)) {
                 offset = measured.getAsLong();
             }
-            return new LogStart(offset, firstEpoch.epoch(), firstLocalOffset(log), measured.isEmpty());
+            return new LogStart(offset, firstEpoch.epoch(), firstLocalOffset(log), metrics.isAnyHidden());
         } catch (IllegalArgumentException e) {
             throw unknownFormat(e);
         }

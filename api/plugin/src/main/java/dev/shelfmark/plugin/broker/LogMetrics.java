@@ -2,6 +2,7 @@ package dev.shelfmark.plugin.broker;
 
 import java.lang.management.ManagementFactory;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import javax.management.JMException;
 import javax.management.ObjectName;
 
@@ -11,32 +12,37 @@ import javax.management.ObjectName;
  */
 record LogMetrics(String topic, int partition) {
 
-    private static final String MBEANS = "kafka.log:type=Log,name=";
-    static final String LOG_START_MBEAN = MBEANS + "LogStartOffset";
+    static final String MBEANS = "kafka.log:type=Log";
 
     /** How much of a log is on the broker's disk. */
     record Size(long segments, long bytes) {}
 
     /** Returns the log start offset, or empty if a JMX filter hides it. */
     OptionalLong logStartOffset() {
-        return read(LOG_START_MBEAN);
+        return read("LogStartOffset");
     }
 
     /** Returns the log end offset, or empty if a JMX filter hides it. */
     OptionalLong logEndOffset() {
-        return read(MBEANS + "LogEndOffset");
+        return read("LogEndOffset");
     }
 
     /** Returns the size, with -1 for a value that a JMX filter hides. */
     Size size() {
-        return new Size(
-                read(MBEANS + "NumLogSegments").orElse(-1),
-                read(MBEANS + "Size").orElse(-1));
+        return new Size(read("NumLogSegments").orElse(-1), read("Size").orElse(-1));
     }
 
-    private OptionalLong read(String mbean) {
+    /** Whether a JMX filter hides any of these metrics. */
+    boolean isAnyHidden() {
+        return Stream.of("LogStartOffset", "LogEndOffset", "NumLogSegments", "Size")
+                .map(this::read)
+                .anyMatch(OptionalLong::isEmpty);
+    }
+
+    private OptionalLong read(String metric) {
         try {
-            ObjectName name = new ObjectName(mbean + ",topic=" + topic + ",partition=" + partition);
+            ObjectName name =
+                    new ObjectName(MBEANS + ",name=" + metric + ",topic=" + topic + ",partition=" + partition);
             return ManagementFactory.getPlatformMBeanServer().getAttribute(name, "Value") instanceof Number value
                     ? OptionalLong.of(value.longValue())
                     : OptionalLong.empty();

@@ -64,8 +64,8 @@ public final class RetentionCycles {
 
     /** What outlasts an election. */
     private static final class Replica {
-        /** The highest tiered offset last given to the broker. */
-        private volatile long lastAnswer = -1;
+        /** The highest tiered offset that the broker was last given, or has since reached by its own uploads. */
+        private volatile long tieredOffset = -1;
 
         /** Kept across elections, so that leftovers go even if no leadership lasts for two cycles. */
         private volatile boolean isCleanUpDue;
@@ -126,15 +126,23 @@ public final class RetentionCycles {
 
     /** Records that the calling thread was told a partition's highest tiered offset. */
     public void onHighestOffsetAnswered(TopicIdPartition partition, long offset) {
-        replicas.computeIfAbsent(partition, unused -> new Replica()).lastAnswer = offset;
+        replicas.computeIfAbsent(partition, unused -> new Replica()).tieredOffset = offset;
         // Ignore the follower task, because its poll may have begun before this broker was elected.
         if (BrokerThread.current() != BrokerThread.FOLLOWER) {
             onLeaderAsked(partition);
         }
     }
 
-    /** Records that the leader has asked for the highest tiered offset, as it always does before its first upload. */
-    public void onLeaderAsked(TopicIdPartition partition) {
+    /** Records that an upload begins, which shows that the leader counts all earlier offsets as tiered. */
+    public void onUpload(TopicIdPartition partition, long startOffset) {
+        Replica replica = replicas.get(partition);
+        if (replica != null) {
+            replica.tieredOffset = Math.max(replica.tieredOffset, startOffset - 1);
+        }
+        onLeaderAsked(partition);
+    }
+
+    private void onLeaderAsked(TopicIdPartition partition) {
         Leadership leadership = led.get(partition);
         if (leadership != null) {
             leadership.hasAsked = true;
@@ -166,7 +174,7 @@ public final class RetentionCycles {
         // The latest answer may have gone to another thread, which applies it only after this cycle has measured the
         // log.
         long knownOffset = leadership.toldOffset;
-        leadership.toldOffset = leadership.hasAsked ? EVERY_OFFSET : replica.lastAnswer;
+        leadership.toldOffset = leadership.hasAsked ? EVERY_OFFSET : replica.tieredOffset;
 
         if (replica.isCleanUpDue) {
             boolean onlyBelowLogStart = replica.cleansOnlyBelowLogStart;
@@ -189,7 +197,7 @@ public final class RetentionCycles {
             leadership.problem = read.isMetricHidden()
                     ? warnOfUnknownLogStart(
                             partition,
-                            "JMX does not show " + LogMetrics.LOG_START_MBEAN
+                            "JMX does not show all metrics of " + LogMetrics.MBEANS
                                     + "; check metrics.jmx.include and metrics.jmx.exclude")
                     : null;
         } catch (IOException e) {

@@ -51,7 +51,7 @@ public final class BrokerCalls {
 
     public CompletableFuture<Void> add(RemoteLogSegmentMetadata segment) {
         TopicIdPartition partition = segment.topicIdPartition();
-        retention.onLeaderAsked(partition);
+        retention.onUpload(partition, segment.startOffset());
         return bridge.write(new WriteRequest(
                 "add", partition, KafkaMapping.event(segment), topic -> topic.addRemoteLogSegmentMetadata(segment)));
     }

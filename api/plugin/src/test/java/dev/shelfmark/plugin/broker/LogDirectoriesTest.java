@@ -161,6 +161,17 @@ class LogDirectoriesTest {
     }
 
     @Test
+    void aHiddenSizeIsReportedBecauseTheLogStartCannotBeTrustedWithoutIt() throws Exception {
+        measuredLog("filtered");
+        metrics("filtered", 240, 2, () -> 70);
+        ObjectName size = new ObjectName("kafka.log:type=Log,name=Size,topic=filtered,partition=0");
+        ManagementFactory.getPlatformMBeanServer().unregisterMBean(size);
+        registered.remove(size);
+
+        assertThat(directories.logStart("filtered", ORDERS)).isEqualTo(new LocalLogs.LogStart(100, 2, 260, true));
+    }
+
+    @Test
     void withoutTheMetricTheLogStartsWithItsFirstEpoch() throws IOException {
         Path epochs = log(first.resolve("orders-0"), ORDERS.topicId(), 260).resolve("leader-epoch-checkpoint");
         assertThat(directories.logStart("orders", ORDERS)).isEqualTo(new LocalLogs.LogStart(100, 2, 260, true));

@@ -636,6 +636,19 @@ final class RetentionCyclesTest {
         assertThat(run(2)).isEqualTo(5);
     }
 
+    @Test
+    void aLeaderThatIsElectedAgainStillKnowsOfItsOwnUploads() {
+        cycles.onHighestOffsetAnswered(ORDERS, 4);
+        cycles.onUpload(ORDERS, 9);
+        cycles.onResignation(Set.of(ORDERS));
+        cycles.onBecomeLeader(Set.of(ORDERS));
+        localStart = 0;
+
+        assertThat(run(5))
+                .as("the last upload may have failed, so it does not count")
+                .isEqualTo(3);
+    }
+
     /** The poll ends only after the election. */
     private void electAfterAPoll(long polled) {
         cycles.onResignation(Set.of(ORDERS));
@@ -682,7 +695,7 @@ final class RetentionCyclesTest {
 
     @Test
     void aSegmentInDeletionBetweenFinishedOnesIsNotSkippedOnKafka39() {
-        cycles.onLeaderAsked(ORDERS);
+        cycles.onUpload(ORDERS, 10);
         limit = UNLIMITED;
         run(1);
         rows.remove(3);

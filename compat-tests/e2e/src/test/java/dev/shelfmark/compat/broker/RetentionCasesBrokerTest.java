@@ -392,8 +392,12 @@ final class RetentionCasesBrokerTest {
 
         void theDatabaseRefusesUpdates() {
             Log log = onlyTiered("unrecorded");
+            Log cut = onlyTiered("cut-unrecorded");
             WriteFault.Injection lock = catalogue.inject(WriteFault.LOCKED);
             try (lock) {
+                cut.deleteRecordsBefore(8);
+                cut.awaitFailedCycles();
+                cut.limitToSegmentsFrom(4);
                 log.limitToSegmentsFrom(4);
                 log.awaitFailedCycles();
                 log.assertStartsAt(4);
@@ -401,8 +405,10 @@ final class RetentionCasesBrokerTest {
                 cluster.restart(broker);
                 log.awaitFailedCycles();
                 log.assertStartsAt(4);
+                cut.assertStartsAt(8);
             }
             log.awaitNoRowsBefore(4);
+            cut.awaitNoRowsBefore(8);
         }
 
         void aKillSetsTheLogStartBack() {
