@@ -50,25 +50,28 @@ final class TableIdentity {
     /**
      * Makes sure that an outage is over, and that the table is still the same. Sends no request at other times.
      *
-     * @throws StoreException if the outage continues, or once if the table may have been replaced
+     * @throws StoreException if the outage continues, or if this call or a concurrent one finds that the table may have been replaced
      */
     void confirm() {
-        if (!isInDoubt) {
-            return;
+        long before = replacements.get();
+        if (isInDoubt) {
+            // During the outage itself the cache must stay, because it is all that a leader can answer from.
+            TableSchema.require(table);
+            compareWith(describe());
         }
-        // During the outage itself the cache must stay, because it is all that a leader can answer from.
-        TableSchema.require(table);
-        String now = describe();
-        boolean isSame = now != null && now.equals(id);
-        if (!isSame) {
+        // Another thread may have noticed the replacement while this one was asking.
+        if (replacements.get() != before) {
+            throw new StoreException.Unavailable(
+                    table + " may have been replaced during the outage, so all partitions will be read again", null);
+        }
+    }
+
+    private synchronized void compareWith(@Nullable String now) {
+        if (now == null || !now.equals(id)) {
             replacements.incrementAndGet();
             id = now;
         }
         isInDoubt = false;
-        if (!isSame) {
-            throw new StoreException.Unavailable(
-                    table + " may have been replaced during the outage, so all partitions will be read again", null);
-        }
     }
 
     /** Returns null if DynamoDB does not tell. That only costs a reload of the cache, so it must not stop a broker. */

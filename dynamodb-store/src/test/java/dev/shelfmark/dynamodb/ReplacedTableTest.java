@@ -106,6 +106,17 @@ final class ReplacedTableTest {
     }
 
     @Test
+    void aCommitIsRefusedIfAPollNoticesTheReplacementWhileTheCommitAsks() {
+        restore(() -> pollFails(503, "ServiceUnavailable"));
+        answers.before(() -> {
+            answers.before(() -> {});
+            assertThatThrownBy(() -> broker.cluster(key.clusterId())).isInstanceOf(StoreException.Unavailable.class);
+        });
+
+        assertThatThrownBy(() -> broker.commit(key, NEXT)).hasMessageContaining("may have been replaced");
+    }
+
+    @Test
     void anOutageAloneIsNoChange() {
         pollFails(503, "ServiceUnavailable");
         pollFails(503, "ServiceUnavailable");
