@@ -126,7 +126,7 @@ record Layout(String topic, int partitions, int deleted, int live) {
         checkListed(answer.get(), partition, offset);
     }
 
-    /** Like {@link #check}, in any state: a leader's first pass of retention is shown another one. */
+    /** Like {@link #check}, in any state. */
     void checkListed(RemoteLogSegmentMetadata answer, TopicIdPartition partition, long offset) {
         long segment = offset / OFFSETS;
         boolean right = answer.startOffset() == startOffset(segment)

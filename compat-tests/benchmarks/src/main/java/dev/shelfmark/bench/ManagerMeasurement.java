@@ -117,7 +117,7 @@ final class ManagerMeasurement {
             if (!settings.containsKey(PLUGIN)) {
                 add(IMPORT_ROW, millisSince(begin) / 1e3);
             }
-            retentionPass(manager);
+            runAs(RETENTION_THREAD, () -> beginToLead(manager));
             long held = liveBytes();
 
             if (lookups > 0) {
@@ -233,6 +233,15 @@ final class ManagerMeasurement {
         Arrays.sort(nanos);
         add(row + ", p50, us", nanos[count / 2] / 1e3);
         add(row + ", p99, us", nanos[(int) (count * 0.99)] / 1e3);
+    }
+
+    /** A new leader's first cycle sees no segment that may be on its disk, so only the later ones can be checked. */
+    private void beginToLead(RemoteLogMetadataManager manager) throws RemoteStorageException {
+        for (TopicIdPartition partition : partitions) {
+            manager.highestOffsetForEpoch(partition, Layout.EPOCH).orElseThrow();
+            manager.listRemoteLogSegments(partition).forEachRemaining(segment -> {});
+        }
+        listAsRetentionDoes(manager);
     }
 
     private void retentionPass(RemoteLogMetadataManager manager) throws RemoteStorageException {
