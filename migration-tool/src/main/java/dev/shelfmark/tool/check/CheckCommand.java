@@ -45,8 +45,8 @@ public final class CheckCommand extends ToolCommand {
     @Option(
             names = "--quick",
             description = "Look only for urgent problems: stalled uploads, failing deletions, quarantines, safeguards"
-                    + " that are off, and gaps at either end of the tiered log. This skips the bucket and, on"
-                    + " PostgreSQL, the middle of each partition.")
+                    + " that are off, and gaps at either end of the tiered log. This skips the bucket and the"
+                    + " middle of each partition.")
     private boolean quick;
 
     @Mixin
@@ -150,10 +150,11 @@ public final class CheckCommand extends ToolCommand {
             checker.notes().forEach(note -> err().note(checker.sources().clusterId() + ": " + note));
         }
         if (quick) {
-            err().note("a quick check does not look for missing or orphaned objects. It can also miss gaps and"
-                    + " damaged rows in the middle of a partition, gaps after an unclean election, wrong partition"
-                    + " summaries, and overdue purges."
-                    + " Run 'shelfmark check' without --quick for those");
+            err().note(
+                            "a quick check does not look for missing or orphaned objects. It can also miss gaps, leftovers and"
+                                    + " damaged rows in the middle of a partition, gaps after an unclean election, wrong partition"
+                                    + " summaries, and overdue purges."
+                                    + " Run 'shelfmark check' without --quick for those");
         } else if (!options.bucket.given()) {
             err().note("did not look for missing or orphaned objects, because "
                     + (options.bucket.isNone() ? "the bucket is set to 'none'" : "no bucket is configured")

@@ -111,7 +111,7 @@ final class SnapshotReader {
     }
 
     /**
-     * Calls the action with an excerpt of each partition, provided that an excerpt is enough and the store can supply
+     * Calls the action with an excerpt of each partition, provided that the store can supply
      * one. Returns the partitions that must still be read in full.
      */
     private List<PartitionKey> readExcerpts(
@@ -121,7 +121,7 @@ final class SnapshotReader {
             BiConsumer<PartitionKey, PartitionRows> action) {
         Set<PartitionKey> unread = new LinkedHashSet<>(keys);
         List<Excerpt.Request> requests = new ArrayList<>();
-        for (PartitionKey key : keys.stream().filter(this::isExcerptEnough).toList()) {
+        for (PartitionKey key : keys) {
             TieredOffsets offsets = tiered.apply(key);
             Excerpt.Request request = excerptRequest(key, logs.get(key), offsets);
             known.find(request, topics.version(key), offsets == null ? -1 : offsets.latestTiered(), checker.now())
@@ -148,17 +148,6 @@ final class SnapshotReader {
             }
         }
         return List.copyOf(unread);
-    }
-
-    /**
-     * An excerpt is not enough for a topic that was deleted or is no longer tiered, because every live row is then a
-     * finding.
-     */
-    private boolean isExcerptEnough(PartitionKey key) {
-        KnownTopic topic = topics.all().get(key.topicId());
-        return topic != null
-                && !topic.existence().isDeleted()
-                && (topic.info() == null || !topic.info().isTieringOff());
     }
 
     /**

@@ -8,6 +8,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
+import dev.shelfmark.store.admin.Excerpt;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.Pages;
 import dev.shelfmark.store.admin.PartitionScan;
@@ -118,8 +119,29 @@ public final class Topics {
         List<PartitionKey> ofDeletedTopics = partitions.keySet().stream()
                 .filter(key -> isOfDeletedTopic(key) && !isDeletedCompletely(key))
                 .toList();
+        List<PartitionKey> unread = new ArrayList<>();
+        for (PartitionKey key : ofDeletedTopics) {
+            Optional<Excerpt> latest = options.quick ? readLatestChanges(key) : Optional.empty();
+            latest.ifPresentOrElse(
+                    excerpt -> markRecentIfChanged(key, excerpt.segments(), options, now), () -> unread.add(key));
+        }
         new PartitionScan(sources.listing(), () -> {})
-                .readSegments(ofDeletedTopics, partition -> markRecentIfChanged(partition, options, now));
+                .readSegments(
+                        unread, partition -> markRecentIfChanged(partition.key(), rowsOf(partition), options, now));
+    }
+
+    private Optional<Excerpt> readLatestChanges(PartitionKey key) {
+        return sources.listing()
+                .excerpts(List.of(new Excerpt.Request(key, -1, Long.MAX_VALUE)))
+                .get(0);
+    }
+
+    private static List<SegmentRecord> rowsOf(PartitionScan.Partition partition) {
+        List<SegmentRecord> rows = new ArrayList<>();
+        for (Kept kept : Kept.values()) {
+            partition.segments(kept).onUnreadable(reportedLater -> {}).forEach(rows::add);
+        }
+        return rows;
     }
 
     private void addUnreadable(String clusterId, CatalogueListing.Unreadable<?> row) {
@@ -201,15 +223,10 @@ public final class Topics {
      * Marks a deleted topic as recently deleted if a broker has recently changed this partition. Such a change means
      * that the deletion is in progress, or that a copy of the cluster has the topic.
      */
-    private void markRecentIfChanged(PartitionScan.Partition partition, CheckOptions options, Instant now) {
-        List<SegmentRecord> rows = new ArrayList<>();
-        ListedPartition summary = Objects.requireNonNull(partitions.get(partition.key()));
-        for (Kept kept : Kept.values()) {
-            for (SegmentRecord row : partition.segments(kept).onUnreadable(reportedLater -> {})) {
-                rows.add(DeletionMarks.applyTo(row, summary));
-            }
-        }
-        PartitionKey key = partition.key();
+    private void markRecentIfChanged(PartitionKey key, List<SegmentRecord> stored, CheckOptions options, Instant now) {
+        ListedPartition summary = Objects.requireNonNull(partitions.get(key));
+        List<SegmentRecord> rows =
+                stored.stream().map(row -> DeletionMarks.applyTo(row, summary)).toList();
         TopicExistence existence = TopicExistence.ofDeletedTopic(rows, options, now);
         // The most recently changed partition determines the status of the whole topic.
         if (existence == TopicExistence.RECENTLY_DELETED || isOfDeletedTopic(key)) {

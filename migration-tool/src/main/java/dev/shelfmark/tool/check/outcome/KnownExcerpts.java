@@ -5,6 +5,7 @@ import dev.shelfmark.store.admin.Excerpt;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -23,6 +24,7 @@ public final class KnownExcerpts {
     }
 
     private final Map<PartitionKey, Known> known = new HashMap<>();
+    private final Set<PartitionKey> wanted = new HashSet<>();
     private final long maxRows;
     private long rows;
 
@@ -39,6 +41,7 @@ public final class KnownExcerpts {
      *     listing, so it may know of an upload that the listed version lacks
      */
     public Optional<Excerpt> find(Excerpt.Request request, long listedVersion, long latestTiered, Instant now) {
+        wanted.add(request.key());
         return Optional.ofNullable(known.get(request.key()))
                 .filter(old ->
                         old.request().upTo() >= request.upTo() && old.request().from() <= request.from())
@@ -63,8 +66,10 @@ public final class KnownExcerpts {
         return maxRows > 0;
     }
 
-    void retain(Set<PartitionKey> keys) {
-        known.keySet().retainAll(keys);
+    /** Forgets the partitions that nobody has asked for since the last call. */
+    void forgetUnwanted() {
+        known.keySet().retainAll(wanted);
+        wanted.clear();
         rows = known.values().stream().mapToLong(Known::rows).sum();
     }
 }

@@ -35,7 +35,7 @@ public final class Observations {
     /** Returns the observations for the next check. Partitions that this check has not seen are forgotten. */
     public Observations next() {
         sizes.retain(current.keySet());
-        excerpts.retain(current.keySet());
+        excerpts.forgetUnwanted();
         return new Observations(Map.copyOf(current), sizes, excerpts);
     }
 
