@@ -46,8 +46,10 @@ record JdbcAdministration(
     @Override
     public List<String> migrate() {
         Grants grants = new Grants(database.withLongTimeouts());
+        Optional<String> sharedLogin = grants.sharedLogin();
         List<String> done = new ArrayList<>(new SchemaMigrator(database.withLongTimeouts()).migrate());
         done.addAll(grants.apply());
+        sharedLogin.ifPresent(done::add);
         return done;
     }
 

@@ -146,7 +146,8 @@ record PostgresUrl(String text, Properties parsed) {
                 ? Optional.empty()
                 : Optional.of("the identity of PostgreSQL at " + this
                         + " is not verified, so somebody on the network could pose"
-                        + " as that server, and capture the login. Set sslmode=verify-full and sslrootcert in "
+                        + " as that server, and capture the login. Set sslmode=verify-full and sslrootcert, and no sslfactory that"
+                        + " skips the check, in "
                         + JdbcStoreConfig.URL + " (docs/guides/postgresql.md#tls)");
     }
 

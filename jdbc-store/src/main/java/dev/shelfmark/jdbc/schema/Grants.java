@@ -11,6 +11,7 @@ import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -142,6 +143,17 @@ public final class Grants {
     private static Stream<Grant> privileges(String privileges, String... tables) {
         return Stream.of(privileges.split(", "))
                 .flatMap(privilege -> Stream.of(tables).map(table -> new Grant(privilege, table)));
+    }
+
+    /** Before a catalogue is created, says if the role that was named for its brokers also reaches something else. */
+    public Optional<String> sharedLogin() {
+        return database.run(
+                        Request.read("roles", ""),
+                        session -> RoleNames.useElsewhere(config.list(JdbcStoreConfig.GRANT_BROKER), session, config))
+                .map(
+                        use -> use
+                                + ", so the same password reaches both. Unless this catalogue replaces that one, give"
+                                + " its brokers a role of their own (docs/guides/postgresql.md#several-catalogues-on-one-server)");
     }
 
     /** Returns the lines that {@link #apply} would return after a migration, without changing anything. */

@@ -4,6 +4,7 @@ import dev.shelfmark.jdbc.connection.JdbcStoreConfig;
 import dev.shelfmark.jdbc.connection.Session;
 import dev.shelfmark.store.StoreException;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The names of a catalogue's <em>usual roles</em>, which {@code roles.sql} creates, such as {@code shelfmark_broker}. Roles
@@ -57,21 +58,25 @@ record RoleNames(String prefix) {
         return List.of(owner(), broker(), auditor());
     }
 
-    /** Throws if the catalogue's schema does not exist yet, and another catalogue has these roles. */
-    void requireUnshared(Session session, JdbcStoreConfig config) {
-        session.query(USE_ELSEWHERE)
-                .bind("roles", String.join(",", all()))
+    /** Says where one of the roles is already used; empty if none is, or if the catalogue's schema exists. */
+    static Optional<String> useElsewhere(List<String> roles, Session session, JdbcStoreConfig config) {
+        return session.query(USE_ELSEWHERE)
+                .bind("roles", String.join(",", roles))
                 .bind("schemaName", config.schema().name())
                 .mapTo(String.class)
-                .findOne()
-                .ifPresent(use -> {
-                    throw new StoreException.AccessDenied(
-                            use
-                                    + ", so the same passwords would reach both catalogues; nothing was changed. To give this"
-                                    + " catalogue roles of its own, set " + JdbcStoreConfig.ROLE_PREFIX
-                                    + "=shelfmark_NAME, and use --create-roles. The owner is then shelfmark_NAME_owner:"
-                                    + " see docs/guides/postgresql.md#several-catalogues-on-one-server",
-                            null);
-                });
+                .findOne();
+    }
+
+    /** Throws if the catalogue's schema does not exist yet, and another catalogue has these roles. */
+    void requireUnshared(Session session, JdbcStoreConfig config) {
+        useElsewhere(all(), session, config).ifPresent(use -> {
+            throw new StoreException.AccessDenied(
+                    use
+                            + ", so the same passwords would reach both catalogues; nothing was changed. To give this"
+                            + " catalogue roles of its own, set " + JdbcStoreConfig.ROLE_PREFIX
+                            + "=shelfmark_NAME, and use --create-roles. The owner is then shelfmark_NAME_owner:"
+                            + " see docs/guides/postgresql.md#several-catalogues-on-one-server",
+                    null);
+        });
     }
 }

@@ -149,6 +149,17 @@ final class RolesTest {
     }
 
     @Test
+    void aBrokersRoleThatIsNamedForASecondCatalogueIsPointedOut() {
+        grantsOfAnUpgrade(JdbcStoreConfig.GRANT_BROKER, "broker");
+
+        try (StoreAdministration second =
+                as("owner", JdbcStoreConfig.SCHEMA, "second", JdbcStoreConfig.GRANT_BROKER, "broker")) {
+            assertThat(second.migrate()).last().asString().startsWith("the role broker is already used in");
+            assertThat(second.migrate()).isEmpty();
+        }
+    }
+
+    @Test
     void aSchemaWithRolesOfItsOwnIsNotOpenedToTheUsualRolesLater() {
         createRoles();
         database.execute(
