@@ -2,6 +2,7 @@ package dev.shelfmark.tool.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.jdbc.JdbcStoreProvider;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
@@ -67,6 +68,20 @@ final class MonitorCommandTest extends WatchedTopic {
         try (InputStream body = address.toURL().openStream()) {
             return new String(body.readAllBytes(), StandardCharsets.UTF_8);
         }
+    }
+
+    @Test
+    void aServerThatIsNotVerifiedGetsOneWarningHoweverManyRoundsConnect() throws IOException {
+        shell.providers.add(new JdbcStoreProvider());
+        shell.configure(
+                "rlmm.config.store=jdbc",
+                "rlmm.config.jdbc.url=jdbc:postgresql://0.0.0.0:1/kafka",
+                "rlmm.config.jdbc.pool.wait.timeout.ms=250");
+
+        watch(Manager.SHELFMARK, "");
+        rounds(1);
+
+        assertThat(log()).containsOnlyOnce("is not verified");
     }
 
     @Test

@@ -34,6 +34,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigException;
+import org.slf4j.LoggerFactory;
 
 /** Implements the audit API on top of a store's listing. */
 public final class ListingCatalogue implements Catalogue {
@@ -96,6 +97,7 @@ public final class ListingCatalogue implements Catalogue {
         } catch (ConfigException e) {
             throw new AuditException(AuditException.Kind.SETTINGS, settings + ": " + e.getMessage(), e);
         }
+        store.connectionWarning().ifPresent(LoggerFactory.getLogger(Catalogue.class)::warn);
         try {
             return Failures.translating(() -> {
                 store.listing().verify();

@@ -3,6 +3,7 @@ package dev.shelfmark.tool.support.cli;
 import dev.shelfmark.store.StoreContext.Role;
 import dev.shelfmark.tool.support.console.EscapingWriter;
 import dev.shelfmark.tool.support.console.MessageWriter;
+import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
@@ -10,7 +11,9 @@ import dev.shelfmark.tool.support.kafka.Brokers;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -30,6 +33,10 @@ public abstract class ToolCommand implements Callable<Integer> {
 
     private int exitCode;
     private @Nullable StoreHandle target;
+
+    /** A command that connects again and again, such as the monitor, gives each warning about the store once. */
+    private final Set<String> saidOfTheStore = ConcurrentHashMap.newKeySet();
+
     private @Nullable Brokers brokersOfCopy;
     private @Nullable TopicCopy copy;
     private @Nullable ProgressDisplay progress;
@@ -122,7 +129,12 @@ public abstract class ToolCommand implements Callable<Integer> {
 
     /** Like {@link #target}, but reads the password again and returns a handle that the caller must close. */
     protected final StoreHandle newTarget() {
-        return targetOptions.target(config, onlyReads() ? Role.READER : Role.COMMAND, context(), err());
+        Messages once = text -> {
+            if (saidOfTheStore.add(text)) {
+                err().line(text);
+            }
+        };
+        return targetOptions.target(config, onlyReads() ? Role.READER : Role.COMMAND, context(), once);
     }
 
     protected final PrintWriter out() {
