@@ -9,6 +9,7 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
 import dev.shelfmark.store.cluster.TopicManagerStatus;
+import dev.shelfmark.tool.support.console.EscapingWriter;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.time.Duration;
@@ -157,6 +158,11 @@ final class BrokerAcknowledgements {
      * @param silent whether the broker has stopped writing heartbeats
      */
     private String objection(int id, @Nullable BrokerHeartbeat beat, ClusterRecord record, boolean silent) {
+        // Anybody with a broker's login can write a heartbeat.
+        return EscapingWriter.oneLine(findObjection(id, beat, record, silent));
+    }
+
+    private String findObjection(int id, @Nullable BrokerHeartbeat beat, ClusterRecord record, boolean silent) {
         if (beat == null) {
             return "broker " + id
                     + " has never written a heartbeat, so it is either running without the plugin or unable to"

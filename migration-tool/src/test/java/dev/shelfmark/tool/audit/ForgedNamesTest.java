@@ -44,6 +44,7 @@ final class ForgedNamesTest {
                 "segments --topic ID --partition 9",
                 "segments --topic ID --offset 150",
                 "history",
+                "state delete CLUSTER",
                 "check",
                 "check --bootstrap-server b:1",
                 "repair --bootstrap-server b:1"
@@ -54,8 +55,8 @@ final class ForgedNamesTest {
         AuditFixture withGap = AuditFixture.of(shell.store(), "orders\n" + FORGED, 0)
                 .put(AuditFixture.finished(0, 0, 99), AuditFixture.finished(0, 200, 299));
 
-        String shown = shell.runConfigured(
-                        command.replace("ID", TextualId.of(withGap.key().topicId())))
+        String shown = shell.runConfigured(command.replace("CLUSTER", Shell.CLUSTER)
+                        .replace("ID", TextualId.of(withGap.key().topicId())))
                 .terminal();
 
         assertThat(shown.lines()).isNotEmpty().noneMatch(line -> line.startsWith(FORGED));

@@ -9,6 +9,7 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.support.cli.Confirmation;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.cluster.Statuses;
+import dev.shelfmark.tool.support.console.EscapingWriter;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.time.Duration;
@@ -105,7 +106,7 @@ public final class DeleteClusterCommand extends ToolCommand {
         long segments = 0;
         for (ListedPartition partition :
                 target().listing().partitions(clusterId).onUnreadable(row -> topics.add("(unreadable)"))) {
-            topics.add(partition.topicName());
+            topics.add(EscapingWriter.oneLine(partition.topicName()));
             segments += partition.liveSegments();
         }
         out().println("it has " + Formats.count(segments, "segment") + " of " + Formats.count(topics.size(), "topic"));
