@@ -108,7 +108,9 @@ final class Migration {
             first = "pause tiered storage with 'shelfmark state set " + clusterId
                     + " restoring --yes --note recovery', ";
         }
-        return first + "restart any broker that lacks the plugin with the plugin, and then run 'shelfmark repair --yes'"
+        return first
+                + "restart any broker that lacks the plugin with the plugin (the leaders of the affected partitions last),"
+                + " and then run 'shelfmark repair --yes'"
                 + " with the bucket (" + RECOVERY_GUIDE + ")";
     }
 

@@ -233,8 +233,8 @@ final class MissingOffsets {
 
     private static void printCommands(Migration run, List<String> topics, String settings) {
         for (String topic : topics) {
-            run.progress.next("kafka-configs.sh --bootstrap-server " + run.options.brokers.required() + " --alter"
-                    + " --topic " + topic + " --add-config " + settings);
+            run.progress.next("kafka-configs.sh " + run.options.brokers.forKafkasTools() + " --alter" + " --topic "
+                    + topic + " --add-config " + settings);
         }
     }
 }

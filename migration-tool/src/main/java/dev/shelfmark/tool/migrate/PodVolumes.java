@@ -44,7 +44,8 @@ record PodVolumes(List<JsonNode> volumes, List<JsonNode> mounts) {
     /** Returns the names of the volumes that are mounted at a path or above it. */
     List<String> volumesAt(String path) {
         return mounts.stream()
-                .filter(mount -> Path.of(path).startsWith(mount.path("mountPath").asText()))
+                .filter(mount ->
+                        Path.of(path).startsWith(mount.path("mountPath").asText()))
                 .map(PodVolumes::name)
                 .filter(this::hasVolume)
                 .toList();

@@ -19,6 +19,7 @@ import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -160,6 +161,19 @@ final class UntidyHistoryTest extends TieredCluster {
         shell.runConfigured(advice(migrated, "has not deleted all segments").get(0))
                 .exits(0);
         assertThat(orders.summary().highestOffsets()).isEmpty();
+    }
+
+    @Test
+    void theAdvisedCommandOfKafkasCanLogIn() throws IOException {
+        delete(tier(0, 99));
+        tier(100, 199);
+        leaderHas(7, 0, 199, configure("local.retention.ms=86400000"));
+        Path login = Files.writeString(directory.resolve("client.properties"), "security.protocol=SSL");
+
+        assertThat(migrate(" --import-only --command-config " + login).exits(1).nextSteps())
+                .singleElement()
+                .asString()
+                .contains("kafka-configs.sh --bootstrap-server broker:9092 --command-config " + login + " --alter");
     }
 
     @Test

@@ -76,6 +76,12 @@ public final class BrokerOptions {
         return address().map(address -> new KafkaConnection(address, clientProperties()));
     }
 
+    /** Returns the options with which one of Kafka's own tools reaches these brokers. */
+    public String forKafkasTools() {
+        String file = commandConfig == null ? "CLIENT_PROPERTIES" : commandConfig.toString();
+        return "--bootstrap-server " + required() + (clientProperties().isEmpty() ? "" : " --command-config " + file);
+    }
+
     private Properties clientProperties() {
         return commandConfig == null ? ConfigOption.of(spec).clientProperties() : ConfigFile.properties(commandConfig);
     }
