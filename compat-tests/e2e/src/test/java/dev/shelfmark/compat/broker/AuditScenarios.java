@@ -261,7 +261,7 @@ abstract class AuditScenarios {
                     .noneMatch(row -> row.startsWith(FindingCause.ORPHAN.name()));
             assertThat(check("0s"))
                     // Whether records are lost depends on what both leaders have uploaded.
-                    .filteredOn(row -> !row.matches("(NOT_COVERED|GAP|MISSING_ROW),kept,.*"))
+                    .filteredOn(row -> !row.matches("(NOT_COVERED|GAP|MISSING_ROW|UNREADABLE_TOPIC),kept,.*"))
                     .hasSize(3)
                     .anyMatch(row -> row.startsWith("ROW_WITHOUT_OBJECT,kept," + live.get(0)))
                     .anyMatch(row -> row.matches("ROW_WITHOUT_OBJECT,kept," + live.get(1) + ",.*indexes.*"))
