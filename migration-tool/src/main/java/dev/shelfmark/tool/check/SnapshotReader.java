@@ -156,17 +156,20 @@ final class SnapshotReader {
      * whole log, so we ask for many such segments only if a closed segment seems to be waiting.
      */
     private Excerpt.Request excerptRequest(PartitionKey key, @Nullable LogRange log, @Nullable TieredOffsets tiered) {
+        long upTo = log == null ? -1 : log.start();
+        if (tiered == null) {
+            // The topic is not tiered, or we have no brokers to ask.
+            return new Excerpt.Request(key, upTo, Long.MAX_VALUE);
+        }
         PartitionLog earlier = outcomes == null ? null : outcomes.log(topics.partition(key));
-        long localStart = LongStream.of(
-                        earlier == null ? -1 : earlier.localStart(), tiered == null ? -1 : tiered.localStart())
+        long localStart = LongStream.of(earlier == null ? -1 : earlier.localStart(), tiered.localStart())
                 .filter(offset -> offset >= 0)
                 .min()
                 .orElse(Long.MAX_VALUE);
         boolean isNewestEnough = earlier != null
-                && tiered != null
                 && estimateLocalSegments(key, earlier, tiered) > FEW_LOCAL_SEGMENTS
                 && estimateWaitingBytes(key, earlier, tiered) <= earlier.topic().segmentBytes();
-        return new Excerpt.Request(key, log == null ? -1 : log.start(), isNewestEnough ? Long.MAX_VALUE : localStart);
+        return new Excerpt.Request(key, upTo, isNewestEnough ? Long.MAX_VALUE : localStart);
     }
 
     /** Estimates how many tiered segments are still on the leader's disk, from their share of the offsets. */

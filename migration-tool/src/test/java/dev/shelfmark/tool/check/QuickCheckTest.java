@@ -212,16 +212,12 @@ final class QuickCheckTest {
 
     @Test
     void aTopicWhoseTieringIsOffIsReadOnlyAtItsEnds() {
-        for (long start = 0; start < 10_000; start += 100) {
-            orders.put(segment(DELETE_SEGMENT_FINISHED, start, Duration.ofDays(1)).toBuilder()
-                    .finishedVersion(1)
-                    .build());
-        }
+        tier(0, 99);
         shell.brokers.topics.replaceAll((id, topic) -> MemoryBrokers.tiered("orders", "remote.storage.enable=false"));
-        shell.brokers.logRanges.put(PARTITION, new LogRange(10_000, 1, 10_200));
+        shell.brokers.localStarts.clear();
 
-        assertThat(check().exits(0).err()).contains("1 partition, 100 segments");
-        assertThat(check("--quick").exits(0).err()).containsPattern("1 partition, \\d{1,2} segments");
+        assertThat(check().exits(1).err()).contains("100 x LEFTOVER_SEGMENT");
+        assertThat(check("--quick").exits(1).err()).contains("9 x LEFTOVER_SEGMENT", "1 partition, 9 segments");
     }
 
     @ParameterizedTest
