@@ -30,8 +30,8 @@ import picocli.CommandLine.Option;
             "Completes the restore of a cluster. The command checks that the new cluster started"
                     + " from the restored directories, commits the saved group offsets, writes the saved"
                     + " records, and aborts transactions whose end was lost. It then resumes tiered storage,"
-                    + " reads the first and last tiered record of each partition as a test, and writes the"
-                    + " cutover marker.",
+                    + " writes the cutover marker, and reads the first and last tiered record of each partition"
+                    + " as a test.",
             "Keep clients away until the command has succeeded. It is safe to run it again. Needs"
                     + " the owner's privileges and a Kafka super user."
         },
@@ -97,8 +97,8 @@ public final class RestoreFinishCommand extends ToolCommand {
                 cluster.abortOpenTransactions(this::report);
             }
             report("cluster " + plan.clusterId() + " is ready");
-            report("partitions whose first and last tiered record were read: " + Formats.count(cluster.readEnds()));
             writeMarker(plan.clusterId());
+            report("partitions whose first and last tiered record were read: " + Formats.count(cluster.readEnds()));
             handleRetention(plan, cluster, catalogue);
         }
     }
