@@ -133,14 +133,18 @@ final class KafkaChange {
     }
 
     private boolean isOwnSetting(String key) {
+        Set<String> added = Sets.union(Sets.difference(providers(after), providers(before)), Set.of(OWN_NAME));
+        return isPluginsSetting(key)
+                || key.equals(PROVIDERS)
+                || added.stream().anyMatch(provider -> key.startsWith(PROVIDERS + "." + provider + "."));
+    }
+
+    private static boolean isPluginsSetting(String key) {
         if (key.startsWith(RlmmConfig.BROKER_PREFIX)) {
             // The others belong to Kafka's own manager, which serves the tiered data until the cutover.
             return !key.startsWith(RlmmConfig.BROKER_PREFIX + "remote.log.metadata.");
         }
-        Set<String> added = Sets.union(Sets.difference(providers(after), providers(before)), Set.of(OWN_NAME));
-        return List.of(BrokerInstructions.CLASS_NAME, BrokerFile.CLASS_PATH, PROVIDERS)
-                        .contains(key)
-                || added.stream().anyMatch(provider -> key.startsWith(PROVIDERS + "." + provider + "."));
+        return key.equals(BrokerInstructions.CLASS_NAME) || key.equals(BrokerFile.CLASS_PATH);
     }
 
     /** Returns the names of the config providers other than Shelfmark's. */
@@ -224,8 +228,7 @@ final class KafkaChange {
     /** Returns the paths in the plugin's settings that need a volume. */
     private Stream<String> mountedPaths() {
         return settings().entrySet().stream()
-                .filter(setting -> setting.getKey().startsWith(RlmmConfig.BROKER_PREFIX)
-                        || setting.getKey().equals(BrokerFile.CLASS_PATH))
+                .filter(setting -> isPluginsSetting(setting.getKey()))
                 .flatMap(setting -> MOUNTED_PATH.matcher(setting.getValue()).results())
                 .map(MatchResult::group)
                 .distinct();

@@ -33,6 +33,7 @@ final class KafkaChangeTest {
                 tieredStorage: {remoteStorageManager: {config: {s3.key: hunter2}}}
                 config:
                   rlmm.config.remote.log.metadata.topic.num.partitions: 3
+                  rlmm.config.remote.log.metadata.common.client.ssl.truststore.location: /mnt/s3/ca.p12
                   config.providers: file
                   config.providers.file.class: FileConfigProvider
                 template:
