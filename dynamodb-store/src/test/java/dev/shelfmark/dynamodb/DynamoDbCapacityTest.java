@@ -213,6 +213,22 @@ final class DynamoDbCapacityTest {
         assertThat(meter.take().readUnits()).isLessThanOrEqualTo(4 + 0.15 * segments);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {30, 1_200})
+    void anExcerptOfLeftoversCostsAsLittle(int segments) {
+        PartitionKey key = Commits.partition();
+        fill(key, segments, SegmentState.DELETE_SEGMENT_STARTED);
+        int next = segments + 1;
+        SegmentRecord last = Commits.segment(next, 100L * segments, SegmentState.DELETE_SEGMENT_STARTED, next);
+        commit(key, Commits.commit(segments, next, Map.of(), last));
+        CatalogueListing listing = dynamoDb.store(meter).listing();
+        meter.take();
+
+        assertThat(listing.excerpts(List.of(Excerpt.Request.ofLeftovers(key))).get(0))
+                .hasValueSatisfying(excerpt -> assertThat(excerpt.segments()).hasSize(12));
+        assertThat(meter.take().readUnits()).isLessThanOrEqualTo(5);
+    }
+
     @Test
     void theRequestsOfASetRunInParallel() {
         CyclicBarrier together = new CyclicBarrier(16);
@@ -273,13 +289,17 @@ final class DynamoDbCapacityTest {
     }
 
     private void fill(PartitionKey key, int segments) {
+        fill(key, segments, SegmentState.COPY_SEGMENT_FINISHED);
+    }
+
+    private void fill(PartitionKey key, int segments, SegmentState state) {
         int version = 0;
         while (version < segments) {
             int size = Math.min(store.maxSegmentsPerCommit(), segments - version);
             SegmentRecord[] records = new SegmentRecord[size];
             for (int i = 0; i < size; i++) {
                 int next = version + i + 1;
-                records[i] = Commits.segment(next, 100L * (next - 1), SegmentState.COPY_SEGMENT_FINISHED, next);
+                records[i] = Commits.segment(next, 100L * (next - 1), state, next);
             }
             commit(key, Commits.commit(version, version + size, Map.of(5, 100L * (version + size) - 1), records));
             version += size;

@@ -85,9 +85,9 @@ final class ExcerptReader {
         return Optional.of(new Excerpt(summary, List.copyOf(segments.values()), omittedAfter, omittedBefore));
     }
 
-    private static boolean passMargin(List<SegmentRecord> rows, Predicate<SegmentRecord> isBeyondRequest) {
+    private boolean passMargin(List<SegmentRecord> rows, Predicate<SegmentRecord> isBeyondRequest) {
         return rows.stream()
-                        .filter(SegmentRecord::finished)
+                        .filter(row -> row.finished() || request.isOfLeftovers())
                         .filter(isBeyondRequest)
                         .count()
                 > Excerpt.MARGIN;
@@ -100,6 +100,9 @@ final class ExcerptReader {
     private boolean explainTheEnds(List<SegmentRecord> changes) {
         if (changes.size() < Excerpt.MARGIN) {
             return false;
+        }
+        if (request.isOfLeftovers()) {
+            return true;
         }
         long lastUpload = segments.values().stream()
                 .mapToLong(SegmentRecord::finishedVersion)

@@ -156,9 +156,11 @@ final class SnapshotReader {
      * whole log, so we ask for many such segments only if a closed segment seems to be waiting.
      */
     private Excerpt.Request excerptRequest(PartitionKey key, @Nullable LogRange log, @Nullable TieredOffsets tiered) {
+        if (hasOnlyLeftovers(key)) {
+            return Excerpt.Request.ofLeftovers(key);
+        }
         long upTo = log == null ? -1 : log.start();
         if (tiered == null) {
-            // The topic is not tiered, or we have no brokers to ask.
             return new Excerpt.Request(key, upTo, Long.MAX_VALUE);
         }
         PartitionLog earlier = outcomes == null ? null : outcomes.log(topics.partition(key));
@@ -170,6 +172,13 @@ final class SnapshotReader {
                 && estimateLocalSegments(key, earlier, tiered) > FEW_LOCAL_SEGMENTS
                 && estimateWaitingBytes(key, earlier, tiered) <= earlier.topic().segmentBytes();
         return new Excerpt.Request(key, upTo, isNewestEnough ? Long.MAX_VALUE : localStart);
+    }
+
+    private boolean hasOnlyLeftovers(PartitionKey key) {
+        KnownTopic topic = topics.all().get(key.topicId());
+        return topic != null
+                && (topic.existence().isDeleted()
+                        || (topic.info() != null && topic.info().isTieringOff()));
     }
 
     /** Estimates how many tiered segments are still on the leader's disk, from their share of the offsets. */

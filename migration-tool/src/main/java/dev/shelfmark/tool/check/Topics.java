@@ -132,7 +132,7 @@ public final class Topics {
 
     private Optional<Excerpt> readLatestChanges(PartitionKey key) {
         return sources.listing()
-                .excerpts(List.of(new Excerpt.Request(key, -1, Long.MAX_VALUE)))
+                .excerpts(List.of(Excerpt.Request.ofLeftovers(key)))
                 .get(0);
     }
 

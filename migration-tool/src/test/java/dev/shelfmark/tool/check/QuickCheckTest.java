@@ -217,7 +217,7 @@ final class QuickCheckTest {
         shell.brokers.localStarts.clear();
 
         assertThat(check().exits(1).err()).contains("100 x LEFTOVER_SEGMENT");
-        assertThat(check("--quick").exits(1).err()).contains("9 x LEFTOVER_SEGMENT", "1 partition, 9 segments");
+        assertThat(check("--quick").exits(1).err()).contains("8 x LEFTOVER_SEGMENT", "1 partition, 8 segments");
     }
 
     @ParameterizedTest

@@ -44,7 +44,21 @@ public record Excerpt(PartitionSummary summary, List<SegmentRecord> segments, lo
      * @param from include the segments that start at or after this offset, for example the first offset on the leader's
      *     disk; {@link Long#MAX_VALUE} for none
      */
-    public record Request(PartitionKey key, long upTo, long from) {}
+    public record Request(PartitionKey key, long upTo, long from) {
+
+        /**
+         * Asks for a partition whose topic is deleted or no longer tiered. Its live segments are leftovers in any state, so
+         * a store may count them all towards the margins, and needs to include only the {@link #MARGIN} latest changes.
+         */
+        public static Request ofLeftovers(PartitionKey key) {
+            return new Request(key, Long.MIN_VALUE, Long.MAX_VALUE);
+        }
+
+        /** Whether this request came from {@link #ofLeftovers}. */
+        public boolean isOfLeftovers() {
+            return upTo == Long.MIN_VALUE;
+        }
+    }
 
     public Excerpt {
         segments = List.copyOf(segments);
