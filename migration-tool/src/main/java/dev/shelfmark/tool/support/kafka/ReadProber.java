@@ -59,8 +59,11 @@ final class ReadProber implements AutoCloseable {
             return ReadProbe.of(partition, leader, Result.NOTHING_TO_READ);
         }
         // Ask for the local start first. It only ever rises, so a record below it cannot have been read from the disk.
-        long localStart = offset(partition, OffsetSpec.earliestLocal()).orElse(-1L);
-        if (localStart <= 0 || offset(partition, OffsetSpec.earliest()).orElse(localStart) >= localStart) {
+        long localStart =
+                offset(kafka.admin(), partition, OffsetSpec.earliestLocal()).orElse(-1L);
+        // The probe's own client asks this, so that it knows its way to the leader before we measure the time.
+        if (localStart <= 0
+                || offset(withoutRetries(), partition, OffsetSpec.earliest()).orElse(localStart) >= localStart) {
             return ReadProbe.of(partition, leader, Result.NOTHING_TO_READ);
         }
         long began = System.nanoTime();
@@ -75,25 +78,31 @@ final class ReadProber implements AutoCloseable {
             }
             // Without retries, Kafka's client reports every retriable error as a timeout, so we go by the elapsed time.
             boolean waited = System.nanoTime() - began > ReadProbe.TIMEOUT.toNanos() / 2;
-            Result result = waited ? afterTimeout(partition) : afterError(partition, leader, e);
+            Result result = waited ? afterTimeout(partition, leader) : afterError(partition, leader, e);
             return ReadProbe.of(partition, leader, result);
         }
     }
 
-    private ListOffsetsResultInfo readFirstRecord(TopicPartition partition) {
+    private Admin withoutRetries() {
         if (withoutRetries == null) {
             withoutRetries = connection.adminWithoutRetries(ReadProbe.TIMEOUT);
         }
+        return withoutRetries;
+    }
+
+    private ListOffsetsResultInfo readFirstRecord(TopicPartition partition) {
         return kafka.get(
                 "read the first record of " + partition,
-                withoutRetries
+                withoutRetries()
                         .listOffsets(Map.of(partition, OffsetSpec.forTimestamp(0)))
                         .partitionResult(partition));
     }
 
-    private Result afterTimeout(TopicPartition partition) {
+    private Result afterTimeout(TopicPartition partition, int leader) {
         try {
-            return offset(partition, OffsetSpec.earliest()).isPresent() ? Result.TIMED_OUT : Result.LEADER_LOST;
+            boolean answers =
+                    offset(kafka.admin(), partition, OffsetSpec.earliest()).isPresent();
+            return answers && leaderOf(partition) == leader ? Result.TIMED_OUT : Result.LEADER_LOST;
         } catch (CommandException e) {
             // The caller must learn that the read may still hold a thread. A lasting error also fails the next probe.
             return Result.LEADER_LOST;
@@ -102,7 +111,7 @@ final class ReadProber implements AutoCloseable {
 
     /** A leader that has just started fails every lookup until it has loaded the metadata of its tiered segments. */
     private Result afterError(TopicPartition partition, int leader, CommandException failure) {
-        Optional<Long> latestTiered = offset(partition, OffsetSpec.latestTiered());
+        Optional<Long> latestTiered = offset(kafka.admin(), partition, OffsetSpec.latestTiered());
         if (latestTiered.isEmpty() || leaderOf(partition) != leader) {
             return Result.NOTHING_TO_READ;
         }
@@ -118,14 +127,12 @@ final class ReadProber implements AutoCloseable {
     }
 
     /** Returns an offset that the leader knows without a remote read, or empty if the leader does not return one. */
-    private Optional<Long> offset(TopicPartition partition, OffsetSpec which) {
+    private Optional<Long> offset(Admin admin, TopicPartition partition, OffsetSpec which) {
         ListOffsetsOptions options = new ListOffsetsOptions().timeoutMs(ORDINARY_TIMEOUT_MS);
         try {
             return Optional.of(kafka.get(
                             "list the offsets of " + partition,
-                            kafka.admin()
-                                    .listOffsets(Map.of(partition, which), options)
-                                    .partitionResult(partition))
+                            admin.listOffsets(Map.of(partition, which), options).partitionResult(partition))
                     .offset());
         } catch (CommandException e) {
             if (e.getCause() instanceof RetriableException || e.getCause() instanceof UnsupportedVersionException) {
