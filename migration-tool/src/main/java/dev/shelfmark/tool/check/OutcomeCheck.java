@@ -120,22 +120,29 @@ final class OutcomeCheck {
         if (log == null || log.start() < 0 || log.end() < 0 || log.localStart() < 0) {
             return all;
         }
+        long remoteBytes = remoteBytes(snapshot);
+        UploadProgress certain = progress.withoutExpired(expiredSince(earlier, remoteBytes));
         observations.put(
                 snapshot.key(),
                 new PartitionOutcome(
                         snapshot.topic().name(),
                         true,
-                        uploads.observe(snapshot.place(), log, progress, earlier.uploads(), uploadIsStalled),
+                        uploads.observe(snapshot.place(), log, certain, earlier.uploads(), uploadIsStalled),
                         retention.observe(
                                 snapshot,
                                 log,
-                                new RetentionCheck.Sizes(remoteBytes(snapshot), progress.waitingBytes()),
+                                new RetentionCheck.Sizes(remoteBytes, progress.waitingBytes()),
                                 earlier.retention().backlog(),
                                 deletionIsStalled)));
         if (reads != null) {
             reads.add(snapshot.place(), log);
         }
         return all;
+    }
+
+    /** Returns by how many bytes the remote storage has shrunk since the last check, as far as we know. */
+    private static long expiredSince(PartitionOutcome earlier, long remoteBytes) {
+        return remoteBytes < 0 ? 0 : Math.max(0, earlier.retention().remoteBytes() - remoteBytes);
     }
 
     private long remoteBytes(PartitionSnapshot snapshot) {

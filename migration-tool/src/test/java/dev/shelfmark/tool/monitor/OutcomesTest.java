@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,6 +98,27 @@ final class OutcomesTest extends WatchedTopic {
             rounds(1);
         }
 
+        assertThat(findings()).containsExactly("STALLED_UPLOAD orders");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void expiredSegmentsThatAreStillOnDiskWaitForNoUpload(Manager manager) {
+        partition.keepsAllOnDisk = true;
+        partition.tier(20);
+        partition.end += 10;
+        watch(manager, "");
+
+        // The disk is always three segments behind the remote storage.
+        partition.waitingBytes = 3 * SEGMENT;
+        for (int deleted = 0; deleted < 15; deleted += 3) {
+            partition.startAt(100L * (deleted + 3));
+            IntStream.range(deleted, deleted + 3).forEach(partition::delete);
+            rounds(1);
+            assertThat(findings()).isEmpty();
+        }
+
+        rounds(4);
         assertThat(findings()).containsExactly("STALLED_UPLOAD orders");
     }
 

@@ -68,6 +68,7 @@ public final class UploadProgress {
     public record FirstWaiting(long offset, long newestMs, long segmentMs, long logBytes) {}
 
     private final PartitionSummary summary;
+    private final Collection<SegmentRecord> rows;
     private final @Nullable PartitionLog log;
     private final boolean hasLocalRows;
     private final long lastUploadMs;
@@ -103,6 +104,7 @@ public final class UploadProgress {
             boolean hasLocalRows) {
         this.hasLocalRows = hasLocalRows;
         this.summary = summary;
+        this.rows = rows;
         this.log = log;
         long uploadMs = -1;
         long uploadVersion = -1;
@@ -122,6 +124,17 @@ public final class UploadProgress {
         // An import gives many rows the same version.
         attempts.sort(
                 Comparator.comparingLong(SegmentRecord::version).thenComparingLong(SegmentRecord::eventTimestampMs));
+    }
+
+    /**
+     * Leaves out segments that have just expired from the remote storage. If the whole log is on disk, they stay there
+     * for up to five more minutes, and would look like records that have yet to be uploaded.
+     */
+    public UploadProgress withoutExpired(long bytes) {
+        if (log == null || bytes == 0 || log.bytes() < 0 || log.localStart() > log.start()) {
+            return this;
+        }
+        return new UploadProgress(summary, rows, log.withBytes(Math.max(0, log.bytes() - bytes)), hasLocalRows);
     }
 
     private static long max(Collection<SegmentRecord> rows, ToLongFunction<SegmentRecord> value) {

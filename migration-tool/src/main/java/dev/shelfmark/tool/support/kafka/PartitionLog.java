@@ -28,4 +28,9 @@ public record PartitionLog(
     public boolean hasRemoteOnlyRecords() {
         return topic.tiered() && start >= 0 && start < localStart;
     }
+
+    /** Returns the same log with another size on disk. */
+    public PartitionLog withBytes(long size) {
+        return new PartitionLog(partition, topic, leader, start, localStart, stable, end, size, newestMs);
+    }
 }
