@@ -19,6 +19,7 @@ import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import dev.shelfmark.tool.support.kafka.MetadataTopic.Offsets;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -159,6 +160,25 @@ public final class TrialImport implements AutoCloseable {
                 .filter(offsets -> !before.partitions().contains(offsets))
                 .forEach(offsets -> importPartition(grown, offsets, records -> {}));
         imported = grown;
+    }
+
+    /**
+     * For a copy that is kept for long: looks again at the topic's settings, and at any doubt about its beginning. Returns
+     * false if the topic was truncated or recreated, because the copy then has events that Kafka has lost.
+     */
+    public boolean refresh() {
+        MetadataTopic before = Objects.requireNonNull(imported);
+        MetadataTopic now = run.topic.describe();
+        Map<Integer, Long> ends = now.ends();
+        if (!now.id().equals(before.id())
+                || before.partitions().stream().anyMatch(old -> ends.getOrDefault(old.partition(), 0L) < old.end())) {
+            return false;
+        }
+        imported = new MetadataTopic(before.id(), before.partitions(), now.settings());
+        if (mayLackOldSegments) {
+            examineBeginning();
+        }
+        return true;
     }
 
     private MetadataReader reader() {

@@ -25,10 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Connections implements AutoCloseable {
 
-    /**
-     * If the copy fails to catch up this often in a row although the brokers answer, we make a new one. The old one
-     * cannot follow a topic that has been truncated, for example.
-     */
+    /** If the copy fails to catch up this often in a row although the brokers answer, we make a new one. */
     private static final int FAILURES_OF_A_COPY = 3;
 
     private record Copy(Brokers brokers, TopicCopy topic, boolean topicExists) {}
@@ -102,7 +99,8 @@ final class Connections implements AutoCloseable {
     private synchronized TopicCopy currentCopy(boolean topicExists) {
         Copy current = copy;
         boolean isUsable = current != null && current.topicExists() == topicExists && failures < FAILURES_OF_A_COPY;
-        TopicCopy topic = current != null && isUsable ? current.topic() : newCopy(topicExists);
+        TopicCopy topic =
+                current != null && isUsable && current.topic().refresh() ? current.topic() : newCopy(topicExists);
         failures++;
         topic.catchUp();
         failures = 0;

@@ -165,6 +165,32 @@ final class MonitorCommandTest extends WatchedTopic {
     }
 
     @Test
+    void aMetadataTopicThatHasLostItsEndIsReadAgain() {
+        partition.tier(50);
+        watch(Manager.KAFKA, "");
+
+        shell.brokers.deleteMetadataTopic();
+        partition.tier(1);
+        rounds(1);
+
+        assertThat(findings()).contains("GAP orders");
+    }
+
+    @Test
+    void aChangedSettingOfTheMetadataTopicIsNoticed() {
+        partition.tier(1);
+        watch(Manager.KAFKA, "");
+
+        shell.brokers.retentionMs = 86_400_000;
+        rounds(1);
+        assertThat(findings()).containsExactly("NOT_EXAMINED");
+
+        shell.brokers.retentionMs = -1;
+        rounds(1);
+        assertThat(findings()).isEmpty();
+    }
+
+    @Test
     void theMetadataTopicIsReadAgainOnlyIfTheCopyCannotFollowIt() {
         partition.tier(50);
         watch(Manager.KAFKA, "");

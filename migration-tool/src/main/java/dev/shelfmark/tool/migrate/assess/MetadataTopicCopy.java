@@ -134,6 +134,11 @@ public final class MetadataTopicCopy implements TopicCopy {
         }
     }
 
+    @Override
+    public synchronized boolean refresh() {
+        return !hasHistory || trial.refresh();
+    }
+
     /** Keeps memory from growing with every topic that ever existed, by dropping the deleted topics' empty partitions. */
     private void forgetDeletedTopics() {
         List<ListedPartition> empty = new ArrayList<>();

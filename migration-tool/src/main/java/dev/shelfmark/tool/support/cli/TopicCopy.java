@@ -28,6 +28,12 @@ public interface TopicCopy extends CatalogueListing {
     /** Imports the records that are not in the copy yet. The first call imports the whole topic. */
     void catchUp();
 
+    /**
+     * Brings what the copy knows about the topic itself up to date, such as its settings. Returns false if the topic was
+     * truncated or recreated, so that a new copy is needed.
+     */
+    boolean refresh();
+
     /** Returns the reasons why the copy may be incomplete, as sentences without the last full stop. */
     List<String> problems();
 
