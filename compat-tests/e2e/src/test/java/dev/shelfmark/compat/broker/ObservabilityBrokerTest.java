@@ -8,6 +8,8 @@ import com.sun.tools.attach.VirtualMachine;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
 import dev.shelfmark.servers.Ports;
+import dev.shelfmark.catalogue.rules.MetadataEvent;
+import java.util.stream.LongStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,6 +67,7 @@ final class ObservabilityBrokerTest {
         try (SingleBroker single = new SingleBroker(
                         () -> catalogue,
                         Map.of(
+                                "rlmm.config.cache.max.segments", "1000",
                                 "rlmm.config.cache.leader.max.staleness.ms", "200",
                                 "rlmm.config.cache.outage.max.staleness.ms", "15000",
                                 "rlmm.config.write.timeout.ms", "15000"));
@@ -82,6 +85,7 @@ final class ObservabilityBrokerTest {
             eventually(
                     "the quarantine", () -> assertThat(prometheus.fired()).contains("ShelfmarkPartitionsQuarantined"));
             watchWithMonitor(single, prometheus, monitorPort);
+            overfillTheCache(single, prometheus);
             breakJournal(single.broker());
             provoke(single, prometheus);
             eventually("every alert", () -> assertThat(prometheus.fired()).containsAll(alerts));
@@ -129,6 +133,17 @@ final class ObservabilityBrokerTest {
                                 .isNotEmpty());
             }
         }
+    }
+
+    private static void overfillTheCache(SingleBroker single, Prometheus prometheus) {
+        TieredTopic topic = single.cluster().create(TopicSpec.named("large", 1));
+        List<MetadataEvent> uploads = LongStream.range(0, 1_100)
+                .<MetadataEvent>mapToObj(offset -> Events.added(UUID.randomUUID(), offset, offset))
+                .toList();
+        single.catalogue()
+                .write(single.cluster().clusterId(), new TopicIdPartition(topic.id(), topic.partition(0)), uploads);
+        eventually("the full cache", () -> assertThat(prometheus.fired()).contains("ShelfmarkCacheTooSmall"));
+        topic.delete();
     }
 
     /** Writes without the leader's knowledge until an alert fires, then causes an outage. */

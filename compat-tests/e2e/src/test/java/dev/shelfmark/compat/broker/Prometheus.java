@@ -67,7 +67,9 @@ final class Prometheus implements AutoCloseable {
                             .replace("[3m]", "[30s]")
                             .replaceAll("(\\[|for: |offset )([0-9]+)[mh]\\b", "$1$2s")
                             .replace("_seconds > 600", "_seconds > 10")
-                            .replace(") > 600", ") > 60"));
+                            .replace(") > 600", ") > 60")
+                            // A busy machine cannot lose ten commits in fifteen seconds.
+                            .replace("conflicts_total[15s]) > 10", "conflicts_total[30s]) > 1"));
             Path config = Files.writeString(directory.resolve("prometheus.yml"), """
                     global: {scrape_interval: 1s, evaluation_interval: 1s}
                     rule_files: [rules.yml]
