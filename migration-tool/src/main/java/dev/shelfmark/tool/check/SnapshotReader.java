@@ -192,9 +192,9 @@ final class SnapshotReader {
      * Estimates the size of the records that are not tiered, from their share of the offsets on the leader's disk. That is
      * far too low if records have become larger, but whatever the log has gained since the last upload is waiting too.
      */
-    private double estimateWaitingBytes(PartitionKey key, PartitionLog log, TieredOffsets tiered) {
+    private long estimateWaitingBytes(PartitionKey key, PartitionLog log, TieredOffsets tiered) {
         double share = (double) (log.end() - tiered.end()) / Math.max(1, log.end() - log.localStart());
-        return Math.max(log.bytes() * share, outcomes == null ? 0 : outcomes.growthSince(key, log, tiered.end()));
+        return Math.max((long) (log.bytes() * share), outcomes == null ? 0 : outcomes.growthSince(key, log, tiered.end()));
     }
 
     private CatalogueMode modeOf(PartitionKey key) {
