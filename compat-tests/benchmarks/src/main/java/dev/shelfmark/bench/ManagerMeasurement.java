@@ -238,7 +238,9 @@ final class ManagerMeasurement {
     /** A new leader's first cycle sees no segment that may be on its disk, so only the later ones can be checked. */
     private void beginToLead(RemoteLogMetadataManager manager) throws RemoteStorageException {
         for (TopicIdPartition partition : partitions) {
-            manager.highestOffsetForEpoch(partition, Layout.EPOCH).orElseThrow();
+            if (manager.highestOffsetForEpoch(partition, Layout.EPOCH).isEmpty()) {
+                throw new AssertionError(partition + " has no highest offset");
+            }
             manager.listRemoteLogSegments(partition).forEachRemaining(segment -> {});
         }
         listAsRetentionDoes(manager);
