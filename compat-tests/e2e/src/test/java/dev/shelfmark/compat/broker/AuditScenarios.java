@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -252,7 +253,9 @@ abstract class AuditScenarios {
                     Files.delete(object(kept, live.get(0), suffix));
                 }
                 Files.delete(object(kept, live.get(1), "indexes"));
-                Files.writeString(object(expiring, deleted, "indexes"), "left");
+                // An object that a deletion has missed is older than that deletion.
+                Path missed = Files.writeString(object(expiring, deleted, "indexes"), "left");
+                Files.setLastModifiedTime(missed, FileTime.from(Instant.now().minusSeconds(3_600)));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
