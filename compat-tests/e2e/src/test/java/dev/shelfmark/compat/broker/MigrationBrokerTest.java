@@ -73,6 +73,8 @@ class MigrationBrokerTest {
         Map<String, String> owner = MigrationPage.fileAfter("## 2. ");
         owner.keySet().removeIf(key -> key.startsWith("kafka."));
         owner.replace("jdbc.url", url);
+        // Three brokers leave a new JVM little time for its first login.
+        owner.put("jdbc.pool.wait.timeout.ms", "30000");
         ShelfmarkCommand shelfmark = command(cluster, owner);
         Map<String, String> environment = new HashMap<>(shelfmark.environment());
         environment.put("SHELFMARK_PASSWORD", "secret");
