@@ -54,7 +54,8 @@ final class RecoveryTest extends TieredCluster {
     private void follow(String heading) throws IOException {
         String page = Files.readString(Path.of("..", "docs", "guides", "restore.md"));
         int start = page.indexOf(heading + "\n");
-        List<String> commands = page.substring(start, page.indexOf("\n## ", start))
+        List<String> commands = page.substring(start)
+                .split("\n## ", -1)[0]
                 .replaceAll("\\\\\n\\s*", "")
                 .lines()
                 .map(String::strip)
