@@ -59,7 +59,7 @@ final class LostCluster {
         String page = Files.readString(Checkout.root().resolve("docs/guides/restore.md"));
         int start = page.indexOf("## " + heading);
         return Pattern.compile("(?s)```sh\n(.*?)```")
-                .matcher(page.substring(start, page.indexOf("\n## ", start)))
+                .matcher(page.substring(start).split("\n## ", -1)[0])
                 .results()
                 .flatMap(block -> block.group(1).replace("\\\n", "").strip().lines())
                 .map(String::strip)
