@@ -11,6 +11,7 @@ import dev.shelfmark.plugin.broker.BrokerThread;
 import dev.shelfmark.plugin.broker.KafkaVersion;
 import dev.shelfmark.plugin.broker.LocalLogs;
 import dev.shelfmark.plugin.broker.LogDirectories;
+import dev.shelfmark.plugin.broker.LogStartProtection;
 import dev.shelfmark.plugin.broker.RetentionCycles;
 import dev.shelfmark.plugin.calls.Announcements;
 import dev.shelfmark.plugin.calls.BrokerCalls;
@@ -147,7 +148,8 @@ public final class CataloguePlugin {
         this.bridge = new Bridge(catalogueSide, config, loader, probe, metrics, environment);
         RetentionCycles retention = new RetentionCycles(clusterId, localLogs, config.protectsRetention());
         Announcements announcements = new Announcements(clusterId, failover, catalogue, reads, deletions, metrics);
-        this.calls = new BrokerCalls(bridge, reads, announcements, deletions, retention);
+        this.calls = new BrokerCalls(
+                bridge, reads, announcements, deletions, retention, new LogStartProtection(clusterId, localLogs));
 
         watchSafeguards(watch.safeguards(), guard, retention);
     }

@@ -1,12 +1,16 @@
 package dev.shelfmark.plugin.broker;
 
-import static org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState.DELETE_SEGMENT_STARTED;
+import static org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState.COPY_SEGMENT_FINISHED;
+import static org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState.COPY_SEGMENT_STARTED;
 
+import dev.shelfmark.kafka.KafkaMapping;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
 /**
@@ -22,12 +26,18 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
  *   <tr><th>interrupted<th>rows that are left<th>the copy task finds
  *   <tr><td>before Kafka has deleted any object<td>the lowest are still finished, because of {@link #highestFirst}
  *       <td>the true start
- *   <tr><td>later<td>all are being deleted, so {@link #mustHide} applies<td>no segment, and keeps its local start
+ *   <tr><td>later<td>none is finished, so {@link #mustHide} applies<td>no segment, and keeps its local start
  * </table>
  */
 public final class LogStartProtection {
 
-    private LogStartProtection() {}
+    private final String clusterId;
+    private final LocalLogs logs;
+
+    public LogStartProtection(String clusterId, LocalLogs logs) {
+        this.clusterId = clusterId;
+        this.logs = logs;
+    }
 
     /**
      * Returns the segments by descending offset if the caller might be deleting the partition, so that the lowest
@@ -51,13 +61,31 @@ public final class LogStartProtection {
     /**
      * Whether to hide all of a partition's segments from the copy task. Hiding only some would be dangerous, because
      * Kafka would then treat a later segment as the start of the log.
+     *
+     * <p>A deletion misses an upload that begins at the same moment. We then hide the segments only if they all start
+     * after the first record on disk, because the local start that Kafka takes instead could otherwise be the higher one.
      */
-    public static boolean mustHide(Iterator<RemoteLogSegmentMetadata> ofPartition) {
+    public boolean mustHide(TopicIdPartition partition, Iterator<RemoteLogSegmentMetadata> ofPartition) {
+        boolean hasUpload = false;
+        long first = Long.MAX_VALUE;
         while (ofPartition.hasNext()) {
-            if (ofPartition.next().state() != DELETE_SEGMENT_STARTED) {
+            RemoteLogSegmentMetadata segment = ofPartition.next();
+            if (segment.state() == COPY_SEGMENT_FINISHED) {
                 return false;
             }
+            hasUpload |= segment.state() == COPY_SEGMENT_STARTED;
+            first = Math.min(first, segment.startOffset());
         }
-        return true;
+        return !hasUpload || hasLocalRecordsBefore(partition, first);
+    }
+
+    private boolean hasLocalRecordsBefore(TopicIdPartition partition, long offset) {
+        try {
+            return logs.logStart(partition.topic(), KafkaMapping.key(clusterId, partition))
+                            .localOffset()
+                    < offset;
+        } catch (IOException reportedByRetention) {
+            return false;
+        }
     }
 }

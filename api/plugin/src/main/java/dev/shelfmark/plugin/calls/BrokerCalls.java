@@ -35,18 +35,21 @@ public final class BrokerCalls {
     private final Announcements announcements;
     private final DeletionWrites deletions;
     private final RetentionCycles retention;
+    private final LogStartProtection logStart;
 
     public BrokerCalls(
             Bridge bridge,
             CatalogueReads reads,
             Announcements announcements,
             DeletionWrites deletions,
-            RetentionCycles retention) {
+            RetentionCycles retention,
+            LogStartProtection logStart) {
         this.bridge = bridge;
         this.reads = reads;
         this.announcements = announcements;
         this.deletions = deletions;
         this.retention = retention;
+        this.logStart = logStart;
     }
 
     public CompletableFuture<Void> add(RemoteLogSegmentMetadata segment) {
@@ -127,7 +130,8 @@ public final class BrokerCalls {
     }
 
     private boolean mustHideSegments(TopicIdPartition partition) throws RemoteStorageException {
-        return LogStartProtection.mustHide(
+        return logStart.mustHide(
+                partition,
                 read(Read.LIST_EPOCH, () -> reads.peek(partition), topic -> topic.listRemoteLogSegments(partition)));
     }
 
