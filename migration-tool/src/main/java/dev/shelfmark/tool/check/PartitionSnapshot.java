@@ -121,8 +121,8 @@ record PartitionSnapshot(
         if (abandoned.isPresent()) {
             return abandoned;
         }
-        // Brokers still read the first records of the segment in which an election has cut the log.
-        boolean isStillRead = !isPaused() && epochEnds.containsKey(lastEpoch);
+        // If the segment in which an election has cut the log has a row, brokers still read its first records.
+        boolean isStillRead = !isPaused() && epochEnds.containsKey(lastEpoch) && rows.find(segment.segmentId()) != null;
         if (segment.endOffset() >= log.end() && !isStillRead) {
             return Optional.of("the segment ends at offset " + segment.endOffset() + ", but the log ends before offset "
                     + log.end());
