@@ -40,6 +40,13 @@ final class ConnectionPool implements AutoCloseable {
 
     private final PostgresDataSource source;
     private final Duration wait;
+
+    /**
+     * How long a request waits if no attempt to connect has failed in the meantime. A broker can give up on a slow
+     * login, because its next request will get the new connection. A command has only one try, so it lets the login end.
+     */
+    private final Duration waitForLogin;
+
     private final JdbcStoreConfig config;
     private final LogThrottle losses = new LogThrottle(Duration.ofMinutes(10));
     private final ServerWatch servers;
@@ -53,7 +60,10 @@ final class ConnectionPool implements AutoCloseable {
 
     ConnectionPool(PostgresDataSource source, JdbcStoreConfig config, StoreContext context) {
         this.source = source;
-        wait = waitLimit(config, context.role());
+        wait = config.duration(JdbcStoreConfig.POOL_WAIT);
+        waitForLogin = context.role() == StoreContext.Role.BROKER
+                ? wait
+                : wait.plus(config.duration(JdbcStoreConfig.LOGIN_TIMEOUT));
         this.config = config;
         int reserved = context.role() == StoreContext.Role.BROKER && config.poolMaxSize() > 1 ? 1 : 0;
         sharedConnections = config.poolMaxSize() - reserved;
@@ -78,20 +88,6 @@ final class ConnectionPool implements AutoCloseable {
         // Database decides which failures make a connection unusable, and calls onConnectionLost(). If HikariCP evicted
         // the connection itself, it would also log a stack trace.
         hikari.setExceptionOverride(new KeepUntilLost());
-    }
-
-    /**
-     * Returns how long a request waits for a connection. A broker can give up while the pool is still trying the hosts
-     * in the background, because its next request will get the new connection. The {@code shelfmark} command has only
-     * one try, so it waits longer for each additional host, in case that host does not respond.
-     */
-    private static Duration waitLimit(JdbcStoreConfig config, StoreContext.Role role) {
-        Duration configured = config.duration(JdbcStoreConfig.POOL_WAIT);
-        if (role == StoreContext.Role.BROKER) {
-            return configured;
-        }
-        int otherHosts = config.url().hosts().size() - 1;
-        return configured.plus(config.duration(JdbcStoreConfig.CONNECT_TIMEOUT).multipliedBy(otherHosts));
     }
 
     /** Never evicts a connection. */
@@ -129,12 +125,13 @@ final class ConnectionPool implements AutoCloseable {
     }
 
     /**
-     * Borrows a connection, waiting no longer than {@link #waitLimit}. A transient failure is retried as long as there
-     * is time for another attempt, whereas a permanent failure is thrown at once.
+     * Borrows a connection, waiting no longer than {@link #waitForLogin}. A transient failure is retried as long as
+     * there is time for another attempt, whereas a permanent failure is thrown at once.
      */
     Connection borrow() throws ConnectionFailedException {
         ensureOpen();
-        Deadline deadline = Deadline.in(wait);
+        Deadline afterFailure = Deadline.in(wait);
+        Deadline deadline = Deadline.in(waitForLogin);
         for (int attempts = 1; ; attempts++) {
             Duration pause = BACKOFF.limit(attempts);
             ConnectionFailedException failure;
@@ -145,8 +142,9 @@ final class ConnectionPool implements AutoCloseable {
                 }
                 failure = connection.unwrap(ConnectionFailedException.class);
                 pool.evictConnection(connection);
+                deadline = afterFailure;
             } catch (SQLTransientConnectionException e) {
-                failure = Objects.requireNonNullElse(lastFailure, timedOut(e));
+                failure = Objects.requireNonNullElse(lastFailure, timedOut(waitForLogin, e));
             } catch (SQLException e) {
                 throw new ConnectionFailedException(e);
             }
@@ -167,7 +165,7 @@ final class ConnectionPool implements AutoCloseable {
     void takeTurn() throws ConnectionFailedException {
         try {
             if (!turns.tryAcquire(wait.toNanos(), TimeUnit.NANOSECONDS)) {
-                throw Objects.requireNonNullElse(lastFailure, timedOut(new SQLTransientConnectionException()));
+                throw Objects.requireNonNullElse(lastFailure, timedOut(wait, new SQLTransientConnectionException()));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -198,14 +196,16 @@ final class ConnectionPool implements AutoCloseable {
         return attempt.compareTo(SHORTEST_ATTEMPT) < 0 ? SHORTEST_ATTEMPT : attempt;
     }
 
-    private ConnectionFailedException timedOut(SQLTransientConnectionException timeout) {
+    private ConnectionFailedException timedOut(Duration limit, SQLTransientConnectionException timeout) {
+        String settings =
+                JdbcStoreConfig.POOL_WAIT + (limit.equals(wait) ? "" : " plus " + JdbcStoreConfig.LOGIN_TIMEOUT);
         boolean busy = pool.getHikariPoolMXBean().getActiveConnections() >= sharedConnections;
         return source.failure(
                 busy
-                        ? "all " + sharedConnections + " available connections were in use for " + wait.toMillis()
+                        ? "all " + sharedConnections + " available connections were in use for " + limit.toMillis()
                                 + " ms; raise " + JdbcStoreConfig.POOL_MAX_SIZE
                                 + " if the server allows it, or find out which statements are slow"
-                        : "no answer within " + wait.toMillis() + " ms (" + JdbcStoreConfig.POOL_WAIT
+                        : "no answer within " + limit.toMillis() + " ms (" + settings
                                 + "); check the network and whether PostgreSQL hangs",
                 timeout);
     }

@@ -103,7 +103,8 @@ public record JdbcStoreConfig(Map<String, Object> values, String statementTimeou
                         brokers together. One of two or more connections is kept for the broker's polls.""")
                 .define(POOL_WAIT, ConfigDef.Type.LONG, 5_000L, millis(250), Importance.MEDIUM, """
                         How long a request waits for a connection, including the time to open a new one. After that, the request fails \
-                        with a retriable error. If all connections are in use, it may first wait just as long for its turn.""")
+                        with a retriable error. If all connections are in use, it may first wait just as long for its turn. The \
+                        command and the audit API also wait for a login that is under way, until jdbc.login.timeout.ms ends it.""")
                 .define(POOL_MAX_LIFETIME, ConfigDef.Type.LONG, 1_800_000L, millis(30_000), Importance.LOW, """
                         The age at which a connection is replaced, so that brokers notice when the database's address changes.""")
                 .define(CONNECT_TIMEOUT, ConfigDef.Type.LONG, 5_000L, millis(1), Importance.MEDIUM, """

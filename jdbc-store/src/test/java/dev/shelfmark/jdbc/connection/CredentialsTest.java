@@ -1,6 +1,7 @@
 package dev.shelfmark.jdbc.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -99,6 +100,14 @@ final class CredentialsTest {
     }
 
     @Test
+    void aCommandWaitsForALoginThatTakesLongerThanTheWaitForAConnection() {
+        try (CatalogueStore store = store(
+                "nobody", JdbcStoreConfig.PROVIDER_CLASS, Slow.class.getName(), JdbcStoreConfig.POOL_WAIT, "250")) {
+            assertThatCode(store::verify).doesNotThrowAnyException();
+        }
+    }
+
+    @Test
     void aProviderThatCannotBeCreatedIsRefusedWithTheReason() {
         assertThatThrownBy(() -> store("broker", JdbcStoreConfig.PROVIDER_CLASS, "com.example.None"))
                 .isInstanceOf(ConfigException.class)
@@ -121,6 +130,16 @@ final class CredentialsTest {
         assertThat(new Login("broker", SECRET).toString())
                 .doesNotContain(SECRET)
                 .contains("broker");
+    }
+
+    /** Takes a second for each login, as a new JVM does on a busy machine. */
+    public static final class Slow implements CredentialsProvider {
+
+        @Override
+        public Login login(Address address) throws InterruptedException {
+            Thread.sleep(1000);
+            return new Login("broker", "broker");
+        }
     }
 
     /** Gives a role its name as password, and each connection a login of its own. */
