@@ -4,6 +4,7 @@ import dev.shelfmark.plugin.broker.EpochOffset;
 import dev.shelfmark.plugin.broker.LocalLogs;
 import dev.shelfmark.store.PartitionKey;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -97,6 +98,11 @@ final class Cluster {
         @Override
         public EpochOffset lastRemoteOffset(String topic, PartitionKey key) throws IOException {
             return replica(key).lastRemoteOffset();
+        }
+
+        @Override
+        public Set<Path> folders(String topic, PartitionKey key) {
+            return Set.of();
         }
 
         @Override

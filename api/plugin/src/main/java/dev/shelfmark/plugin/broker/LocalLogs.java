@@ -2,6 +2,8 @@ package dev.shelfmark.plugin.broker;
 
 import dev.shelfmark.store.PartitionKey;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Set;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
 /**
@@ -24,6 +26,14 @@ public interface LocalLogs {
      * @throws IOException if the log cannot be found or read; the message says which
      */
     LogStart logStart(String topic, PartitionKey key) throws IOException;
+
+    /**
+     * Returns the folders of a partition's log. There are two at the end of a move to another log directory, because
+     * Kafka gives the new folder its name before it renames the old one.
+     *
+     * @throws IOException if a folder cannot be read
+     */
+    Set<Path> folders(String topic, PartitionKey key) throws IOException;
 
     /**
      * Where a log starts.

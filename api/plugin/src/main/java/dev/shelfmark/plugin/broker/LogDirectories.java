@@ -7,6 +7,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -124,6 +125,19 @@ public final class LogDirectories implements LocalLogs {
         } catch (IllegalArgumentException e) {
             throw unknownFormat(e);
         }
+    }
+
+    @Override
+    public Set<Path> folders(String topic, PartitionKey key) throws IOException {
+        Set<Path> folders = new HashSet<>();
+        for (Path directory : all()) {
+            Path folder = directory.resolve(topic + "-" + key.partition());
+            if (Files.isDirectory(folder)) {
+                // The first log directory may be spelled differently in its MBean.
+                folders.add(folder.toRealPath());
+            }
+        }
+        return folders;
     }
 
     /** Whether the broker has a stray or deleted log of the same name, such as {@code orders-0.5a1b-stray}. */

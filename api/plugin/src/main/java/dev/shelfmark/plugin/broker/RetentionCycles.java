@@ -6,6 +6,7 @@ import dev.shelfmark.plugin.broker.LocalLogs.LogStart;
 import dev.shelfmark.plugin.broker.RetentionCycle.UnfinishedDeletions;
 import dev.shelfmark.retry.LogThrottle;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -13,6 +14,7 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.concurrent.ConcurrentHashMap;
@@ -66,6 +68,12 @@ public final class RetentionCycles {
     private static final class Replica {
         /** The highest tiered offset that the broker was last given, or has since reached by its own uploads. */
         private volatile long tieredOffset = -1;
+
+        /** Where the log was last seen. Guarded by this object's lock. */
+        private Set<Path> folders = Set.of();
+
+        /** Whether the log has moved to another log directory since the broker last asked. Guarded likewise. */
+        private boolean hasMoved;
 
         /** Kept across elections, so that leftovers go even if no leadership lasts for two cycles. */
         private volatile boolean isCleanUpDue;
@@ -124,22 +132,62 @@ public final class RetentionCycles {
         partitions.forEach(replicas::remove);
     }
 
-    /** Records that the calling thread was told a partition's highest tiered offset. */
-    public void onHighestOffsetAnswered(TopicIdPartition partition, long offset) {
-        replicas.computeIfAbsent(partition, unused -> new Replica()).tieredOffset = offset;
-        // Ignore the follower task, because its poll may have begun before this broker was elected.
-        if (BrokerThread.current() != BrokerThread.FOLLOWER) {
-            onLeaderAsked(partition);
+    /** Records that the calling thread was told an epoch's highest tiered offset, or that the epoch has none. */
+    public void onHighestOffsetAnswered(TopicIdPartition partition, Optional<Long> offset) {
+        Replica replica = replicas.computeIfAbsent(partition, unused -> new Replica());
+        synchronized (replica) {
+            noticeMove(partition, replica);
+            replica.hasMoved = false;
+            if (offset.isEmpty()) {
+                // Kafka goes on to the previous epoch, and that request may fail.
+                return;
+            }
+            replica.tieredOffset = offset.get();
+            // Ignore the follower task, because its poll may have begun before this broker was elected.
+            if (BrokerThread.current() != BrokerThread.FOLLOWER) {
+                onLeaderAsked(partition);
+            }
         }
     }
 
     /** Records that an upload begins, which shows that the leader counts all earlier offsets as tiered. */
     public void onUpload(TopicIdPartition partition, long startOffset) {
-        Replica replica = replicas.get(partition);
-        if (replica != null) {
-            replica.tieredOffset = Math.max(replica.tieredOffset, startOffset - 1);
+        Replica replica = Objects.requireNonNullElseGet(replicas.get(partition), Replica::new);
+        synchronized (replica) {
+            // After a move, the copy task works on the old log until its next run, in which it asks again.
+            if (!replica.hasMoved) {
+                replica.tieredOffset = Math.max(replica.tieredOffset, startOffset - 1);
+                onLeaderAsked(partition);
+            }
         }
-        onLeaderAsked(partition);
+    }
+
+    /**
+     * Forgets what the broker was told if its log has moved to another log directory, because Kafka before 4.4 does.
+     * The caller must hold the replica's lock.
+     */
+    private void noticeMove(TopicIdPartition partition, Replica replica) {
+        Set<Path> before = replica.folders;
+        replica.folders = currentFolders(partition).orElse(before);
+        if (before.isEmpty() || before.containsAll(replica.folders)) {
+            return;
+        }
+        replica.hasMoved = true;
+        replica.tieredOffset = -1;
+        Leadership leadership = led.get(partition);
+        if (leadership != null) {
+            leadership.hasAsked = false;
+            leadership.toldOffset = -1;
+        }
+    }
+
+    private Optional<Set<Path>> currentFolders(TopicIdPartition partition) {
+        try {
+            return Optional.of(logs.folders(partition.topic(), KafkaMapping.key(clusterId, partition)))
+                    .filter(folders -> !folders.isEmpty());
+        } catch (IOException reportedWithTheLogStart) {
+            return Optional.empty();
+        }
     }
 
     private void onLeaderAsked(TopicIdPartition partition) {
@@ -170,6 +218,9 @@ public final class RetentionCycles {
         Leadership leadership = Objects.requireNonNullElseGet(led.get(partition), Leadership::new);
         Replica replica = Objects.requireNonNullElseGet(replicas.get(partition), Replica::new);
         readLogStart(partition, leadership);
+        synchronized (replica) {
+            noticeMove(partition, replica);
+        }
 
         // The latest answer may have gone to another thread, which applies it only after this cycle has measured the
         // log.

@@ -95,7 +95,7 @@ public final class BrokerCalls {
                 () -> reads.highestOffset(partition, epoch),
                 topic -> topic.highestOffsetForEpoch(partition, epoch));
         // We also record an answer from the topic, because Kafka does not ask again after a cutover.
-        highest.ifPresent(offset -> retention.onHighestOffsetAnswered(partition, offset));
+        retention.onHighestOffsetAnswered(partition, highest);
         return highest;
     }
 

@@ -78,6 +78,19 @@ class LogDirectoriesTest {
         return folder;
     }
 
+    @Test
+    void aMovingLogHasTwoFoldersHoweverItsLogDirectoriesAreSpelled() throws Exception {
+        inJmx(Files.createSymbolicLink(disks.resolve("link"), first));
+        Path second = inJmx(logDirectory("second", BROKER));
+        Path old = log(first.resolve("orders-0"), ORDERS.topicId(), 260).toRealPath();
+        Path future = log(second.resolve("orders-0.5a1b-future"), ORDERS.topicId(), 260);
+        assertThat(directories.folders("orders", ORDERS)).containsExactly(old);
+
+        Path renamed = Files.move(future, second.resolve("orders-0")).toRealPath();
+
+        assertThat(directories.folders("orders", ORDERS)).containsExactlyInAnyOrder(old, renamed);
+    }
+
     /** Kafka's metrics have this shape. */
     public interface GaugeMXBean {
         long getValue();

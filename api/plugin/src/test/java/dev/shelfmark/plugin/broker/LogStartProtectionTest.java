@@ -3,9 +3,11 @@ package dev.shelfmark.plugin.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.PartitionKey;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
@@ -23,6 +25,11 @@ final class LogStartProtectionTest {
         @Override
         public EpochOffset lastRemoteOffset(String topic, PartitionKey key) {
             return EpochOffset.NONE;
+        }
+
+        @Override
+        public Set<Path> folders(String topic, PartitionKey key) {
+            return Set.of();
         }
 
         @Override

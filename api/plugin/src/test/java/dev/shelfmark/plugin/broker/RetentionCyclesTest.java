@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.plugin.broker.RetentionCycle.UnfinishedDeletions;
 import dev.shelfmark.store.PartitionKey;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -50,6 +51,8 @@ final class RetentionCyclesTest {
     }
 
     private static final TopicIdPartition ORDERS = new TopicIdPartition(Uuid.randomUuid(), 0, "orders");
+    private static final Path OLD_FOLDER = Path.of("first", "orders-0");
+    private static final Path NEW_FOLDER = Path.of("second", "orders-0");
     private static final int BYTES = 100;
     private static final long UNLIMITED = -1;
 
@@ -69,6 +72,7 @@ final class RetentionCyclesTest {
     /** No tiered segment is on disk, unless a test says so. */
     private long localStart = Long.MAX_VALUE;
 
+    private Set<Path> folders = Set.of(OLD_FOLDER);
     private int firstEpoch;
     private boolean hasMetric = true;
     private boolean isFileReadable = true;
@@ -100,6 +104,11 @@ final class RetentionCyclesTest {
         }
 
         @Override
+        public Set<Path> folders(String topic, PartitionKey key) {
+            return folders;
+        }
+
+        @Override
         public LogStart logStart(String topic, PartitionKey key) throws IOException {
             if (!isFileReadable) {
                 throw new IOException("Input/output error");
@@ -114,7 +123,7 @@ final class RetentionCyclesTest {
         threadName = Thread.currentThread().getName();
         Thread.currentThread().setName("kafka-rlm-expiration-thread-pool-0");
         cycles.onBecomeLeader(Set.of(ORDERS));
-        cycles.onHighestOffsetAnswered(ORDERS, 9);
+        cycles.onHighestOffsetAnswered(ORDERS, Optional.of(9L));
         for (int offset = 0; offset < 10; offset++) {
             add(offset, COPY_SEGMENT_FINISHED);
         }
@@ -372,7 +381,7 @@ final class RetentionCyclesTest {
         isDatabaseRefusing = true;
         assertThat(run(5)).isEqualTo(4);
         restart();
-        cycles.onHighestOffsetAnswered(ORDERS, 9);
+        cycles.onHighestOffsetAnswered(ORDERS, Optional.of(9L));
         assertThat(run(5)).isEqualTo(4);
 
         isDatabaseRefusing = false;
@@ -578,7 +587,7 @@ final class RetentionCyclesTest {
         restart();
         keepLocallyFrom(0);
         run(1);
-        cycles.onHighestOffsetAnswered(ORDERS, 9);
+        cycles.onHighestOffsetAnswered(ORDERS, Optional.of(9L));
         afterLocalSize = () -> localBytes = 0;
 
         assertThat(run(5)).isEqualTo(4);
@@ -591,6 +600,66 @@ final class RetentionCyclesTest {
         readsUntilFailure = 1;
 
         assertThat(run(5)).isZero();
+    }
+
+    @Test
+    void aLeaderThatMovesToAnotherLogDirectoryWaitsForTheHighestOffsetAgain() {
+        limit = 10 * BYTES;
+        run(2);
+        moveToAnotherLogDirectory();
+        assertThat(run(3)).isZero();
+
+        cycles.onUpload(ORDERS, 10);
+        assertThat(run(3)).as("the upload may come from the old log").isZero();
+
+        learnTheHighestOffset();
+        limit = 6 * BYTES;
+        assertThat(run(2)).isEqualTo(4);
+    }
+
+    @Test
+    void anAnswerCountsEvenIfNoCycleHasSeenTheMoveBeforeIt() {
+        moveToAnotherLogDirectory();
+        learnTheHighestOffset();
+
+        assertThat(run(2)).isEqualTo(4);
+    }
+
+    @Test
+    void aMoveCountsAsSoonAsTheNewFolderHasItsName() {
+        limit = 10 * BYTES;
+        run(2);
+        folders = Set.of(OLD_FOLDER, NEW_FOLDER);
+        keepLocallyFrom(0);
+        assertThat(run(2)).isZero();
+
+        learnTheHighestOffset();
+        folders = Set.of(NEW_FOLDER);
+        limit = 6 * BYTES;
+        assertThat(run(2)).isEqualTo(4);
+    }
+
+    @Test
+    void uploadsCountAgainOnceAMovedLeaderHasHeardThatNothingIsTiered() {
+        moveToAnotherLogDirectory();
+        cycles.onHighestOffsetAnswered(ORDERS, Optional.empty());
+        cycles.onUpload(ORDERS, 0);
+        localBytes = 0;
+
+        assertThat(run(2)).isEqualTo(4);
+    }
+
+    @Test
+    void aFollowerThatMovesAfterItsLastPollKnowsNoOffsetAsALeader() {
+        electAfterAPoll(9);
+        moveToAnotherLogDirectory();
+
+        assertThat(run(5)).isZero();
+    }
+
+    private void moveToAnotherLogDirectory() {
+        folders = Set.of(NEW_FOLDER);
+        keepLocallyFrom(0);
     }
 
     private void restart() {
@@ -607,7 +676,7 @@ final class RetentionCyclesTest {
 
     /** The local segments are all tiered, so they count no longer. */
     private void learnTheHighestOffset() {
-        cycles.onHighestOffsetAnswered(ORDERS, 9);
+        cycles.onHighestOffsetAnswered(ORDERS, Optional.of(9L));
         localBytes = 0;
     }
 
@@ -638,7 +707,7 @@ final class RetentionCyclesTest {
 
     @Test
     void aLeaderThatIsElectedAgainStillKnowsOfItsOwnUploads() {
-        cycles.onHighestOffsetAnswered(ORDERS, 4);
+        cycles.onHighestOffsetAnswered(ORDERS, Optional.of(4L));
         cycles.onUpload(ORDERS, 9);
         cycles.onResignation(Set.of(ORDERS));
         cycles.onBecomeLeader(Set.of(ORDERS));
@@ -654,7 +723,7 @@ final class RetentionCyclesTest {
         cycles.onResignation(Set.of(ORDERS));
         cycles.onBecomeLeader(Set.of(ORDERS));
         Thread.currentThread().setName("kafka-rlm-follower-thread-pool-0");
-        cycles.onHighestOffsetAnswered(ORDERS, polled);
+        cycles.onHighestOffsetAnswered(ORDERS, Optional.of(polled));
         Thread.currentThread().setName("kafka-rlm-expiration-thread-pool-0");
     }
 

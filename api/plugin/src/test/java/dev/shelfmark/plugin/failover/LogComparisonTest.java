@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +51,11 @@ class LogComparisonTest {
                 throw new IOException("Input/output error");
             }
             return lastRemote;
+        }
+
+        @Override
+        public Set<Path> folders(String topic, PartitionKey key) {
+            return Set.of();
         }
 
         @Override
