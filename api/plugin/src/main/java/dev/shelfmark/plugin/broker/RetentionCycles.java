@@ -72,8 +72,11 @@ public final class RetentionCycles {
         /** Where the log was last seen. Guarded by this object's lock. */
         private Set<Path> folders = Set.of();
 
-        /** Whether the log has moved to another log directory since the broker last asked. Guarded likewise. */
-        private boolean hasMoved;
+        /**
+         * For how many more cycles an upload proves nothing, because the copy task may still be working on the log from
+         * before a move. An answer ends this wait, but Kafka does not ask about an empty log. Guarded likewise.
+         */
+        private int cyclesAfterMove;
 
         /** Kept across elections, so that leftovers go even if no leadership lasts for two cycles. */
         private volatile boolean isCleanUpDue;
@@ -137,7 +140,7 @@ public final class RetentionCycles {
         Replica replica = replicas.computeIfAbsent(partition, unused -> new Replica());
         synchronized (replica) {
             noticeMove(partition, replica);
-            replica.hasMoved = false;
+            replica.cyclesAfterMove = 0;
             if (offset.isEmpty()) {
                 // Kafka goes on to the previous epoch, and that request may fail.
                 return;
@@ -152,14 +155,11 @@ public final class RetentionCycles {
 
     /** Records that an upload begins, which shows that the leader counts all earlier offsets as tiered. */
     public void onUpload(TopicIdPartition partition, long startOffset) {
-        Replica replica = Objects.requireNonNullElseGet(replicas.get(partition), Replica::new);
-        synchronized (replica) {
-            // After a move, the copy task works on the old log until its next run, in which it asks again.
-            if (!replica.hasMoved) {
-                replica.tieredOffset = Math.max(replica.tieredOffset, startOffset - 1);
-                onLeaderAsked(partition);
-            }
+        Replica replica = replicas.get(partition);
+        if (replica != null) {
+            replica.tieredOffset = Math.max(replica.tieredOffset, startOffset - 1);
         }
+        onLeaderAsked(partition);
     }
 
     /**
@@ -172,7 +172,7 @@ public final class RetentionCycles {
         if (before.isEmpty() || before.containsAll(replica.folders)) {
             return;
         }
-        replica.hasMoved = true;
+        replica.cyclesAfterMove = LONG_WAIT;
         replica.tieredOffset = -1;
         Leadership leadership = led.get(partition);
         if (leadership != null) {
@@ -218,14 +218,7 @@ public final class RetentionCycles {
         Leadership leadership = Objects.requireNonNullElseGet(led.get(partition), Leadership::new);
         Replica replica = Objects.requireNonNullElseGet(replicas.get(partition), Replica::new);
         readLogStart(partition, leadership);
-        synchronized (replica) {
-            noticeMove(partition, replica);
-        }
-
-        // The latest answer may have gone to another thread, which applies it only after this cycle has measured the
-        // log.
-        long knownOffset = leadership.toldOffset;
-        leadership.toldOffset = leadership.hasAsked ? EVERY_OFFSET : replica.tieredOffset;
+        long knownOffset = nextKnownOffset(partition, leadership, replica);
 
         if (replica.isCleanUpDue) {
             boolean onlyBelowLogStart = replica.cleansOnlyBelowLogStart;
@@ -238,6 +231,23 @@ public final class RetentionCycles {
                 leadership.logStart, knownOffset, deletions, () -> replica.isCleanUpDue = true);
         leadership.lastOrdinary = cycle;
         return cycle;
+    }
+
+    /**
+     * Returns the highest tiered offset that the leader is certain to know in the cycle that begins. The latest answer
+     * does not count yet, because it may have gone to a thread that applies it only after this cycle has measured the log.
+     */
+    private long nextKnownOffset(TopicIdPartition partition, Leadership leadership, Replica replica) {
+        synchronized (replica) {
+            noticeMove(partition, replica);
+            long knownOffset = leadership.toldOffset;
+            if (replica.cyclesAfterMove > 0) {
+                replica.cyclesAfterMove--;
+            } else {
+                leadership.toldOffset = leadership.hasAsked ? EVERY_OFFSET : replica.tieredOffset;
+            }
+            return knownOffset;
+        }
     }
 
     /** If the log cannot be read, the last offsets stay in force. */

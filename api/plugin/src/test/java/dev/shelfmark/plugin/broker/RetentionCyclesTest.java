@@ -640,6 +640,16 @@ final class RetentionCyclesTest {
     }
 
     @Test
+    void uploadsEndTheWaitAfterAMoveIfKafkaNeverAsks() {
+        moveToAnotherLogDirectory();
+        run(1);
+        cycles.onUpload(ORDERS, 0);
+        localBytes = 0;
+
+        assertThat(run(12)).isEqualTo(4);
+    }
+
+    @Test
     void uploadsCountAgainOnceAMovedLeaderHasHeardThatNothingIsTiered() {
         moveToAnotherLogDirectory();
         cycles.onHighestOffsetAnswered(ORDERS, Optional.empty());
