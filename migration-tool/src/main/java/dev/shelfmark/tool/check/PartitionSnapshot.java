@@ -14,6 +14,7 @@ import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -121,13 +122,39 @@ record PartitionSnapshot(
         if (abandoned.isPresent()) {
             return abandoned;
         }
-        // If the segment in which an election has cut the log has a row, brokers still read its first records.
-        boolean isStillRead = !isPaused() && epochEnds.containsKey(lastEpoch) && rows.find(segment.segmentId()) != null;
-        if (segment.endOffset() >= log.end() && !isStillRead) {
+        if (segment.endOffset() >= log.end() && !isCutButNeeded(segment)) {
             return Optional.of("the segment ends at offset " + segment.endOffset() + ", but the log ends before offset "
                     + log.end());
         }
         return Optional.empty();
+    }
+
+    /**
+     * Whether an election has cut the log within a segment whose first records still matter, either because brokers
+     * read them through its row, or because there may be no other copy of them.
+     */
+    private boolean isCutButNeeded(SegmentRecord segment) {
+        return !isPaused()
+                && epochEnds.containsKey(segment.leaderEpochs().lastEpoch())
+                && (rows.find(segment.segmentId()) != null || !isReadableFrom(segment.startOffset()));
+    }
+
+    /** Whether finished rows and the leader's disk together hold the whole log from an offset on. */
+    private boolean isReadableFrom(long offset) {
+        if (tiered == null || !hasLeaderOffsets()) {
+            return false;
+        }
+        List<SegmentRecord> readable = rows.all().stream()
+                .filter(row -> row.state() == COPY_SEGMENT_FINISHED && !lacksObjects(row))
+                .sorted(Comparator.comparingLong(SegmentRecord::startOffset))
+                .toList();
+        long next = Math.max(offset, log.start());
+        for (SegmentRecord row : readable) {
+            if (row.startOffset() <= next) {
+                next = Math.max(next, row.endOffset() + 1);
+            }
+        }
+        return next >= tiered.localStart();
     }
 
     /** Returns why none of a segment's records is in the log any more, if its first epoch has ended before them. */
