@@ -144,8 +144,8 @@ record PartitionSnapshot(
         if (tiered == null || !hasLeaderOffsets()) {
             return false;
         }
-        List<SegmentRecord> readable = rows.all().stream()
-                .filter(row -> row.state() == COPY_SEGMENT_FINISHED && !lacksObjects(row))
+        List<SegmentRecord> readable = rows.in(COPY_SEGMENT_FINISHED).stream()
+                .filter(row -> hasIntactObjects(row) && whyAbandoned(row).isEmpty())
                 .sorted(Comparator.comparingLong(SegmentRecord::startOffset))
                 .toList();
         long next = Math.max(offset, log.start());
@@ -223,6 +223,11 @@ record PartitionSnapshot(
     boolean lacksObjects(SegmentRecord row) {
         SegmentObjects found = objectsOf(row);
         return objects != null && (found == null || !found.complete());
+    }
+
+    private boolean hasIntactObjects(SegmentRecord row) {
+        SegmentObjects found = objectsOf(row);
+        return found != null && found.complete() && !found.hasProblem();
     }
 
     /** Whether consumers would be sent to objects that are missing. */

@@ -155,11 +155,13 @@ public final class RetentionCycles {
 
     /** Records that an upload begins, which shows that the leader counts all earlier offsets as tiered. */
     public void onUpload(TopicIdPartition partition, long startOffset) {
-        Replica replica = replicas.get(partition);
-        if (replica != null) {
-            replica.tieredOffset = Math.max(replica.tieredOffset, startOffset - 1);
+        Replica replica = Objects.requireNonNullElseGet(replicas.get(partition), Replica::new);
+        synchronized (replica) {
+            if (replica.cyclesAfterMove == 0) {
+                replica.tieredOffset = Math.max(replica.tieredOffset, startOffset - 1);
+                onLeaderAsked(partition);
+            }
         }
-        onLeaderAsked(partition);
     }
 
     /**
@@ -240,12 +242,9 @@ public final class RetentionCycles {
     private long nextKnownOffset(TopicIdPartition partition, Leadership leadership, Replica replica) {
         synchronized (replica) {
             noticeMove(partition, replica);
+            replica.cyclesAfterMove = Math.max(0, replica.cyclesAfterMove - 1);
             long knownOffset = leadership.toldOffset;
-            if (replica.cyclesAfterMove > 0) {
-                replica.cyclesAfterMove--;
-            } else {
-                leadership.toldOffset = leadership.hasAsked ? EVERY_OFFSET : replica.tieredOffset;
-            }
+            leadership.toldOffset = leadership.hasAsked ? EVERY_OFFSET : replica.tieredOffset;
             return knownOffset;
         }
     }

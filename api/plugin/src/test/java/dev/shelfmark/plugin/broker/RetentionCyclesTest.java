@@ -610,7 +610,7 @@ final class RetentionCyclesTest {
         assertThat(run(3)).isZero();
 
         cycles.onUpload(ORDERS, 10);
-        assertThat(run(3)).as("the upload may come from the old log").isZero();
+        assertThat(run(15)).as("the upload may come from the old log").isZero();
 
         learnTheHighestOffset();
         limit = 6 * BYTES;
@@ -642,11 +642,11 @@ final class RetentionCyclesTest {
     @Test
     void uploadsEndTheWaitAfterAMoveIfKafkaNeverAsks() {
         moveToAnotherLogDirectory();
-        run(1);
+        run(10);
         cycles.onUpload(ORDERS, 0);
         localBytes = 0;
 
-        assertThat(run(12)).isEqualTo(4);
+        assertThat(run(2)).isEqualTo(4);
     }
 
     @Test
