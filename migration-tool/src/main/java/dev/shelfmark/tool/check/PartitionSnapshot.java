@@ -145,16 +145,27 @@ record PartitionSnapshot(
             return false;
         }
         List<SegmentRecord> readable = rows.in(COPY_SEGMENT_FINISHED).stream()
-                .filter(row -> hasIntactObjects(row) && whyAbandoned(row).isEmpty())
+                .filter(this::hasIntactObjects)
                 .sorted(Comparator.comparingLong(SegmentRecord::startOffset))
                 .toList();
         long next = Math.max(offset, log.start());
         for (SegmentRecord row : readable) {
             if (row.startOffset() <= next) {
-                next = Math.max(next, row.endOffset() + 1);
+                next = Math.max(next, endWithinLog(row));
             }
         }
         return next >= tiered.localStart();
+    }
+
+    /** Returns the offset after a segment's last record, or the offset at which an election has cut it off. */
+    private long endWithinLog(SegmentRecord segment) {
+        for (SegmentRecord.EpochRange range : segment.epochRanges()) {
+            long epochEnd = epochEnds.getOrDefault(range.epoch(), Long.MAX_VALUE);
+            if (epochEnd <= range.end()) {
+                return epochEnd;
+            }
+        }
+        return segment.endOffset() + 1;
     }
 
     /** Returns why none of a segment's records is in the log any more, if its first epoch has ended before them. */

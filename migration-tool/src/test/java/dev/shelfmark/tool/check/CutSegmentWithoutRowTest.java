@@ -2,9 +2,11 @@ package dev.shelfmark.tool.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.SegmentRecord;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +45,23 @@ final class CutSegmentWithoutRowTest extends TieredCluster {
         localStart(250);
 
         assertThat(cleanWhatIsOutsideTheLog()).exists();
+        assertThat(causes()).contains("MISSING_ROW");
+    }
+
+    @Test
+    void anAbandonedPartOfAnEarlierSegmentIsNoCopyOfItsRecords() {
+        row(cut);
+        SegmentRecord cutLater = upload(SegmentRecord.builder(UUID.randomUUID(), 250, 349, LeaderEpochs.of(3, 250))
+                .sizeInBytes(cut.sizeInBytes())
+                .eventTimestampMs(cut.eventTimestampMs() + 1)
+                .build());
+        shell.brokers.epochEnds.put(3, 280L);
+        shell.logEnd(TOPIC, 7, 280);
+        localStart(280);
+
+        cleanWhatIsOutsideTheLog();
+
+        assertThat(object(orders, cutLater, "log")).exists();
         assertThat(causes()).contains("MISSING_ROW");
     }
 
