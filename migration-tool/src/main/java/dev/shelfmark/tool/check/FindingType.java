@@ -103,7 +103,7 @@ public enum FindingType {
             "Compare the bucket and the prefix in that broker's settings with this command's. If the broker's are"
                     + " wrong, correct them and copy its objects to the right place."),
     STALLED_UPLOAD(
-            "A partition's uploads are hanging, failing or not starting, so the brokers'" + " disks will fill up.",
+            "A partition's uploads are hanging, failing or not starting, so the brokers' disks will fill up.",
             "Run 'shelfmark explain' on the topic for details."),
     STALLED_DELETION(
             "A partition's remote deletions are hanging or failing, so expired records stay in the bucket. With"

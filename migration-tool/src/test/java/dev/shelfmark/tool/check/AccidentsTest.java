@@ -200,6 +200,7 @@ final class AccidentsTest extends TieredCluster {
         assertThat(kinds()).containsExactly("STALLED_UPLOAD");
         assertThat(shell.run("assess" + BROKERS).out())
                 .startsWith("Findings      error: 1 STALLED_UPLOAD in orders")
+                .contains("Next: " + FindingType.STALLED_UPLOAD.advice())
                 .containsPattern("Verdict +Tiered storage needs attention");
     }
 

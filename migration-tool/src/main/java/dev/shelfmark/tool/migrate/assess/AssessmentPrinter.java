@@ -112,8 +112,7 @@ final class AssessmentPrinter {
             lines.add(found.severity().name().toLowerCase(Locale.ROOT) + ": " + Formats.count(found.count()) + " "
                     + found.kind() + inBucket(found.bytes()) + " in " + topicsOf(found) + ", such as "
                     + found.example());
-            // The detail of a stalled upload already ends with advice for its particular cause.
-            if (isSerious(found) && found.kind() != FindingType.STALLED_UPLOAD) {
+            if (isSerious(found)) {
                 lines.add("Next: " + Advice.WITHOUT_CATALOGUE.nextStep(found.kind()));
             }
         }
