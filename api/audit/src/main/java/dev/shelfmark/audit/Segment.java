@@ -21,8 +21,10 @@ import java.util.Optional;
  * @param txnIndexEmpty true if the segment is known to contain no aborted transactions
  * @param customMetadata what the storage plugin stored with the segment, in its own format; empty if it stored
  *     nothing. The bytes may include encryption keys, so take care where you print them
- * @param brokerId the broker that made the last change; negative if {@code shelfmark repair} made it
- * @param changedAt the time of the last change, by that broker's clock
+ * @param brokerId the broker that made the last change; negative if {@code shelfmark repair} changed the segment's state.
+ *     A row that was restored from the bucket names the broker that uploaded the segment
+ * @param changedAt the time of the last change, by the clock of that broker or of the repair. For a row that was
+ *     restored from the bucket, this is the time at which the objects were written
  * @param version the partition's {@linkplain Change#version version} at the last change
  * @param finishedVersion the partition's version when the upload finished, or 0 if the upload never finished
  */

@@ -48,8 +48,9 @@ final class AbandonedSegments {
     }
 
     /**
-     * An abandoned segment first lies beyond the end of the log, then beyond the leader's last tiered offset, and finally
-     * shares its offsets with the segments of a later epoch.
+     * Returns the segments that may have been abandoned. Just after the election, such a segment lies beyond the end of
+     * the log. Once the log has grown, the segment still lies beyond the leader's last tiered offset. When the leader
+     * has tiered those offsets again, the segment overlaps the segments of a later epoch.
      */
     private static List<SegmentRecord> suspects(PartitionSnapshot snapshot, Instant began) {
         if (!snapshot.hasLeaderOffsets() || snapshot.rows().isExcerpt()) {

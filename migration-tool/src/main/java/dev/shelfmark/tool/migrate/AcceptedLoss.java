@@ -10,8 +10,9 @@ import java.util.Map;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * The offsets that {@code --accept-missing-offsets} gives up. The operator can only have meant those that a run finds at
- * its first look, so the number does not cover a later loss, even if a restart has removed the first gap by then.
+ * The offsets whose loss the operator has accepted with {@code --accept-missing-offsets N}. These are the offsets that
+ * the run's first search finds missing, provided that there are at most N. Offsets that go missing later are never
+ * accepted, even if the total is still at most N because a broker's restart has removed an earlier gap.
  */
 final class AcceptedLoss {
     private final long limit;
@@ -22,7 +23,7 @@ final class AcceptedLoss {
         this.limit = limit;
     }
 
-    /** Takes note of a look for missing offsets, which may have found none. */
+    /** Records the result of a search for missing offsets, which may have found none. */
     void found(List<Coverage.Gap> gaps) {
         if (!hasLooked && MissingOffsets.count(gaps) <= limit) {
             gaps.forEach(gap -> accepted.computeIfAbsent(gap.partition(), unused -> TreeRangeSet.create())

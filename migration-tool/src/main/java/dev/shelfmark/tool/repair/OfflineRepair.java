@@ -102,9 +102,9 @@ record OfflineRepair(
     }
 
     /**
-     * Refuses to pause tiered storage if the repair would be unable to resume it. Only a successful repair ends the
-     * state {@code restoring}, so pausing would make things worse: while the cluster is ready, some brokers may still
-     * work, and the others may recover once the cause is gone.
+     * Refuses to pause tiered storage if the repair would be unable to resume it. Once a repair has paused a cluster,
+     * the cluster cannot become ready until a repair succeeds, so pausing would make things worse: while the cluster is
+     * ready, some brokers may still work, and the others may recover once the cause is gone.
      */
     private void requireTieringWouldResume(Brokers brokers) {
         Set<PartitionKey> leaderless = leaderlessPartitions();

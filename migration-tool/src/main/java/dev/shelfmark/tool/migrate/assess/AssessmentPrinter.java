@@ -3,7 +3,6 @@ package dev.shelfmark.tool.migrate.assess;
 import dev.shelfmark.tool.audit.report.Report;
 import dev.shelfmark.tool.check.Advice;
 import dev.shelfmark.tool.check.FindingCause;
-import dev.shelfmark.tool.check.FindingType;
 import dev.shelfmark.tool.check.RecentLeftovers;
 import dev.shelfmark.tool.migrate.Obstacle;
 import dev.shelfmark.tool.support.console.Formats;

@@ -38,9 +38,9 @@ public interface SegmentLayout {
 
     /**
      * Reconstructs the metadata that the broker passed to the RemoteStorageManager when it uploaded a segment, along
-     * with the custom metadata that the broker got back. Implementations must use bounded memory, whatever the objects
-     * contain. If the objects do not record a value, use an empty string for the topic's name, and -1 for the broker or
-     * a time.
+     * with the custom metadata that the broker got back, if the objects reveal it. Implementations must use bounded
+     * memory, whatever the objects contain. If the objects do not record a value, use an empty string for the topic's
+     * name, and -1 for the broker or a time.
      *
      * @param segment a segment with all {@link #required} files
      * @param storage reads the objects

@@ -16,7 +16,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says whether a cluster has the {@link CutoverMarker} that it needs, for {@code check}, {@code state} and
+ * Says whether a cluster has the {@link CutoverMarker} that it needs, for commands such as {@code check} and
  * {@code repair}. Every ready cluster needs the marker. However, if there is neither a metadata topic nor any trace of
  * an import, the marker may never have been written, for example because {@code init} ran before the first broker
  * started. We report that case only as a note.
