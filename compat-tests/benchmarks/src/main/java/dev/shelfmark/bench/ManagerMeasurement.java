@@ -108,12 +108,12 @@ final class ManagerMeasurement {
             manager.onPartitionLeadershipChanges(Set.copyOf(partitions), Set.of());
             runAs(READER_THREAD, () -> {
                 awaitAnswer(manager, new Random().nextInt(partitions.size()));
-                add("broker start to the first correct lookup, ms", millisSince(begin));
+                add("from opening the manager to its first correct lookup, ms", millisSince(begin));
                 for (int partition = 0; partition < partitions.size(); partition++) {
                     awaitAnswer(manager, partition);
                 }
             });
-            add("broker start until every partition answers, ms", millisSince(begin));
+            add("from opening the manager until every partition answers, ms", millisSince(begin));
             if (!settings.containsKey(PLUGIN)) {
                 add(IMPORT_ROW, millisSince(begin) / 1e3);
             }

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
  */
 final class AgedChartTest {
     private static final Path IMAGES = Checkout.root().resolve("docs/images");
-    private static final Pattern ROW =
-            Pattern.compile("aged, (\\d+) live and (\\d+) deleted: broker start until every partition answers, ms");
+    private static final Pattern ROW = Pattern.compile(
+            "aged, (\\d+) live and (\\d+) deleted: from opening the manager until every partition answers, ms");
 
     private static final int LEFT = 170;
     private static final int LONGEST_BAR = 400;
@@ -76,7 +76,7 @@ final class AgedChartTest {
                 .max()
                 .orElseThrow();
         String title = format(
-                "Broker start until every partition answers, with %,d live segments",
+                "Time until every partition answers, with %,d live segments",
                 starts.get(0).live());
         int height = TOP + GROUP_HEIGHT * starts.size();
         StringBuilder svg = new StringBuilder(format(
