@@ -1017,8 +1017,8 @@ final class BridgeTest {
             assertThat(topic.managers.subList(0, made - 1))
                     .allSatisfy(manager -> assertThat(manager.closed).isTrue());
             assertThat(topic.managers.get(made - 1).closed).isFalse();
+            assertThat(broker.isReady(partition)).isTrue();
         });
-        assertThat(broker.isReady(partition)).isTrue();
     }
 
     @Test
