@@ -17,7 +17,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class Ports implements AutoCloseable {
 
-    private static final int LOWEST = 20_000;
+    /** Not a round number, because somebody may choose one for the quickstart's broker. */
+    private static final int LOWEST = 20_137;
+
     private static final int HIGHEST = 32_000;
     private static final int BLOCK_SIZE = 1_000;
 
