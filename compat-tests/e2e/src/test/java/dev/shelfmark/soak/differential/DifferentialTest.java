@@ -8,12 +8,14 @@ import dev.shelfmark.compat.broker.catalogue.DynamoDbCatalogue;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
 import java.util.List;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /** Runs fixed seeds of {@code bin/soak --differential}, on both stores and on the oldest and the newest Kafka. */
 @Tag("long")
+@Order(1) // It takes longest, and would otherwise run on its own at the end.
 final class DifferentialTest {
 
     /** {@link FixedSeedsTest} checks that these seeds contain the sequences that matter most. */
