@@ -145,27 +145,25 @@ record PartitionSnapshot(
             return false;
         }
         List<SegmentRecord> readable = rows.in(COPY_SEGMENT_FINISHED).stream()
-                .filter(this::hasIntactObjects)
+                .filter(row -> hasIntactObjects(row) && !isCut(row))
                 .sorted(Comparator.comparingLong(SegmentRecord::startOffset))
                 .toList();
         long next = Math.max(offset, log.start());
         for (SegmentRecord row : readable) {
             if (row.startOffset() <= next) {
-                next = Math.max(next, endWithinLog(row));
+                next = Math.max(next, row.endOffset() + 1);
             }
         }
         return next >= tiered.localStart();
     }
 
-    /** Returns the offset after a segment's last record, or the offset at which an election has cut it off. */
-    private long endWithinLog(SegmentRecord segment) {
-        for (SegmentRecord.EpochRange range : segment.epochRanges()) {
-            long epochEnd = epochEnds.getOrDefault(range.epoch(), Long.MAX_VALUE);
-            if (epochEnd <= range.end()) {
-                return epochEnd;
-            }
-        }
-        return segment.endOffset() + 1;
+    /**
+     * Whether an election has removed some of a segment's records from the log. We cannot tell which, because for an
+     * epoch that it never had, the leader reports where the previous one has ended.
+     */
+    private boolean isCut(SegmentRecord segment) {
+        return segment.epochRanges().stream()
+                .anyMatch(range -> epochEnds.getOrDefault(range.epoch(), Long.MAX_VALUE) <= range.end());
     }
 
     /** Returns why none of a segment's records is in the log any more, if its first epoch has ended before them. */

@@ -6,9 +6,12 @@ import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.SegmentRecord;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** An election has cut the log at offset 250, within a segment whose row is lost. */
 final class CutSegmentWithoutRowTest extends TieredCluster {
@@ -51,10 +54,7 @@ final class CutSegmentWithoutRowTest extends TieredCluster {
     @Test
     void anAbandonedPartOfAnEarlierSegmentIsNoCopyOfItsRecords() {
         row(cut);
-        SegmentRecord cutLater = upload(SegmentRecord.builder(UUID.randomUUID(), 250, 349, LeaderEpochs.of(3, 250))
-                .sizeInBytes(cut.sizeInBytes())
-                .eventTimestampMs(cut.eventTimestampMs() + 1)
-                .build());
+        SegmentRecord cutLater = upload(segment(250, 349, LeaderEpochs.of(3, 250)));
         shell.brokers.epochEnds.put(3, 280L);
         shell.logEnd(TOPIC, 7, 280);
         localStart(280);
@@ -63,6 +63,29 @@ final class CutSegmentWithoutRowTest extends TieredCluster {
 
         assertThat(object(orders, cutLater, "log")).exists();
         assertThat(causes()).contains("MISSING_ROW");
+    }
+
+    /** For an epoch that it never had, the leader reports where the previous one has ended. */
+    @ParameterizedTest
+    @MethodSource("lostEpochs")
+    void aSegmentOfALostEpochIsNoCopyOfItsRecords(LeaderEpochs epochs) {
+        whole(segment(200, 299, epochs));
+        shell.brokers.epochEnds.put(4, 250L);
+        localStart(250);
+
+        assertThat(cleanWhatIsOutsideTheLog()).exists();
+    }
+
+    static List<LeaderEpochs> lostEpochs() {
+        return List.of(LeaderEpochs.of(4, 260), LeaderEpochs.of(new int[] {2, 4}, new long[] {200, 230}));
+    }
+
+    private SegmentRecord segment(long start, long end, LeaderEpochs epochs) {
+        return SegmentRecord.builder(UUID.randomUUID(), start, end, epochs)
+                .state(cut.state())
+                .sizeInBytes(cut.sizeInBytes())
+                .eventTimestampMs(cut.eventTimestampMs() + 1)
+                .build();
     }
 
     private Path cleanWhatIsOutsideTheLog() {
