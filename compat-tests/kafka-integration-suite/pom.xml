@@ -20,9 +20,8 @@
     <!-- Tests only: there is nothing to install. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
-    <!-- Kafka's harness needs the versions of the broker and JUnit that it was built with. -->
+    <!-- Kafka's harness needs the version of the broker that it was built with. -->
     <kafka.version>${kafka.tests.version}</kafka.version>
-    <junit.version>${kafka.tests.junit.version}</junit.version>
   </properties>
 
   <dependencies>

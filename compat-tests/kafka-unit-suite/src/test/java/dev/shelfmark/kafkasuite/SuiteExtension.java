@@ -24,6 +24,6 @@ public final class SuiteExtension implements BeforeAllCallback {
         // JUnit closes the root's store after the last test.
         context.getRoot()
                 .getStore(ExtensionContext.Namespace.GLOBAL)
-                .computeIfAbsent(SuiteStore.class, unused -> SuiteCluster.store(), SuiteStore.class);
+                .getOrComputeIfAbsent(SuiteStore.class, unused -> SuiteCluster.store(), SuiteStore.class);
     }
 }

@@ -43,7 +43,7 @@ final class SharedBrokers implements BeforeAllCallback, ParameterResolver, After
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
         return outermost(context)
                 .getStore(Namespace.create(SharedBrokers.class))
-                .computeIfAbsent(TwoBrokers.class, key -> TwoBrokers.start(store), TwoBrokers.class);
+                .getOrComputeIfAbsent(TwoBrokers.class, key -> TwoBrokers.start(store), TwoBrokers.class);
     }
 
     @Override
