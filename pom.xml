@@ -69,16 +69,17 @@
     <compat.dynamodb.docker></compat.dynamodb.docker>
     <compat.dynamodb.endpoint></compat.dynamodb.endpoint>
     <!-- The JUnit tags to run and to leave out. Profiles choose the other tests, as CONTRIBUTING.md explains. -->
+    <tests.long>long-plugin,long-commands,long-kafka</tests.long>
     <tests.included></tests.included>
-    <tests.excluded>integration,dynamodb,long</tests.excluded>
+    <tests.excluded>integration,dynamodb,${tests.long}</tests.excluded>
     <!-- JVMs with tests at a time, because tests wait more than they compute. -->
     <tests.forks>2</tests.forks>
     <!-- After this time, a test without a @Timeout of its own is interrupted and fails. -->
     <tests.timeout>10m</tests.timeout>
     <!-- After this time, a JVM with tests is killed, which also ends a test that ignores the interrupt. -->
     <tests.jvm.timeout.seconds>1800</tests.jvm.timeout.seconds>
-    <!-- How often a failed test is repeated. Those that then pass are listed as "Flakes" at the end. -->
-    <tests.reruns>1</tests.reruns>
+    <!-- A test that fails once may have found a race. Only long tests get a second try, as clusters time out on a busy machine. -->
+    <tests.reruns>0</tests.reruns>
     <!-- What tests print goes to target/surefire-reports/*-output.txt. -->
     <tests.logs.to.files>true</tests.logs.to.files>
     <!-- A language with digits of its own: stored keys and printed numbers must not depend on it. -->
@@ -1006,7 +1007,7 @@
       <id>integration-tests</id>
       <properties>
         <tests.included>integration</tests.included>
-        <tests.excluded>dynamodb,long</tests.excluded>
+        <tests.excluded>dynamodb,${tests.long}</tests.excluded>
         <downloads.phase>package</downloads.phase>
         <tests.jars.phase>generate-test-resources</tests.jars.phase>
       </properties>
@@ -1019,13 +1020,58 @@
       <id>dynamodb-tests</id>
       <properties>
         <tests.included>dynamodb</tests.included>
-        <tests.excluded>long</tests.excluded>
+        <tests.excluded>${tests.long}</tests.excluded>
         <downloads.phase>package</downloads.phase>
         <tests.npm.phase>generate-test-resources</tests.npm.phase>
       </properties>
     </profile>
     <profile>
-      <!-- Every test, also those that take minutes. -->
+      <!-- The long tests of the plugin and the stores: outages, failovers, upgrades, and the differential test. -->
+      <id>long-plugin</id>
+      <properties>
+        <tests.included>long-plugin</tests.included>
+        <tests.excluded></tests.excluded>
+        <tests.reruns>1</tests.reruns>
+        <tests.timeout>60m</tests.timeout>
+        <tests.jvm.timeout.seconds>7200</tests.jvm.timeout.seconds>
+        <downloads.phase>package</downloads.phase>
+        <tests.jars.phase>generate-test-resources</tests.jars.phase>
+        <tests.npm.phase>generate-test-resources</tests.npm.phase>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The long tests of the commands and the guides. -->
+      <id>long-commands</id>
+      <properties>
+        <tests.included>long-commands</tests.included>
+        <tests.excluded></tests.excluded>
+        <tests.reruns>1</tests.reruns>
+        <tests.timeout>60m</tests.timeout>
+        <tests.jvm.timeout.seconds>7200</tests.jvm.timeout.seconds>
+        <downloads.phase>package</downloads.phase>
+        <tests.jars.phase>generate-test-resources</tests.jars.phase>
+        <tests.npm.phase>generate-test-resources</tests.npm.phase>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Kafka's own integration tests, and our tests of what we assume about each version of Kafka. -->
+      <id>long-kafka</id>
+      <properties>
+        <tests.included>long-kafka</tests.included>
+        <tests.excluded></tests.excluded>
+        <tests.reruns>1</tests.reruns>
+        <tests.timeout>60m</tests.timeout>
+        <tests.jvm.timeout.seconds>7200</tests.jvm.timeout.seconds>
+        <downloads.phase>package</downloads.phase>
+        <tests.jars.phase>generate-test-resources</tests.jars.phase>
+        <tests.npm.phase>generate-test-resources</tests.npm.phase>
+      </properties>
+      <modules>
+        <module>compat-tests/kafka-integration-suite</module>
+      </modules>
+    </profile>
+    <profile>
+      <!-- Every test, whatever its tag. With -Dtest, this is the way to run a single one. -->
       <id>full</id>
       <properties>
         <tests.included></tests.included>
@@ -1037,7 +1083,6 @@
         <tests.npm.phase>generate-test-resources</tests.npm.phase>
       </properties>
       <modules>
-        <module>compat-tests/neighbours</module>
         <module>compat-tests/kafka-unit-suite</module>
         <module>compat-tests/kafka-integration-suite</module>
       </modules>
@@ -1069,7 +1114,7 @@
               <artifactId>pitest-maven</artifactId>
               <version>${pitest.version}</version>
               <configuration>
-                <excludedGroups>long</excludedGroups>
+                <excludedGroups>${tests.long}</excludedGroups>
                 <outputFormats>HTML,CSV</outputFormats>
                 <parseSurefireConfig>false</parseSurefireConfig>
                 <jvmArgs>-Xmx1g,-XX:+UseSerialGC,-XX:TieredStopAtLevel=1</jvmArgs>

@@ -26,7 +26,8 @@ jobs:
       - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
         with:
           init-shell: none
-      - run: .ci/run -Pfull
+      - run: .ci/run
+      - run: .ci/run long-plugin long-commands long-kafka
       - run: IMAGE_REGISTRY=ghcr.io/${GITHUB_REPOSITORY_OWNER,,} bin/release --verify "$GITHUB_REF_NAME"
       - run: .ci/scan
       - run: .ci/containers

@@ -50,7 +50,7 @@ jobs:
           java-version: 17
           cache: maven
       - run: >-
-          mvn -B -ntp verify -pl jdbc-store -am -Dtests.excluded=long
+          mvn -B -ntp verify -pl jdbc-store -am -Dtests.excluded=long-plugin
           -Dtest='PostgresStoreTest,PostgresPluginTest,MigrationTest' -Dsurefire.failIfNoSpecifiedTests=false
       # The tests would also pass on the runner's own PostgreSQL. Only Testcontainers pulls the image.
       - run: test -n "$(docker image ls --quiet postgres)"
@@ -82,10 +82,14 @@ jobs:
           name: test-logs-containers
           path: '**/target/surefire-reports/'
 
-  everything:
+  long-tests:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04
-    timeout-minutes: 360
+    timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [long-plugin, long-commands, long-kafka]
     steps:
       - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
         with:
@@ -100,6 +104,7 @@ jobs:
         with:
           init-shell: none
       - name: Download Aiven's storage plugin for AivenPluginBrokerTest
+        if: matrix.part == 'long-commands'
         shell: bash
         env:
           VERSION: 1.1.1
@@ -111,11 +116,23 @@ jobs:
             tar -xzf "$RUNNER_TEMP/$part.tgz" -C "$RUNNER_TEMP/aiven" --strip-components=1
           done
           echo "COMPAT_AIVEN_PLUGIN=$RUNNER_TEMP/aiven" >> "$GITHUB_ENV"
-      - run: .ci/run -Pfull
-      - run: bin/release --verify
-      - run: .ci/scan
+      - run: .ci/run ${{ matrix.part }}
       - if: failure()
         uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         with:
-          name: test-logs
+          name: test-logs-${{ matrix.part }}
           path: '**/target/surefire-reports/'
+
+  release-files:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
+      - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: bin/release --verify
+      - run: .ci/scan

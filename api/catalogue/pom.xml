@@ -13,11 +13,6 @@
   <name>Shelfmark: catalogue</name>
   <description>The rules, the index, the cache and the commit loop, and the store in memory.</description>
 
-  <properties>
-    <!-- A test that fails once has found a race. -->
-    <tests.reruns>0</tests.reruns>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>

@@ -13,11 +13,6 @@
   <name>Shelfmark: plugin</name>
   <description>The RemoteLogMetadataManager that a broker loads.</description>
 
-  <properties>
-    <!-- A test that fails once has found a race. -->
-    <tests.reruns>0</tests.reruns>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.shelfmark</groupId>

@@ -13,11 +13,6 @@
   <name>Shelfmark: store SPI</name>
   <description>The interface that a store implements, and its values.</description>
 
-  <properties>
-    <!-- A test that fails once has found a race. -->
-    <tests.reruns>0</tests.reruns>
-  </properties>
-
   <dependencies>
     <!-- For ConfigDef alone. -->
     <dependency>

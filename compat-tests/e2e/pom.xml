@@ -16,8 +16,6 @@
   <properties>
     <!-- junit-platform.properties runs classes at the same time. -->
     <tests.forks>1</tests.forks>
-    <!-- A contract that fails once has found a race. -->
-    <tests.reruns>0</tests.reruns>
     <!-- Tests only: there is nothing to install. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
@@ -182,54 +180,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- The long tests run after the others. Only they are repeated: whole clusters can time out on a busy machine. -->
-      <id>full</id>
-      <dependencies>
-        <!-- Orders the build only: its jars are for the processes of GuestTest. -->
-        <dependency>
-          <groupId>dev.shelfmark</groupId>
-          <artifactId>shelfmark-neighbours</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-      </dependencies>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-test</id>
-                <configuration>
-                  <excludedGroups>long</excludedGroups>
-                </configuration>
-              </execution>
-              <execution>
-                <id>long-tests</id>
-                <goals>
-                  <goal>test</goal>
-                </goals>
-                <configuration>
-                  <groups>long</groups>
-                  <reportNameSuffix>long</reportNameSuffix>
-                  <rerunFailingTestsCount>1</rerunFailingTestsCount>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

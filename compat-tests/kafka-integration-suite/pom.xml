@@ -13,6 +13,8 @@
   <name>Shelfmark: Kafka's integration tests of tiered storage, run against the plugin</name>
 
   <properties>
+    <!-- The root's profiles choose this module as a whole. -->
+    <tests.included></tests.included>
     <!-- Kafka's harness times out unless its brokers have the whole machine. -->
     <tests.forks>1</tests.forks>
     <!-- Kafka's harness cannot find its own directories in a locale with non-ASCII digits. -->

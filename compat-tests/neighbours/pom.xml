@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  What other plugins bring into a broker: older versions of the libraries that Shelfmark ships, for GuestTest. It has no
-  parent on purpose: the versions managed there would replace these.
+  What other plugins bring into a broker: older versions of the libraries that Shelfmark ships, for GuestTest, which builds
+  this module. It has no parent on purpose: the versions managed there would replace these.
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
@@ -51,12 +51,6 @@
 
   <build>
     <plugins>
-      <!-- Nothing to format here; named so that spotless:apply works on the whole build. -->
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>

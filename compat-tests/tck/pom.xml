@@ -16,8 +16,6 @@
   <properties>
     <!-- junit-platform.properties runs classes at the same time. -->
     <tests.forks>1</tests.forks>
-    <!-- A contract that fails once has found a race. -->
-    <tests.reruns>0</tests.reruns>
   </properties>
 
   <dependencies>

@@ -43,7 +43,7 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
  * Reads of a partly visible commit, as DynamoDB shows it during a transaction. Emulators apply transactions in one
  * step, so the tests revert single items.
  */
-@Tag("long")
+@Tag("long-plugin")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(240)
 final class DynamoDbWholeVersionsTest {

@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.xml.xpath.XPathExpressionException;
 import javax.xml.xpath.XPathFactory;
@@ -29,7 +30,10 @@ final class TestPartsTest {
 
     private static final Path ROOT = Checkout.root();
     private static final String NO_PROFILE = "short-tests";
-    private static final List<String> PARTS = List.of(NO_PROFILE, "integration-tests", "dynamodb-tests");
+    private static final List<String> OF_EVERY_CHANGE = List.of(NO_PROFILE, "integration-tests", "dynamodb-tests");
+    private static final List<String> LONG = List.of("long-plugin", "long-commands", "long-kafka");
+    private static final List<String> PARTS =
+            Stream.concat(OF_EVERY_CHANGE.stream(), LONG.stream()).toList();
 
     private static final Pattern TEST_METHOD =
             Pattern.compile("(?m)^\\s+@(Test|ParameterizedTest|RepeatedTest|TestFactory)\\b");
@@ -42,22 +46,22 @@ final class TestPartsTest {
         "integration, integration-tests",
         "dynamodb, dynamodb-tests",
         "integration dynamodb, dynamodb-tests",
-        "long, ''",
-        "integration long, ''",
-        "dynamodb long, ''",
-        "integration dynamodb long, ''"
+        "long-plugin, long-plugin",
+        "long-commands, long-commands",
+        "long-kafka, long-kafka",
+        "integration long-commands, long-commands",
+        "integration dynamodb long-plugin, long-plugin"
     })
-    void aTestRunsInExactlyOnePartUnlessItIsLongAndAlwaysInTheFullBuild(String tags, String part) {
+    void aTestRunsInExactlyOnePartAndInTheFullBuild(String tags, String part) {
         Set<String> ofTheTest = words(tags);
 
-        assertThat(PARTS).filteredOn(profile -> runs(profile, ofTheTest)).containsExactlyElementsOf(words(part));
+        assertThat(PARTS).filteredOn(profile -> runs(profile, ofTheTest)).containsExactly(part);
         assertThat(runs("full", ofTheTest)).isTrue();
     }
 
     @Test
     void ciAndTheWorkflowRunEveryPart() {
-        assertThat(words(found(read(".ci/run"), "(?m)^-\\*\\) parts=\\((.*)\\)")))
-                .containsAll(PARTS);
+        assertThat(words(found(read(".ci/run"), "parts=\\((.+)\\)"))).containsAll(OF_EVERY_CHANGE);
         assertThat(words(found(read(".github/workflows/tests.yml"), "part: \\[(.*)]")))
                 .containsAll(PARTS);
     }
@@ -69,7 +73,7 @@ final class TestPartsTest {
                         .results()
                         .map(tag -> tag.group(1))
                         .toList())
-                .containsOnly("\"integration\"", "\"dynamodb\"", "\"long\"");
+                .containsOnly("\"integration\"", "\"dynamodb\"", "\"long-plugin\"", "\"long-commands\"", "\"long-kafka\"");
     }
 
     @Test
@@ -85,8 +89,8 @@ final class TestPartsTest {
 
     /** The tests of the images need Podman, so they have a script and a job of their own. */
     @Test
-    void theFullBuildHasEveryModuleWithTestsButThatOfTheContainers() throws IOException {
-        Set<String> built = words(pom("/project/modules") + pom(profile("full") + "/modules"));
+    void thePartsHaveEveryModuleWithTestsButThatOfTheContainers() throws IOException {
+        Set<String> built = words(pom("/project/modules") + PARTS.stream().map(part -> pom(profile(part) + "/modules")).collect(Collectors.joining()));
 
         assertThat(testSources().stream()
                         .map(TestPartsTest::moduleOf)
@@ -98,7 +102,7 @@ final class TestPartsTest {
     private static boolean runs(String profile, Set<String> tags) {
         String properties = (profile.equals(NO_PROFILE) ? "/project" : profile(profile)) + "/properties/";
         Set<String> included = words(pom(properties + "tests.included"));
-        Set<String> excluded = words(pom(properties + "tests.excluded"));
+        Set<String> excluded = words(pom(properties + "tests.excluded").replace("${tests.long}", pom("/project/properties/tests.long")));
         return (included.isEmpty() || !Collections.disjoint(included, tags)) && Collections.disjoint(excluded, tags);
     }
 
@@ -147,9 +151,8 @@ final class TestPartsTest {
         return Pattern.compile(pattern)
                 .matcher(text)
                 .results()
-                .findFirst()
-                .orElseThrow()
-                .group(1);
+                .map(match -> match.group(1))
+                .collect(Collectors.joining(" "));
     }
 
     private static Set<String> words(String text) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** The short form of {@code bin/bench} measures every row. The bench itself checks every answer; no time is judged. */
-@Tag("long")
+@Tag("long-commands")
 final class BenchTest {
 
     @BeforeAll

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The import and the commands that need no database read an old topic in a small heap. Only 1% of its events belong to
  * live segments. For 20 million events, add {@code -Dcompat.import.deleted=5000000 -Dcompat.import.heap=-Xmx256m}.
  */
-@Tag("long")
+@Tag("long-commands")
 @Timeout(3600)
 final class ImportHeapTest {
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An import that is killed half-way, within the transaction of a window, ends with the same rows as an uninterrupted import. */
-@Tag("long")
+@Tag("long-commands")
 @Timeout(600)
 final class ImportKilledTest {
 

@@ -46,13 +46,13 @@ final class RepairTest {
 
         @ParameterizedTest
         @EnumSource
-        @Tag("long")
+        @Tag("long-commands")
         void everyPartOfATransactionIsRepaired(Commit kind) throws IOException {
             repairsEveryPartOf(kind);
         }
 
         @Test
-        @Tag("long")
+        @Tag("long-commands")
         void wrongRowsAreRewritten() throws IOException {
             rewritesWrongRows();
         }
@@ -63,7 +63,7 @@ final class RepairTest {
         }
 
         @Test
-        @Tag("long")
+        @Tag("long-commands")
         void aPartialCommitIsRepaired() throws IOException {
             repairsACommitThatWasCutInHalf();
         }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs {@code bin/soak} briefly, with outages, a planted fault, and failovers. */
-@Tag("long")
+@Tag("long-plugin")
 final class SoakTest {
 
     private static final long SEED = 7;

@@ -41,7 +41,7 @@ class SimulationTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("long-plugin")
     void tenThousandMoreHistories() {
         for (long seed = 1_000; seed < 11_000; seed++) {
             run(seed);

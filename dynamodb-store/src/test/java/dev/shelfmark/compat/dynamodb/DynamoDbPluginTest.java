@@ -32,7 +32,7 @@ final class DynamoDbPluginTest extends PluginSuite {
 
         /** Without a mark, each half of this deletion takes longer than the 5 seconds for which the store may be silent. */
         @Test
-        @Tag("long")
+        @Tag("long-plugin")
         void topicDeletionWithinTheThroughputOfOneKey() throws Exception {
             assertPartitionIsDeleted(
                     ((CorruptibleHarness) harness()).openDegradable().store(), 1_500);
@@ -42,7 +42,7 @@ final class DynamoDbPluginTest extends PluginSuite {
     @Nested
     final class Deletions extends DeletionContract {
         @Test
-        @Tag("long")
+        @Tag("long-plugin")
         void markedDeletionWithinTheThroughputOfOneKey() throws Exception {
             assertDeletedWithOneMark(
                     ((CorruptibleHarness) harness()).openDegradable().store(),

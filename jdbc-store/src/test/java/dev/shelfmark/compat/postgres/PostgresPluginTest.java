@@ -35,7 +35,7 @@ final class PostgresPluginTest extends PluginSuite {
     final class Deletions extends DeletionContract {
 
         @Test
-        @Tag("long")
+        @Tag("long-plugin")
         void topicDeletionOfAHundredThousandSegments() throws Exception {
             assertDeletedWithOneMark(harness().open(StoreHarness.A_DAY, StoreListener.NONE), 100_000);
         }

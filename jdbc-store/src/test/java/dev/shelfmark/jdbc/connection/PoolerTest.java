@@ -181,7 +181,7 @@ final class PoolerTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("long-plugin")
     void aPromotedServerIsUsedAlthoughThePoolerHasKnownItAsAStandby() throws Exception {
         TestDatabase database = install("promoted");
         migrate(database.settings(OWNER, JdbcStoreConfig.GRANT_BROKER, BROKER));

@@ -88,7 +88,7 @@ final class ServerWatchTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("long-plugin")
     void aPromotionIsCountedBeforeAnyRequestRunsAndARestartIsNot() {
         try (LocalPostgres primary = LocalPostgres.startTemporary()) {
             List.of("owner", "broker", "auditor").forEach(role -> primary.createRole(role, role));

@@ -55,7 +55,7 @@ final class LargeBucketTest extends TieredCluster implements ObjectStorage {
     }
 
     @Test
-    @Tag("long")
+    @Tag("long-commands")
     @Timeout(900)
     void aMillionSegmentsNeedLittleMemory() throws Exception {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();

@@ -219,7 +219,7 @@ final class ComparisonTest {
     }
 
     @Nested
-    @Tag("long")
+    @Tag("long-commands")
     final class Requests implements StoreListener {
 
         private final AtomicInteger requests = new AtomicInteger();

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * an alert fire in a real Prometheus, the commands agree on the topic and the cause, and the advised cure ends the alert. Meanwhile a busy, healthy cluster must
  * fire nothing.
  */
-@Tag("long")
+@Tag("long-commands")
 @Timeout(1800)
 final class AccidentDrillTest {
 

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A broker tiers with Aiven's storage plugin, which compresses and encrypts, and is migrated from Kafka's own manager.
  * The other tests use a plugin that imitates Aiven's layout, so only this test shows that the imitation is right.
  */
-@Tag("long")
+@Tag("long-commands")
 @Timeout(900)
 class AivenPluginBrokerTest {
 

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The released archive of the command has all that Kafka's SASL mechanisms and compression codecs need. */
-@Tag("long")
+@Tag("long-commands")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init")
 final class ArchiveBrokerTest {

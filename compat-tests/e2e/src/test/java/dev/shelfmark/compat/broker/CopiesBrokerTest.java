@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Somebody has copied a cluster's id, a broker's disks or the database. Only the original may write. */
-@Tag("long")
+@Tag("long-plugin")
 final class CopiesBrokerTest {
 
     private static final String COPY = "restored";

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
  * A cluster of the oldest Kafka loses a broker, and with it a partition of its metadata topic. It follows "Metadata is
  * missing" and "Replace the topic" of docs/guides/migration.md.
  */
-@Tag("long")
+@Tag("long-commands")
 @Timeout(900)
 class DamagedTopicBrokerTest {
     private static final String METADATA = "__remote_log_metadata";

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Real brokers with a catalogue in DynamoDB. */
-@Tag("long")
+@Tag("long-plugin")
 class DynamoDbBrokerTest {
 
     @RegisterExtension

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code explain}, {@code check} and {@code history} on one broker whose topics are not tiered for different reasons. */
-@Tag("long")
+@Tag("long-commands")
 final class ExplainBrokerTest {
 
     private static final List<String> SEVERITY_LABELS = List.of("warning:", "error:");

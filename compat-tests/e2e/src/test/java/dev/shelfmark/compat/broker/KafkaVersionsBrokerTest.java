@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The plugin on a real broker of each supported release of Kafka. {@code -Dcompat.kafka.versions=4.0.2} names others. */
-@Tag("long")
+@Tag("long-kafka")
 @Timeout(600)
 final class KafkaVersionsBrokerTest {
 

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The command logs in with Kafka's client settings. A wrong password gives a one-line error that omits it. */
-@Tag("long")
+@Tag("long-commands")
 class LoginBrokerTest {
 
     private static final String PASSWORD = "right-and-secret";

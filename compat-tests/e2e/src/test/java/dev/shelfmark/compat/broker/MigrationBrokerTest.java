@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
  * produced, tiered and read. One is frozen in each direction, and one is started with wrong settings. Commands that are
  * killed need no real brokers: see the tests of the command, and {@code BridgeTest}.
  */
-@Tag("long")
+@Tag("long-commands")
 @Timeout(900)
 class MigrationBrokerTest {
 

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests the released alerts and dashboard with a real Prometheus, broker and JMX exporter. Each alert about brokers must
  * fire, and each query must return data. {@link AccidentDrillTest} fires the alerts about topics.
  */
-@Tag("long")
+@Tag("long-commands")
 final class ObservabilityBrokerTest {
 
     private static final Path FOLDER = Checkout.root().resolve("observability");

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real leader counts records as tiered that only its disk has, and the commands say so while the records exist. */
-@Tag("long")
+@Tag("long-commands")
 @Timeout(600)
 final class OnlyLocalBrokerTest {
 

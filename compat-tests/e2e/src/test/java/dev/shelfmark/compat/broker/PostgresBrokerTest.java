@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Real brokers whose catalogue is in PostgreSQL. {@link MigrationBrokerTest} has their migration. */
-@Tag("long")
+@Tag("long-plugin")
 class PostgresBrokerTest {
 
     @RegisterExtension

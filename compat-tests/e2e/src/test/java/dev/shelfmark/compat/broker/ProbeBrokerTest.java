@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What real brokers answer to a probe, and that a storage which hangs gets only one. */
-@Tag("long")
+@Tag("long-commands")
 @Timeout(600)
 final class ProbeBrokerTest {
 

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A real broker's catalogue is lost or goes back, and the commands of docs/guides/restore.md recover it, as they are written. */
-@Tag("long")
+@Tag("long-commands")
 @Timeout(900)
 class RecoveryBrokerTest {
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * A future Kafka that has renamed one kind of its threads loses no record that its own manager would keep. The test changes the name in a copy of Kafka's
  * jars, and then runs the two histories in which the plugin depends most on knowing its caller.
  */
-@Tag("long")
+@Tag("long-kafka")
 @Timeout(600)
 final class RenamedThreadsBrokerTest {
 

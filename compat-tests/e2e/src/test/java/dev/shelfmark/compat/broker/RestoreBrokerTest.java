@@ -70,7 +70,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A cluster of real brokers loses every disk, and comes back by the commands of docs/guides/restore.md. */
-@Tag("long")
+@Tag("long-commands")
 @Timeout(900)
 class RestoreBrokerTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);

@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Restores a generated bucket without a backup, onto one node with a dynamic quorum and two log directories, and prints
  * the time of each step. {@code -Drestore.partitions=10,1000,10000} chooses the sizes.
  */
-@Tag("long")
+@Tag("long-commands")
 @Timeout(1800)
 class RestoreTimesBrokerTest {
     private static final int PARTITIONS_PER_TOPIC = 10;

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** On each supported release of Kafka, segments below the log start offset cost no further records. */
-@Tag("long")
+@Tag("long-plugin")
 @Timeout(600)
 final class RetentionBySizeBrokerTest {
 

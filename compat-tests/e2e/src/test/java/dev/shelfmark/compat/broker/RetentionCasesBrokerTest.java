@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The histories in which Kafka's sum of sizes is wrong. In each, the log start offset must end up exactly where the limit puts it. */
-@Tag("long")
+@Tag("long-kafka")
 @Timeout(900)
 final class RetentionCasesBrokerTest {
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Share groups read tiered records through a path of their own in the broker. */
-@Tag("long")
+@Tag("long-kafka")
 class ShareGroupBrokerTest {
 
     private static final String GROUP = "workers";

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Neither an error, nor its stack trace, nor a library's log shows the credentials of an object storage. */
-@Tag("long")
+@Tag("long-commands")
 final class StorageSecretsTest {
 
     private static final String SECRET = "hushHUSHhush";

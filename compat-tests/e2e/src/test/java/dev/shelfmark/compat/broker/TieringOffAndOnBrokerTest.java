@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Turning a topic's tiering off and on never stops a healthy partition. */
-@Tag("long")
+@Tag("long-kafka")
 @Timeout(600)
 final class TieringOffAndOnBrokerTest {
 

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real brokers have an untidy history, mostly from Kafka's own manager, and the test does what the messages say. */
-@Tag("long")
+@Tag("long-commands")
 @Timeout(900)
 final class UntidyMigrationBrokerTest {
     private static final int RECORDS = 300;

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands that need no database, on real brokers that run Kafka's own manager. */
-@Tag("long")
+@Tag("long-commands")
 @Timeout(900)
 final class WithoutDatabaseBrokerTest {
     private static final int CHECKS = 10;

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Follows docs/guides/audit-api.md as its reader would: builds the page's project with Maven, from nothing but the published
  * poms and jars, and runs the program against both stores.
  */
-@Tag("long")
+@Tag("long-commands")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class AuditApiGuideTest {
 

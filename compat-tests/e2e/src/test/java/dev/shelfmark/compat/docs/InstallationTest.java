@@ -69,7 +69,7 @@ final class InstallationTest {
         }
     }
 
-    @Tag("long")
+    @Tag("long-commands")
     @ParameterizedTest
     @EnumSource
     void worksBehindPgBouncer(PgBouncer.Mode mode, @TempDir Path directory) throws IOException {

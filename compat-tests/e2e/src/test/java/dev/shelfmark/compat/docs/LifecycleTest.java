@@ -46,7 +46,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs the blocks of docs/guides/lifecycle.md as they are written, but for addresses and paths. PostgreSQL and its programs are real, and
  * the administrator is no superuser. The plugins run in this process, and the command's few questions to Kafka get fixed answers.
  */
-@Tag("long")
+@Tag("long-commands")
 @Timeout(600)
 @ParameterizedClass
 @MethodSource("dev.shelfmark.servers.PostgresPrograms#oldestAndDefault")

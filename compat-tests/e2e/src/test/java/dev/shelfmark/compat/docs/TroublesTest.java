@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * docs/guides/troubleshooting.md quotes the command's output correctly. {@code -Dshelfmark.docs=write} regenerates the quotes;
  * review them before you commit.
  */
-@Tag("long")
+@Tag("long-commands")
 class TroublesTest {
 
     private static final Path PAGE = Pages.ROOT.resolve("docs/guides/troubleshooting.md");

@@ -2,6 +2,7 @@ package dev.shelfmark.compat.guest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.BeforeAll;
 import com.sun.net.httpserver.HttpServer;
 import dev.shelfmark.compat.broker.Checkout;
 import dev.shelfmark.compat.broker.FileTrees;
@@ -37,7 +38,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Shelfmark and a plugin with other versions of its libraries both work, in each placement that deploy.md allows. The
  * broker's class path also has files by which those libraries would load foreign classes, and the broker has system properties that are meant for the other plugin.
  */
-@Tag("long")
+@Tag("long-plugin")
 final class GuestTest {
 
     private static final Path NEIGHBOURS = Checkout.root().resolve("compat-tests/neighbours/target/libs");
@@ -88,6 +89,11 @@ final class GuestTest {
     private Path directory = Path.of("");
 
     GuestTest() throws IOException {}
+
+    @BeforeAll
+    static void downloadNeighbours() {
+        Checkout.download("compat-tests/neighbours", "clean");
+    }
 
     @BeforeEach
     void standInForSts() {

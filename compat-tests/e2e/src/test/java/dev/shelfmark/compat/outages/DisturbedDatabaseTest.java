@@ -25,7 +25,7 @@ import org.junit.jupiter.api.TestInstance;
  * Two real brokers whose database connections are cut or hang. Instead of measuring time, the tests require progress
  * before they end the fault.
  */
-@Tag("long")
+@Tag("long-plugin")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DisturbedDatabaseTest {
 

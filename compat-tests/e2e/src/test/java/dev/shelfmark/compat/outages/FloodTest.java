@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
  * Compares two outages: Kafka's manager without a leader for its topic, and Shelfmark without its database. Shelfmark
  * must cause no more fetches and log lines than Kafka's manager.
  */
-@Tag("long")
+@Tag("long-plugin")
 class FloodTest {
 
     private static final List<Integer> CONSUMERS = Stream.of(

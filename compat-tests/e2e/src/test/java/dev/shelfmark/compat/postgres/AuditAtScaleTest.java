@@ -55,7 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the packaged audit commands as an auditor, with a heap too small for all segments. {@code
  * -Dcompat.audit.segments=1000000} adds segments and keeps the heap.
  */
-@Tag("long")
+@Tag("long-commands")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(900)
 final class AuditAtScaleTest {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real brokers go from the previous release to this build, as docs/guides/lifecycle.md says, while clients write and read. */
-@Tag("long")
+@Tag("long-plugin")
 @Timeout(1200)
 final class RollingUpgradeBrokerTest {
 

@@ -51,7 +51,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The plugins of the previous release and of this build share a catalogue under load, and then it is upgraded. */
-@Tag("long")
+@Tag("long-plugin")
 class RollingUpgradeTest {
 
     private static final String CLUSTER = "rolling";

@@ -14,13 +14,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /** Runs fixed seeds of {@code bin/soak --differential}, on both stores and on the oldest and the newest Kafka. */
-@Tag("long")
+@Tag("long-plugin")
 @Order(1) // It takes longest, and would otherwise run on its own at the end.
 final class DifferentialTest {
 
     /** {@link FixedSeedsTest} checks that these seeds contain the sequences that matter most. */
     static final List<Run> RUNS = List.of(
-            new Run(15, "3.9.2", "dynamodb"), new Run(22, "newest", "postgres"), new Run(14, "newest", "dynamodb"));
+            new Run(15, "3.9.2", "dynamodb"), new Run(22, "newest", "postgres"), new Run(14, "newest", "postgres"));
 
     record Run(long seed, String kafka, String store) {}
 

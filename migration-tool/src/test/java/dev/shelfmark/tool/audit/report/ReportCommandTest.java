@@ -204,7 +204,7 @@ final class ReportCommandTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("long-commands")
     @Timeout(600)
     @EnabledIf("chromiumIsThere")
     void aHundredThousandPartitionsInABrowser() throws Exception {

@@ -157,7 +157,7 @@ final class ObjectStoragesTest {
     }
 
     @Nested
-    @Tag("long")
+    @Tag("long-commands")
     class Azure extends ObjectStorageContract {
         @AutoClose
         private final AzuriteServer server = new AzuriteServer();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Shows a retention bug with Kafka's own manager. If this fails, Kafka has fixed it: update docs/design/reliability.md. */
-@Tag("long")
+@Tag("long-kafka")
 class KafkaRetentionBrokerTest {
 
     /** More than half of what the test writes. */

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the broker kit itself, with Kafka's own manager. */
-@Tag("long")
+@Tag("long-kafka")
 class TopicBasedCatalogueBrokerTest {
 
     @Test
