@@ -73,7 +73,8 @@ final class TestPartsTest {
                         .results()
                         .map(tag -> tag.group(1))
                         .toList())
-                .containsOnly("\"integration\"", "\"dynamodb\"", "\"long-plugin\"", "\"long-commands\"", "\"long-kafka\"");
+                .containsOnly(
+                        "\"integration\"", "\"dynamodb\"", "\"long-plugin\"", "\"long-commands\"", "\"long-kafka\"");
     }
 
     @Test
@@ -90,7 +91,8 @@ final class TestPartsTest {
     /** The tests of the images need Podman, so they have a script and a job of their own. */
     @Test
     void thePartsHaveEveryModuleWithTestsButThatOfTheContainers() throws IOException {
-        Set<String> built = words(pom("/project/modules") + PARTS.stream().map(part -> pom(profile(part) + "/modules")).collect(Collectors.joining()));
+        Set<String> built = words(pom("/project/modules")
+                + PARTS.stream().map(part -> pom(profile(part) + "/modules")).collect(Collectors.joining()));
 
         assertThat(testSources().stream()
                         .map(TestPartsTest::moduleOf)
@@ -102,7 +104,8 @@ final class TestPartsTest {
     private static boolean runs(String profile, Set<String> tags) {
         String properties = (profile.equals(NO_PROFILE) ? "/project" : profile(profile)) + "/properties/";
         Set<String> included = words(pom(properties + "tests.included"));
-        Set<String> excluded = words(pom(properties + "tests.excluded").replace("${tests.long}", pom("/project/properties/tests.long")));
+        Set<String> excluded = words(
+                pom(properties + "tests.excluded").replace("${tests.long}", pom("/project/properties/tests.long")));
         return (included.isEmpty() || !Collections.disjoint(included, tags)) && Collections.disjoint(excluded, tags);
     }
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A partition's only replica dies with the primary, and nothing but its journal knows the last uploads. */
-@Tag("long-plugin")
+@Tag("integration")
 final class FailoverBrokerTest {
 
     @Test

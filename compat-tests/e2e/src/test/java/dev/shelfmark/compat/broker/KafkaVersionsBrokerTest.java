@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
-import dev.shelfmark.compat.harness.WriteFault;
-import dev.shelfmark.compat.remote.StoragePoint;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.plugin.broker.BrokerThread;
 import dev.shelfmark.plugin.broker.LogDirectories;
@@ -22,9 +20,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The plugin on a real broker of each supported release of Kafka. {@code -Dcompat.kafka.versions=4.0.2} names others. */
+/** The plugin on real brokers of each supported release of Kafka. {@code -Dcompat.kafka.versions=4.0.2} names others. */
 @Tag("long-kafka")
-@Timeout(600)
+@Timeout(900)
 final class KafkaVersionsBrokerTest {
 
     private static final String VERSIONS =
@@ -44,9 +42,10 @@ final class KafkaVersionsBrokerTest {
     void readsBackWhatItTieredAfterAKillAndARestart(String version) throws IOException {
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
                 TestCluster cluster = TestCluster.builder()
+                        .brokers(2)
                         .kafka(KafkaDistribution.release(version))
                         .catalogue(catalogue.brokerProperties())
-                        .brokerConfig(Map.of("rlmm.config.write.timeout.ms", "2000"))
+                        .brokerConfig(RetentionBySizeBrokerTest.SHORT_WRITE_TIMEOUT)
                         .startAfter(catalogue::register)) {
             Broker broker = cluster.broker(1);
             TopicSpec spec = KafkaDistribution.release(version).suiting(TopicSpec.named("history", 1));
@@ -77,12 +76,7 @@ final class KafkaVersionsBrokerTest {
                 ledger.commit(60).abort(70).write(200);
             }
             ReadingScenarios.assertReadsAsAConsumer(topic, topic.awaitTiered(0).latestTiered());
-            // Under the first leader, the only answer that Kafka has received is that nothing is tiered.
-            TieredTopic limited = cluster.create(new TopicSpec("limited", spec.replicas(), spec.config()));
-            try (Ledger ledger = new Ledger(limited, 0)) {
-                tierMore(limited, ledger);
-            }
-            retentionIsExactWhileDeletionsFail(catalogue, limited);
+            RetentionBySizeBrokerTest.assertRetentionIsExact(catalogue, cluster, KafkaDistribution.release(version));
             assertThreadsAreRecognised(broker);
             topic.delete();
             TwoBrokers.eventually(
@@ -152,34 +146,6 @@ final class KafkaVersionsBrokerTest {
         ledger.verify();
     }
 
-    /** First the database fails to record the deletions, then the remote storage fails to carry them out. */
-    private static void retentionIsExactWhileDeletionsFail(JdbcCatalogue catalogue, TieredTopic topic) {
-        Broker broker = topic.leader(0);
-        int retainedBytes = topic.remoteSegments(0).size() * TopicSpec.SEGMENT_BYTES * 2 / 3;
-        broker.storage().failAt(StoragePoint.BEFORE_DELETE);
-        long logStart;
-        WriteFault.Injection lock = catalogue.inject(WriteFault.LOCKED);
-        try (lock) {
-            topic.configure("retention.bytes", Integer.toString(retainedBytes));
-            logStart = topic.await(0, "shortened", now -> now.start() > 0).start();
-            TwoBrokers.eventually(
-                    "a second pass",
-                    () -> assertThat(broker.logLines("due to log-start-offset")).isNotEmpty());
-        }
-        TwoBrokers.eventually(
-                "two more passes to fail",
-                () -> assertThat(broker.logLines("failure injected by a test")).hasSizeGreaterThan(1));
-        broker.storage().release(StoragePoint.BEFORE_DELETE);
-        TwoBrokers.eventually(
-                "the expired segments to be deleted",
-                () -> assertThat(catalogue.records(topic.cluster().clusterId(), topic.id(), 0))
-                        .noneMatch(row -> row.state().live() && row.endOffset() < logStart));
-        assertThat(topic.offsets(0).start()).as("the log start").isEqualTo(logStart);
-
-        topic.configure("retention.bytes", "1");
-        topic.await(0, "shortened again", now -> now.start() > logStart);
-    }
-
     private static void assertFilesAreUnderstood(Broker broker, TieredTopic topic) throws IOException {
         long firstLocalOffset = broker.baseOffsets(topic.partition(0)).get(0);
         LogDirectories logs = new LogDirectories(broker.data(), broker.id());
@@ -220,7 +186,6 @@ final class KafkaVersionsBrokerTest {
         }
     }
 
-    /** A single broker starts no thread for followers' polls. */
     private static void assertThreadsAreRecognised(Broker broker) {
         assertThat(broker.threadNames())
                 .filteredOn(name -> !name.startsWith("shelfmark-"))

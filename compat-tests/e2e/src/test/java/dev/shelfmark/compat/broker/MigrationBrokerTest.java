@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -30,7 +31,8 @@ import org.junit.jupiter.api.Timeout;
  * produced, tiered and read. One is frozen in each direction, and one is started with wrong settings. Commands that are
  * killed need no real brokers: see the tests of the command, and {@code BridgeTest}.
  */
-@Tag("long-commands")
+@Tag("integration")
+@Order(1) // It takes longest, and would otherwise run on its own at the end.
 @Timeout(900)
 class MigrationBrokerTest {
 
@@ -51,6 +53,7 @@ class MigrationBrokerTest {
     }
 
     @Test
+    @Tag("long-commands")
     void oneBrokerOfTheOldestKafkaOnDynamoDb() {
         SkippedBackEnds.abortIfNamed("dynamodb");
         try (CatalogueServer catalogue = DynamoDbCatalogue.start()) {

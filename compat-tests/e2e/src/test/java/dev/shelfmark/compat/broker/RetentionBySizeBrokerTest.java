@@ -6,54 +6,84 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
+import dev.shelfmark.compat.harness.WriteFault;
 import dev.shelfmark.compat.remote.StoragePoint;
 import dev.shelfmark.plugin.broker.BrokerThread;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import org.apache.kafka.common.TopicIdPartition;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.Test;
 
-/** On each supported release of Kafka, segments below the log start offset cost no further records. */
-@Tag("long-plugin")
-@Timeout(600)
+/**
+ * Segments below the log start offset cost no further records. {@link KafkaVersionsBrokerTest} repeats the scenarios on each
+ * supported release of Kafka.
+ */
+@Tag("integration")
 final class RetentionBySizeBrokerTest {
 
-    @BeforeAll
-    static void skip() {
-        SkippedBackEnds.abortIfNamed("postgres");
-    }
+    /** Lets a cycle of retention fail soon while the database is locked. */
+    static final Map<String, String> SHORT_WRITE_TIMEOUT = Map.of("rlmm.config.write.timeout.ms", "2000");
 
-    @ParameterizedTest
-    @MethodSource("dev.shelfmark.compat.broker.KafkaVersionsBrokerTest#versions")
-    void retentionBySizeNeverCountsADeletedSegmentTwice(String version) {
+    @Test
+    void retentionBySizeNeverCountsADeletedSegmentTwice() {
+        SkippedBackEnds.abortIfNamed("postgres");
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
                 TestCluster cluster = TestCluster.builder()
                         .brokers(2)
-                        .kafka(KafkaDistribution.release(version))
                         .catalogue(catalogue.brokerProperties())
+                        .brokerConfig(SHORT_WRITE_TIMEOUT)
                         .startAfter(catalogue::register)) {
-            assertAll(
-                    () -> deletedRowsComeBack(catalogue, tiered(cluster, TopicSpec.named("back", 1), version)),
-                    () -> theLeaderChangesInABatch(catalogue, tiered(cluster, TopicSpec.named("moved", 1, 2), version)),
-                    () -> aNewReplicaTakesOver(catalogue, tiered(cluster, TopicSpec.named("rebuilt", 1), version)));
+            assertRetentionIsExact(catalogue, cluster, KafkaDistribution.locate());
         }
     }
 
-    private static TieredTopic tiered(TestCluster cluster, TopicSpec spec, String version) {
-        TieredTopic topic = cluster.create(KafkaDistribution.release(version).suiting(spec));
+    /** Runs each scenario on a new topic of a cluster with two brokers. */
+    static void assertRetentionIsExact(JdbcCatalogue catalogue, TestCluster cluster, KafkaDistribution kafka) {
+        assertAll(
+                () -> deletionsFail(catalogue, tiered(cluster, TopicSpec.named("limited", 1), kafka)),
+                () -> deletedRowsComeBack(catalogue, tiered(cluster, TopicSpec.named("back", 1), kafka)),
+                () -> theLeaderChangesInABatch(catalogue, tiered(cluster, TopicSpec.named("moved", 1, 2), kafka)),
+                () -> aNewReplicaTakesOver(catalogue, tiered(cluster, TopicSpec.named("rebuilt", 1), kafka)));
+        cluster.broker(1).storage().release(StoragePoint.BEFORE_DELETE);
+    }
+
+    private static TieredTopic tiered(TestCluster cluster, TopicSpec spec, KafkaDistribution kafka) {
+        TieredTopic topic = cluster.create(kafka.suiting(spec));
         try (Ledger ledger = new Ledger(topic, 0)) {
             ledger.write(600);
         }
         topic.awaitTiered(0);
         return topic;
+    }
+
+    /** First the database fails to record the deletions, then the remote storage fails to carry them out. */
+    private static void deletionsFail(JdbcCatalogue catalogue, TieredTopic topic) {
+        Broker broker = topic.leader(0);
+        broker.storage().failAt(StoragePoint.BEFORE_DELETE);
+        long logStart;
+        WriteFault.Injection lock = catalogue.inject(WriteFault.LOCKED);
+        try (lock) {
+            logStart = giveUpAThird(topic);
+            TwoBrokers.eventually(
+                    "a second pass",
+                    () -> assertThat(broker.logLines("due to log-start-offset"))
+                            .anyMatch(line -> line.contains(topic.partition(0).toString())));
+        }
+        TwoBrokers.eventually(
+                "two more passes to fail",
+                () -> assertThat(broker.logLines("failure injected by a test")).hasSizeGreaterThan(1));
+        broker.storage().release(StoragePoint.BEFORE_DELETE);
+        awaitNoRowsBelow(logStart, catalogue, topic);
+        assertThat(topic.offsets(0).start()).as("the log start").isEqualTo(logStart);
+
+        topic.configure("retention.bytes", "1");
+        topic.await(0, "shortened again", now -> now.start() > logStart);
     }
 
     private static void deletedRowsComeBack(JdbcCatalogue catalogue, TieredTopic topic) {
