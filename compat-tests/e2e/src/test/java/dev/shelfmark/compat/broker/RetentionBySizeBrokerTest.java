@@ -11,7 +11,9 @@ import dev.shelfmark.compat.remote.StoragePoint;
 import dev.shelfmark.plugin.broker.BrokerThread;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -64,12 +66,13 @@ final class RetentionBySizeBrokerTest {
 
     /** First the database fails to record the deletions, then the remote storage fails to carry them out. */
     private static void deletionsFail(JdbcCatalogue catalogue, TieredTopic topic) {
+        List<SegmentRecord> rows = liveRows(catalogue, topic);
         Broker broker = topic.leader(0);
         broker.storage().failAt(StoragePoint.BEFORE_DELETE);
         long logStart;
         WriteFault.Injection lock = catalogue.inject(WriteFault.LOCKED);
         try (lock) {
-            logStart = giveUpAThird(topic);
+            logStart = giveUpAThird(topic, rows);
             TwoBrokers.eventually(
                     "a second pass",
                     () -> assertThat(broker.logLines("due to log-start-offset"))
@@ -88,7 +91,7 @@ final class RetentionBySizeBrokerTest {
 
     private static void deletedRowsComeBack(JdbcCatalogue catalogue, TieredTopic topic) {
         List<SegmentRecord> rows = liveRows(catalogue, topic);
-        long logStart = giveUpAThird(topic);
+        long logStart = giveUpAThird(topic, rows);
         awaitNoRowsBelow(logStart, catalogue, topic);
 
         List<MetadataEvent> events = new ArrayList<>();
@@ -117,7 +120,7 @@ final class RetentionBySizeBrokerTest {
         topic.awaitInSync(0, Set.of(1, 2));
         Broker first = topic.cluster().broker(1);
         first.storage().failAt(StoragePoint.BEFORE_DELETE);
-        long logStart = giveUpAThird(topic);
+        long logStart = giveUpAThird(topic, liveRows(catalogue, topic));
         TwoBrokers.eventually(
                 "the follower to learn the log start",
                 () -> assertThat(
@@ -141,7 +144,7 @@ final class RetentionBySizeBrokerTest {
     /** A replica that is built from the remote tier gets leader epochs that begin before its log start offset. */
     private static void aNewReplicaTakesOver(JdbcCatalogue catalogue, TieredTopic topic) {
         topic.cluster().broker(1).storage().failAt(StoragePoint.BEFORE_DELETE);
-        long logStart = giveUpAThird(topic);
+        long logStart = giveUpAThird(topic, liveRows(catalogue, topic));
 
         topic.lead(0, 2, List.of(2, 1));
 
@@ -151,11 +154,33 @@ final class RetentionBySizeBrokerTest {
                 .isEqualTo(logStart);
     }
 
-    /** Returns the new log start offset. */
-    private static long giveUpAThird(TieredTopic topic) {
-        int retainedBytes = topic.remoteSegments(0).size() * TopicSpec.SEGMENT_BYTES * 2 / 3;
-        topic.configure("retention.bytes", Integer.toString(retainedBytes));
-        return topic.await(0, "shortened", now -> now.start() > 0).start();
+    /**
+     * Sets the limit to the exact size of the last two thirds, and returns the new log start offset. Kafka may need several
+     * cycles to get there, because it subtracts an unfinished upload from a sum that never included it.
+     */
+    private static long giveUpAThird(TieredTopic topic, List<SegmentRecord> rows) {
+        List<SegmentRecord> finished = rows.stream()
+                .filter(row -> row.state() == SegmentState.COPY_SEGMENT_FINISHED)
+                .sorted(Comparator.comparingLong(SegmentRecord::startOffset))
+                .toList();
+        long logStart = finished.get(finished.size() / 3).startOffset();
+        long tieredBytes = finished.stream()
+                .filter(row -> row.startOffset() >= logStart)
+                .mapToLong(SegmentRecord::sizeInBytes)
+                .sum();
+        topic.configure("retention.bytes", Long.toString(tieredBytes + localBytes(topic)));
+        assertThat(topic.await(0, "shortened", now -> now.start() >= logStart).start())
+                .as("the log start after the limit has dropped")
+                .isEqualTo(logStart);
+        return logStart;
+    }
+
+    private static long localBytes(TieredTopic topic) {
+        Path log = topic.leader(0).data().resolve(topic.partition(0).toString());
+        return FileTrees.names(log).stream()
+                .filter(name -> name.endsWith(".log"))
+                .mapToLong(name -> log.resolve(name).toFile().length())
+                .sum();
     }
 
     /** The limit is above what is on disk, so only tiered segments can exceed it. */
