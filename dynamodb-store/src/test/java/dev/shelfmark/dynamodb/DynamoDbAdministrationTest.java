@@ -326,7 +326,7 @@ final class DynamoDbAdministrationTest {
         for (Runnable use : List.<Runnable>of(administration::migrate, administration::schema, store::verify)) {
             assertThatThrownBy(use::run)
                     .isInstanceOf(StoreException.SchemaMismatch.class)
-                    .hasMessageContaining("first upgrade the brokers and the schema to Shelfmark 0.5.0");
+                    .hasMessageContaining("'shelfmark upgrade-schema' with each release up to 0.6.0");
         }
     }
 

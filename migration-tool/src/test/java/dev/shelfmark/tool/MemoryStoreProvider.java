@@ -60,9 +60,6 @@ public final class MemoryStoreProvider implements StoreProvider {
     public final Database database = new Database(new DatabaseClock());
     public volatile int schemaVersion;
 
-    /** The version that an upgrade leads to. */
-    public volatile int supportedVersion = SUPPORTED;
-
     volatile @Nullable StoreException failure;
     /** Of the question for heartbeats alone. */
     public volatile @Nullable StoreException failureOfHeartbeats;
@@ -250,7 +247,7 @@ public final class MemoryStoreProvider implements StoreProvider {
         @Override
         public List<String> migrate() {
             List<String> done = schema().pending();
-            schemaVersion = supportedVersion;
+            schemaVersion = SUPPORTED;
             return done;
         }
 
@@ -259,9 +256,8 @@ public final class MemoryStoreProvider implements StoreProvider {
             logIn();
             return new SchemaStatus(
                     schemaVersion,
-                    supportedVersion,
-                    List.of("V1 segments", "V2 audit views", "V3 more", "V4 fewer", "V5 others")
-                            .subList(schemaVersion, supportedVersion));
+                    SUPPORTED,
+                    List.of("V1 segments", "V2 audit views").subList(schemaVersion, SUPPORTED));
         }
 
         @Override

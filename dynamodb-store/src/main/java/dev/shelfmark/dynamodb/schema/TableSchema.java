@@ -92,8 +92,8 @@ public record TableSchema(int version, int oldestBuild) {
     static void requireUpgradable(int version, DynamoDbTable table) {
         if (version == 1) {
             throw table.mismatch(
-                    "is at schema version 1, which is too old for this release: first upgrade the brokers and"
-                            + " the schema to Shelfmark 0.5.0, one release at a time");
+                    "is at schema version 1, which is too old for this release: first upgrade the brokers and run"
+                            + " 'shelfmark upgrade-schema' with each release up to 0.6.0");
         }
     }
 

@@ -2,7 +2,6 @@ package dev.shelfmark.jdbc.partition;
 
 import dev.shelfmark.jdbc.connection.Database;
 import dev.shelfmark.jdbc.connection.Request;
-import dev.shelfmark.jdbc.connection.Session;
 
 /** Deletes expired rows. Brokers that purge at the same time share the work. */
 public final class PurgeDao {
@@ -37,9 +36,6 @@ public final class PurgeDao {
     public static final String PURGE_CHANGES = purgeOf("expired_state_change");
 
     public static final String PURGE_GROUPS = purgeOf("expired_state_change_group");
-
-    private static final String HAS_VIEWS =
-            "select to_regclass(format('%I.expired_state_change', cast(:schemaName as text))) is not null";
 
     private static String purgeOf(String table) {
         return """
@@ -86,15 +82,6 @@ public final class PurgeDao {
     private int purgeHistory(String statement, int limit) {
         return database.update(
                 Request.read("purge.history", ""),
-                session -> session.update(forThisSchema(statement, session)).bind("limit", limit));
-    }
-
-    /** Before schema version 5 there are no such views, and brokers delete from the tables. */
-    private String forThisSchema(String statement, Session session) {
-        boolean hasViews = session.query(HAS_VIEWS)
-                .bind("schemaName", database.config().schema().name())
-                .mapTo(Boolean.class)
-                .one();
-        return hasViews ? statement : statement.replace("expired_state_change", "state_change");
+                session -> session.update(statement).bind("limit", limit));
     }
 }

@@ -35,8 +35,8 @@ public final class Grants {
     /** A privilege on a table. */
     record Grant(String privilege, String table) {}
 
-    /** The privileges that a broker needs in every version of the schema. */
-    private static final List<Grant> OF_ALL_BROKERS = Stream.of(
+    /** The privileges that a broker needs. {@link StartupChecks} uses the same list to report missing ones. */
+    static final List<Grant> OF_BROKERS = Stream.of(
                     privileges("select", SchemaMigrator.HISTORY, "cluster"),
                     privileges("select, insert", "catalogue_id", "topic_partition"),
                     privileges("select, insert", "state_change", "state_change_group"),
@@ -44,7 +44,10 @@ public final class Grants {
                     privileges("select, insert, update, delete", "segment"),
                     // Not the partition's key, by which its history is found.
                     Stream.of("version", "stamp", "topic_name", "live_segments", "max_offset_span", "deletion")
-                            .map(column -> new Grant("update (" + column + ")", "topic_partition")))
+                            .map(column -> new Grant("update (" + column + ")", "topic_partition")),
+                    // The purge locks rows, which requires the UPDATE privilege on some column.
+                    privileges(
+                            "select, delete, update (lockable)", "expired_state_change", "expired_state_change_group"))
             .flatMap(privileges -> privileges)
             .toList();
 
@@ -129,15 +132,6 @@ public final class Grants {
                         .bind("schemaName", schema.name())
                         .mapTo(Boolean.class)
                         .one());
-    }
-
-    /** Returns the privileges that a broker needs. {@link StartupChecks} uses the same list to report missing ones. */
-    static List<Grant> ofBrokers(int schemaVersion) {
-        // The purge locks rows, which requires the UPDATE privilege on some column.
-        Stream<Grant> toPurge = schemaVersion < SchemaVersion.APPEND_ONLY_HISTORY
-                ? privileges("delete, update (expires_at)", "state_change", "state_change_group")
-                : privileges("select, delete, update (lockable)", "expired_state_change", "expired_state_change_group");
-        return Stream.concat(OF_ALL_BROKERS.stream(), toPurge).toList();
     }
 
     private static Stream<Grant> privileges(String privileges, String... tables) {
@@ -227,8 +221,7 @@ public final class Grants {
 
     private Job ofBrokers(RoleNames names) {
         List<Privilege> needs = new ArrayList<>(List.of(usage(schema.name())));
-        ofBrokers(SchemaVersion.CURRENT.supported())
-                .forEach(on -> needs.add(new Privilege(on.privilege(), new Target(schema.name(), on.table()))));
+        OF_BROKERS.forEach(on -> needs.add(new Privilege(on.privilege(), new Target(schema.name(), on.table()))));
         return new Job("a broker", JdbcStoreConfig.GRANT_BROKER, names.broker(), needs);
     }
 

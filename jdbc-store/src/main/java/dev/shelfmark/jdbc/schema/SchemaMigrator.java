@@ -22,8 +22,8 @@ import org.jdbi.v3.core.JdbiException;
 
 /**
  * Migrates the schema with Flyway. We give Flyway our own migrations, history table and class loader, so that other
- * software cannot interfere. We never use Flyway's repair or baseline, so a migration fails if the history is
- * inconsistent or the schema already holds someone else's tables.
+ * software cannot interfere. We never let Flyway repair its history or adopt existing tables, so a migration fails if
+ * the history is inconsistent or the schema already holds someone else's tables.
  *
  * <p>An advisory lock on the schema's name, held by a transaction on a separate connection, keeps two migrations from
  * running at once. Flyway's own lock is not enough, because it needs the history table, which cannot exist until the
@@ -76,7 +76,9 @@ public final class SchemaMigrator {
                 .schemas(schema.name())
                 .createSchemas(true)
                 .table(HISTORY)
-                // One transaction, so that an interrupted installation does not look like the schema of an old release.
+                // A schema from 0.6.0 has the migrations V1 to V5 in its history, where a new one has only B5.
+                .ignoreMigrationPatterns("versioned:missing", "*:future")
+                // One transaction, so that an interrupted installation leaves no tables without their views.
                 .group(true)
                 .cleanDisabled(true)
                 .baselineOnMigrate(false)

@@ -4,18 +4,15 @@ import dev.shelfmark.jdbc.connection.SchemaName;
 import dev.shelfmark.store.StoreException;
 
 /**
- * The range of schema versions that a build can work with. It includes every version that the previous release may have
- * left behind, so that the brokers can be upgraded one by one before the schema is.
+ * The range of schema versions that a build can work with. It includes the newest version of the previous release,
+ * so that the brokers can be upgraded one by one before the schema is.
  *
  * @param oldest the oldest version that this build can work with
  * @param supported this build's version, which is the number of its last migration
  */
 public record SchemaVersion(int oldest, int supported) {
 
-    public static final SchemaVersion CURRENT = new SchemaVersion(3, 5);
-
-    /** The first version in which brokers can neither change nor delete history entries that have not expired. */
-    static final int APPEND_ONLY_HISTORY = 5;
+    public static final SchemaVersion CURRENT = new SchemaVersion(5, 5);
 
     /** Throws {@link StoreException.SchemaMismatch} unless this build can work with the version found. */
     public void require(int found, SchemaName schema) {
@@ -34,7 +31,7 @@ public record SchemaVersion(int oldest, int supported) {
         if (found > 0 && found < oldest) {
             throw new StoreException.SchemaMismatch(
                     "the schema " + schema.name() + " is at version " + found + ", which is too old for this release:"
-                            + " first upgrade the brokers and the schema to Shelfmark 0.5.0, one release at a time",
+                            + " first run 'shelfmark upgrade-schema' with release 0.6.0",
                     null);
         }
     }

@@ -46,8 +46,6 @@ public final class StartupChecks {
             current_setting('synchronous_standby_names') <> '' as has_synchronous_standby,
             (1000 * extract(epoch from current_setting('statement_timeout')::interval))::bigint as statement_timeout_ms,
             has_table_privilege(format('%I.cluster', cast(:schemaName as text)), 'update') as owner,
-            exists (select from pg_catalog.pg_views where schemaname = :schemaName and viewname = 'expired_state_change')
-              as append_only_history,
             (select bool_or(has_table_privilege(history, 'delete, truncate') or has_any_column_privilege(history, 'update'))
              from unnest(array['state_change', 'state_change_group']) as table_name,
                   format('%I.%I', cast(:schemaName as text), table_name) as history) as may_rewrite_history,
@@ -91,13 +89,7 @@ public final class StartupChecks {
 
     /** Throws unless this build can work with the schema's version. */
     public void requireVersion() {
-        supportedVersion();
-    }
-
-    private int supportedVersion() {
-        int found = database.run(VERIFY, StartupChecks::version);
-        SchemaVersion.CURRENT.require(found, schema);
-        return found;
+        SchemaVersion.CURRENT.require(database.run(VERIFY, StartupChecks::version), schema);
     }
 
     /** Throws if only an earlier release can upgrade the schema. */
@@ -122,13 +114,13 @@ public final class StartupChecks {
      * privileges and can see every row. Also logs a warning for each risky setting.
      */
     public void requireWritable(Role client) {
-        List<Grants.Grant> needed = Grants.ofBrokers(supportedVersion());
+        requireVersion();
         database.run(
                 VERIFY,
                 session -> session.query(SERVER)
                         .bind("schemaName", schema.name())
-                        .bind("tables", join(needed, Grants.Grant::table))
-                        .bind("privileges", join(needed, Grants.Grant::privilege))
+                        .bind("tables", join(Grants.Grant::table))
+                        .bind("privileges", join(Grants.Grant::privilege))
                         .map(session.counting(server -> {
                             requirePrimary(server);
                             requirePrivileges(server, client);
@@ -143,8 +135,8 @@ public final class StartupChecks {
      * Joins one field of each broker grant into a comma-separated string. Binding an array would make the driver load
      * twenty more classes, which delays the broker's start.
      */
-    private static String join(List<Grants.Grant> grants, Function<Grants.Grant, String> part) {
-        return String.join(",", grants.stream().map(part).toList());
+    private static String join(Function<Grants.Grant, String> part) {
+        return String.join(",", Grants.OF_BROKERS.stream().map(part).toList());
     }
 
     private static void requirePrimary(ResultSet server) throws SQLException {
@@ -203,9 +195,7 @@ public final class StartupChecks {
                             + " has the owner's privileges, so anyone who reads a broker's settings can change"
                             + " the cluster's state or drop the catalogue. If the database can have a separate role for brokers, name"
                             + " that role in " + JdbcStoreConfig.USER);
-        } else if (client == Role.BROKER
-                && server.getBoolean("append_only_history")
-                && server.getBoolean("may_rewrite_history")) {
+        } else if (client == Role.BROKER && server.getBoolean("may_rewrite_history")) {
             risks.put(
                     Safeguard.LEAST_PRIVILEGE,
                     "the role " + role + " may change or delete entries of the history, which brokers do not need."

@@ -227,24 +227,6 @@ final class AuditViewsTest {
                         "UNREADABLE_ROW is UNREADABLE_ROW");
     }
 
-    @Test
-    void anUpgradeRenamesTheColumnKindAndKeepsGrantsAndOtherViews() {
-        TestDatabase old = TestServer.shared().database();
-        old.execute("""
-                alter view shelfmark_audit.anomalies rename column cause to kind;
-                update shelfmark.schema_history set checksum = 1 where description = 'audit views';
-                grant select on shelfmark_audit.anomalies to broker;
-                create view public.mine as select kind from shelfmark_audit.anomalies;
-                """);
-
-        assertThat(old.migrate()).contains("audit views");
-
-        assertThat(old.query("select cause from shelfmark_audit.anomalies union select kind from public.mine"))
-                .isEmpty();
-        assertThat(old.query("select has_table_privilege('broker', 'shelfmark_audit.anomalies', 'select')::text"))
-                .containsExactly("true");
-    }
-
     private static AuditFixture healthy(CatalogueStore store, String topic) {
         AuditFixture ours = AuditFixture.of(store, UUID.randomUUID(), 0, topic);
         ours.put(

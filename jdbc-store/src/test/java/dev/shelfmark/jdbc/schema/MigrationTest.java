@@ -14,7 +14,6 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerRecord;
-import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
@@ -38,7 +37,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,13 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("integration")
 final class MigrationTest {
 
-    private static final List<String> STEPS = List.of(
-            "schema version 1: catalogue",
-            "schema version 2: typed reports",
-            "schema version 3: commit stamps",
-            "schema version 4: drop unused columns",
-            "schema version 5: append only history",
-            "audit views");
+    private static final List<String> STEPS = List.of("schema version 5: catalogue", "audit views");
 
     @Test
     void migratingTwiceDoesNothingTheSecondTime() {
@@ -74,109 +66,44 @@ final class MigrationTest {
     void thisBuildsVersionIsItsLastMigration() throws IOException {
         try (Stream<Path> migrations = Files.list(Path.of("src/main/resources/dev/shelfmark/jdbc/schema/migration"))) {
             assertThat(migrations
-                            .filter(file -> file.getFileName().toString().startsWith("V"))
+                            .filter(file -> !file.getFileName().toString().startsWith("R"))
                             .mapToInt(file -> Integer.parseInt(
-                                    file.getFileName().toString().replaceFirst("^V([0-9]+)__.*", "$1")))
+                                    file.getFileName().toString().replaceFirst("^[BV]([0-9]+)__.*", "$1")))
                             .max())
                     .hasValue(SchemaVersion.CURRENT.supported());
         }
     }
 
-    private static TestDatabase databaseOfVersion(int version) {
-        TestDatabase database = TestServer.shared().emptyDatabase();
-        Flyway.configure()
-                .dataSource(database.url(), "owner", "owner")
-                .locations("classpath:dev/shelfmark/jdbc/schema/migration")
-                .schemas("shelfmark")
-                .table(SchemaMigrator.HISTORY)
-                .repeatableSqlMigrationPrefix("none")
-                .target(Integer.toString(version))
-                .load()
-                .migrate();
-        database.execute("grant usage on schema shelfmark to broker");
-        // As release 0.5.0 grants them.
-        database.execute("""
-                set search_path = shelfmark;
-                grant select on schema_history, cluster to broker;
-                grant select, insert on catalogue_id to broker;
-                grant select, insert, update on topic_partition, epoch_highest_offset, broker_heartbeat, broker_progress to broker;
-                grant select, insert, update, delete on segment to broker;
-                grant select, insert, delete, update (expires_at) on state_change, state_change_group to broker""");
-        return database;
-    }
-
     @ParameterizedTest
-    @ValueSource(ints = {1, 2})
+    @ValueSource(ints = {1, 4})
     void anOlderSchemaIsRefusedAndNotUpgraded(int version) {
-        TestDatabase database = databaseOfVersion(version);
+        TestDatabase database = TestServer.shared().database();
+        database.execute("update shelfmark.schema_history set version = '" + version + "' where version = '5'");
         try (CatalogueStore store = database.store();
                 StoreAdministration administration = database.administration()) {
             for (Runnable use : List.<Runnable>of(administration::migrate, administration::schema, store::verify)) {
                 assertThatThrownBy(use::run)
                         .isInstanceOf(StoreException.SchemaMismatch.class)
-                        .hasMessageContaining("first upgrade the brokers and the schema to Shelfmark 0.5.0");
+                        .hasMessageContaining("first run 'shelfmark upgrade-schema' with release 0.6.0");
             }
         }
     }
 
-    /** Broker 1 was removed while the schema had version 1, and the cluster's state has not changed since. */
+    /** Release 0.6.0 can have inherited these rows, because nothing rewrites those of a removed broker or an idle cluster. */
     @Test
-    void aBrokerWorksBeforeAndAfterTheUpgradeWithRowsThatWereNeverRewritten() {
-        TestDatabase database = databaseOfVersion(3);
+    void rowsThatWereNeverRewrittenSinceVersion1CanBeRead() {
+        TestDatabase database = TestServer.shared().database();
         database.execute("""
                 insert into shelfmark.cluster (cluster_id, state, revision, changed_at, changed_by, note)
                 values ('c', 'restoring', 2, now(), 'ada', 'replaced by cluster d');
-                insert into shelfmark.broker_progress
-                  (cluster_id, broker_id, counter, v1_regressed_id, v1_seen_ids, v1_reason, v1_process, v1_asked_by)
-                values ('c', 1, 5, '', '', '', 'stopped', '')""");
+                insert into shelfmark.broker_progress (cluster_id, broker_id, counter) values ('c', 1, 5)""");
         try (CatalogueStore store = database.store()) {
-            store.verify();
             store.initCatalogueId("c", "first");
-            BrokerRecord running =
-                    new BrokerRecord(2, 6, BrokerStatus.of("first"), BrokerRegistration.running("p", "d"));
-            store.putBrokerRecord("c", running);
-            store.putRegistration("c", 2, running.registration());
-            List<BrokerRecord> brokers = List.of(new BrokerRecord(1, 5, BrokerStatus.NONE), running);
-            assertThat(store.coordination("c").orElseThrow().brokers()).isEqualTo(brokers);
 
-            assertThat(database.migrate()).contains("schema version 4: drop unused columns");
-
-            assertThat(store.coordination("c").orElseThrow().brokers()).isEqualTo(brokers);
+            assertThat(store.coordination("c").orElseThrow().brokers())
+                    .containsExactly(new BrokerRecord(1, 5, BrokerStatus.NONE));
             assertThat(store.cluster("c").orElseThrow().condition()).isEqualTo(CatalogueCondition.REPLACED);
         }
-    }
-
-    /** The upgrade's settings do not name the role, and the broker keeps its connections. */
-    @Test
-    void aBrokerWithARoleOfItsOwnPurgesOnBothVersionsAndLosesItsOtherPrivileges() {
-        TestDatabase database = databaseOfVersion(4);
-        String entries = """
-                insert into shelfmark.state_change (partition_id, version, recorded_at, expires_at, event_timestamp_ms, broker_id, to_state)
-                values (1, 1, now(), now() - interval '1 s', 0, 1, 0), (1, 2, now(), now() + interval '1 day', 0, 1, 0)
-                on conflict do nothing;
-                insert into shelfmark.state_change_group
-                select partition_id, version, recorded_at, expires_at, '{}', '{}', '{}', '{}', '{}', '{}' from shelfmark.state_change
-                on conflict do nothing""";
-        try (CatalogueStore store = database.store();
-                StoreAdministration owner = database.administration()) {
-            database.execute(entries);
-            store.verify();
-            assertThat(store.purgeHistory(10)).isEqualTo(2);
-
-            owner.migrate();
-            database.execute(entries);
-            store.verify();
-            assertThat(store.purgeHistory(10)).isEqualTo(2);
-            Fixtures.commit(store, Fixtures.partition(), 0, Fixtures.segment(0, SegmentState.COPY_SEGMENT_STARTED, 1));
-        }
-        String privileges = """
-                select concat_ws(' ', table_name, privilege_type) from information_schema.table_privileges where grantee = 'broker'
-                union all
-                select concat_ws(' ', table_name, privilege_type, column_name) from information_schema.column_privileges where grantee = 'broker'""";
-        assertThat(database.query(privileges))
-                .as("those of a new catalogue")
-                .containsExactlyInAnyOrderElementsOf(
-                        TestServer.shared().database().query(privileges));
     }
 
     @Test
@@ -258,9 +185,9 @@ final class MigrationTest {
     }
 
     @Test
-    void aChangedMigrationIsRefused() {
+    void anInconsistentHistoryIsRefused() {
         TestDatabase database = TestServer.shared().database();
-        database.execute("update shelfmark.schema_history set checksum = 1 where version = '1'");
+        database.execute("update shelfmark.schema_history set success = false where description = 'audit views'");
         try (StoreAdministration administration = database.administration()) {
             assertThatThrownBy(administration::migrate).isInstanceOf(StoreException.SchemaMismatch.class);
         }
@@ -276,11 +203,6 @@ final class MigrationTest {
                 .forEach((wrong, message) -> assertThatThrownBy(() -> new SchemaVersion(2, 4).require(wrong, schema))
                         .isInstanceOf(StoreException.SchemaMismatch.class)
                         .hasMessageContaining(message));
-    }
-
-    @Test
-    void aBuildWorksWithTheVersionBeforeItsOwn() {
-        assertThat(SchemaVersion.CURRENT.oldest()).isLessThan(SchemaVersion.CURRENT.supported());
     }
 
     @Test

@@ -491,11 +491,7 @@ final class PrivilegesTest {
                 .administration()) {
             assertThat(administration.migrate())
                     .containsExactly(
-                            "schema version 1: catalogue",
-                            "schema version 2: typed reports",
-                            "schema version 3: commit stamps",
-                            "schema version 4: drop unused columns",
-                            "schema version 5: append only history",
+                            "schema version 5: catalogue",
                             "audit views",
                             "privileges of a broker: shelfmark_broker",
                             "privileges of an auditor: shelfmark_auditor");

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Operators only see the kinds of findings, while scripts that were written for 0.5.0 still get everything that it had. */
+/** Operators only see the kinds of findings, while scripts that were written for 0.6.0 still get everything that it had. */
 final class ReleasedFindingsTest extends TieredCluster {
 
     /** The kind, cause and severity of every finding whose cause scripts rely on. */

@@ -74,7 +74,8 @@ final class Journal {
         private EpochOffset highestRecorded = EpochOffset.NONE;
 
         /**
-         * False if the file did not contain {@link #highestRecorded}, which can happen in a file left by release 0.4.0.
+         * False if the file did not contain {@link #highestRecorded}, which early releases did not record. A file of
+         * 0.6.0 can still lack it, because a rewrite keeps it unknown until {@link #raiseToLocalLog} has seen the partition.
          * We cannot use the watermark instead, because a new generation may have erased its offsets.
          */
         private boolean knowsHighestRecorded;

@@ -32,7 +32,17 @@ final class Dumps {
 
     static void save(CatalogueServer catalogue, Path directory) throws Exception {
         if (catalogue instanceof JdbcCatalogue postgres) {
-            saveDatabase(postgres, directory.resolve(SQL));
+            Path file = directory.resolve(SQL);
+            Files.write(
+                    file,
+                    pgDump(
+                            postgres,
+                            JdbcCatalogue.DATABASE,
+                            file,
+                            "--inserts",
+                            "--no-owner",
+                            "--no-acl",
+                            "--no-comments"));
         } else {
             saveTable(catalogue.ownerSettings(), directory.resolve(ITEMS));
         }
@@ -52,31 +62,37 @@ final class Dumps {
         }
     }
 
-    /** Makes a catalogue say that its schema has version 1. */
-    static void claimVersion1(CatalogueServer catalogue) throws Exception {
+    /** Makes a catalogue say that its schema has the last version that this build rejects. */
+    static void claimOldVersion(CatalogueServer catalogue) throws Exception {
         if (catalogue instanceof JdbcCatalogue postgres) {
             postgres.server()
-                    .execute(JdbcCatalogue.DATABASE, "delete from shelfmark.schema_history where version::int > 1");
+                    .execute(
+                            JdbcCatalogue.DATABASE,
+                            "update shelfmark.schema_history set version = '4' where version::int > 4");
             return;
         }
         call(catalogue.ownerSettings(), "PutItem", """
                 {"Item": {"pk": {"S": "shelfmark"}, "sk": {"S": "schema"}, "schemaVersion": {"N": "1"}, "oldestBuild": {"N": "1"}}}""");
     }
 
-    private static void saveDatabase(JdbcCatalogue catalogue, Path file) throws IOException {
-        String program = catalogue.server().programs().resolve("pg_dump").toString();
-        String url = catalogue
-                .address()
+    /** Returns what {@code pg_dump} prints, for which it uses the file. */
+    static List<String> pgDump(JdbcCatalogue catalogue, String database, Path file, String... options)
+            throws IOException {
+        Path program = catalogue.server().programs().resolve("pg_dump");
+        List<String> command = new ArrayList<>(List.of(program.toString()));
+        command.addAll(List.of(options));
+        command.add(catalogue
+                .server()
+                .url(database)
                 .replace(
                         "jdbc:postgresql://",
-                        "postgresql://owner:" + catalogue.server().password() + "@");
-        ChildProcess.run(file, List.of(program, "--inserts", "--no-owner", "--no-acl", "--no-comments", url));
+                        "postgresql://owner:" + catalogue.server().password() + "@"));
+        Files.deleteIfExists(file);
+        ChildProcess.run(file, command);
         // Without comments, psql's own commands, and time limits, some of which older servers do not know.
-        Files.write(
-                file,
-                Files.readAllLines(file).stream()
-                        .filter(line -> !line.matches("|--.*|\\\\.*|SET \\w+_timeout .*"))
-                        .toList());
+        return Files.readAllLines(file).stream()
+                .filter(line -> !line.matches("|--.*|\\\\.*|SET \\w+_timeout .*"))
+                .toList();
     }
 
     private static void saveTable(Map<String, String> settings, Path file) throws Exception {

@@ -3,7 +3,6 @@ package dev.shelfmark.compat.releases;
 import dev.shelfmark.compat.broker.Checkout;
 import dev.shelfmark.compat.broker.FileTrees;
 import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
-import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.servers.ChildProcess;
 import java.io.IOException;
 import java.net.URL;
@@ -13,14 +12,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 
-/** The plugin of the previous release. It is built from the repository's history once, and kept in {@code target}. */
+/** The plugin and the command of the previous release. They are built from the repository's history once, and kept in {@code target}. */
 final class PreviousRelease {
 
-    static final String VERSION = "0.5.0";
+    static final String VERSION = "0.6.0";
 
-    private static final String COMMIT = "5fa63f50";
+    private static final String COMMIT = "482314bf";
     private static final Path SOURCES = Path.of("target/releases", VERSION).toAbsolutePath();
     private static final Duration BUILD_LIMIT = Duration.ofMinutes(15);
 
@@ -47,19 +47,27 @@ final class PreviousRelease {
         Path recording = Releases.DIRECTORY.resolve(VERSION).resolve(store);
         CatalogueServer catalogue = UpgradeTest.emptyServer(recording, scratch);
         Dumps.load(recording, catalogue);
-        if (catalogue instanceof JdbcCatalogue postgres) {
-            // The recording has no privileges.
-            String role = catalogue.brokerSettings().get("jdbc.user");
-            postgres.server()
-                    .execute(
-                            JdbcCatalogue.DATABASE,
-                            "grant usage on schema shelfmark to " + role
-                                    + "; grant select, insert, update, delete on all tables in schema shelfmark to "
-                                    + role
-                                    + "; revoke insert, update, delete on shelfmark.cluster from " + role);
-        }
+        // The recording has no privileges.
+        upgradeSchema(catalogue.ownerSettings(), scratch);
         catalogue.register(clusterId);
         return catalogue;
+    }
+
+    /** Runs the release's {@code shelfmark upgrade-schema}, and fails unless it succeeds. */
+    static void upgradeSchema(Map<String, String> settings, Path scratch) throws IOException {
+        build();
+        Path config = scratch.resolve("previous.properties");
+        FileTrees.writeProperties(config, settings);
+        Path launcher = SOURCES.resolve("migration-tool/target/shelfmark-" + VERSION + "/bin/shelfmark");
+        ChildProcess.run(
+                scratch.resolve("previous.out"),
+                List.of(launcher.toString(), "upgrade-schema", "--config", config.toString()));
+    }
+
+    /** Returns the directory of the release's migrations for PostgreSQL. */
+    static Path migrations() throws IOException {
+        build();
+        return SOURCES.resolve("jdbc-store/src/main/resources/dev/shelfmark/jdbc/schema/migration");
     }
 
     /** Creates a plugin that is not configured yet. */
@@ -87,19 +95,7 @@ final class PreviousRelease {
                 archive,
                 COMMIT);
         run("its sources cannot be unpacked", "tar", "-xf", archive);
-        run(
-                "Maven has failed",
-                "mvn",
-                "-B",
-                "-pl",
-                "jdbc-store,dynamodb-store",
-                "-am",
-                "-Dmaven.test.skip=true",
-                // The release has passed its static checks.
-                "-Dcompiler.checks=-proc:none",
-                "-Dspotless.check.skip",
-                "-Dcheckstyle.skip",
-                "package");
+        run("Maven has failed", "mvn", "-B", "-pl", "migration-tool", "-am", "-Dmaven.test.skip=true", "package");
         Files.writeString(built, COMMIT);
     }
 

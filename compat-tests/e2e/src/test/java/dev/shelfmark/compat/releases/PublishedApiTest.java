@@ -42,10 +42,7 @@ final class PublishedApiTest {
             "dev/shelfmark/store/cluster", CatalogueStore.class);
 
     /** The changes that versions.md allows and the changelog describes, as this test prints them. */
-    private static final Set<String> ANNOUNCED = Set.of(
-            "dev.shelfmark.audit.Catalogue.changesAfter: METHOD_ADDED_TO_INTERFACE",
-            "dev.shelfmark.audit.Catalogue.newestPosition: METHOD_ADDED_TO_INTERFACE",
-            "dev.shelfmark.audit.Catalogue.oldestPosition: METHOD_ADDED_TO_INTERFACE");
+    private static final Set<String> ANNOUNCED = Set.of();
 
     @TempDir
     static Path directory;

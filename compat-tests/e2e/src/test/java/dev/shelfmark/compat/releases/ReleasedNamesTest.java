@@ -35,12 +35,8 @@ class ReleasedNamesTest {
     /** Shared by all lines, because building the command takes far longer than parsing one. */
     private static final CommandLine PARSER = collectingErrors(command(Writer.nullWriter()));
 
-    /** {@code shelfmark monitor} replaced these before any release had been published, so they got no period of deprecation. */
-    private static final Set<String> WITHDRAWN = Set.of(
-            "shelfmark check --metrics",
-            "metric shelfmark_check_completed_timestamp_seconds",
-            "metric shelfmark_check_findings",
-            "metric shelfmark_oldest_finding_timestamp_seconds");
+    /** The names that have gone on purpose, as the changelog describes. */
+    private static final Set<String> WITHDRAWN = Set.of();
 
     @BeforeAll
     static void recordIfAsked() throws IOException {

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.shelfmark.CatalogueRemoteLogMetadataManager;
 import dev.shelfmark.compat.broker.ShelfmarkCommand;
 import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
+import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.StoreAdministration;
@@ -20,6 +22,7 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
 import dev.shelfmark.store.cluster.RepairLock;
+import java.io.IOException;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,6 +46,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 import org.awaitility.core.ConditionFactory;
+import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -103,8 +107,11 @@ class RollingUpgradeTest {
         restart(2, THIS_BUILD, catalogue);
         awaitOldBrokers(administration, 1);
 
-        // Only PostgreSQL has a new schema version, which the old broker could not use.
-        shelfmark("upgrade-schema").exits(store.equals("jdbc") ? 1 : 0);
+        // The schema's version stays the same, so both commands may run at any time, and an old broker may return.
+        shelfmark("upgrade-schema").exits(0);
+        restart(1, old, catalogue);
+        awaitUploads();
+        PreviousRelease.upgradeSchema(catalogue.ownerSettings(), scratch);
         awaitUploads();
         restart(1, THIS_BUILD, catalogue);
         awaitOldBrokers(administration, 0);
@@ -147,25 +154,72 @@ class RollingUpgradeTest {
     }
 
     @Test
-    void aBrokerOfThePreviousReleaseThatReturnsAfterTheUpgradePausesUntilItIsUpgraded() throws Exception {
+    void aNewDatabaseHasTheSameTablesAndPrivilegesAsOneOfThePreviousRelease() throws Exception {
+        JdbcCatalogue catalogue = closeLater(JdbcCatalogue.start());
+        catalogue.createDatabase("previous");
+        PreviousRelease.upgradeSchema(catalogue.ownerSettings("previous"), scratch);
+
+        assertThat(dump(catalogue, JdbcCatalogue.DATABASE, "--schema-only"))
+                .contains("CREATE TABLE shelfmark.segment (", "GRANT SELECT ON TABLE shelfmark.cluster TO broker;")
+                .containsExactlyElementsOf(dump(catalogue, "previous", "--schema-only"));
+    }
+
+    /** For example, someone restores a catalogue into a new database before all brokers have been upgraded. */
+    @Test
+    void thePreviousReleaseWorksWithANewDatabase() throws Exception {
         URLClassLoader release = closeLater(PreviousRelease.load("jdbc"));
-        Callable<RemoteLogMetadataManager> old = () -> PreviousRelease.plugin(release);
-        CatalogueServer catalogue = releasedCatalogue("jdbc");
-        StoreAdministration administration = closeLater(catalogue.administration());
-        try (RemoteLogMetadataManager broker = ready(start(old, catalogue, 1))) {
-            UpgradeTest.upload(broker, orders, 0, COPY_SEGMENT_FINISHED);
-            SOON.until(() -> !administration.heartbeats(CLUSTER).isEmpty());
-        }
+        JdbcCatalogue catalogue = closeLater(JdbcCatalogue.start());
+        catalogue.register(CLUSTER);
+        restart(1, () -> PreviousRelease.plugin(release), catalogue);
+        restart(2, THIS_BUILD, catalogue);
+        startLoad();
+        awaitUploads();
+
+        PreviousRelease.upgradeSchema(catalogue.ownerSettings(), scratch);
+        catalogue.migrate(catalogue.ownerSettings());
+
+        awaitUploads();
+        stopLoad();
+    }
+
+    @Test
+    void anOlderSchemaStaysUntouchedUntilThePreviousReleaseHasUpgradedIt() throws Exception {
+        JdbcCatalogue catalogue = closeLater(JdbcCatalogue.start());
+        catalogue.server().execute(JdbcCatalogue.DATABASE, "drop schema shelfmark, shelfmark_audit cascade");
+        Flyway.configure()
+                .dataSource(catalogue.address(), "owner", catalogue.server().password())
+                .locations("filesystem:" + PreviousRelease.migrations())
+                .schemas("shelfmark")
+                .table("schema_history")
+                .target("4")
+                .load()
+                .migrate();
+        catalogue
+                .server()
+                .execute(
+                        JdbcCatalogue.DATABASE,
+                        "grant usage on schema shelfmark to broker; grant select on all tables in schema shelfmark to broker");
+        ShelfmarkCommand unused = ShelfmarkCommand.in(scratch, catalogue.ownerSettings(), "");
+        List<String> before = dump(catalogue, JdbcCatalogue.DATABASE);
+        String advice = "first run 'shelfmark upgrade-schema' with release " + PreviousRelease.VERSION;
+
+        assertThat(shelfmark("upgrade-schema").exits(3).output()).contains(advice);
+        RemoteLogMetadataManager tooEarly = start(THIS_BUILD, catalogue, 1);
+        awaitRefused(tooEarly, orders, advice);
+        assertThat(dump(catalogue, JdbcCatalogue.DATABASE)).containsExactlyElementsOf(before);
+
+        PreviousRelease.upgradeSchema(catalogue.ownerSettings(), scratch);
+        catalogue.register(CLUSTER);
+        UpgradeTest.upload(ready(tooEarly), orders, 0, COPY_SEGMENT_FINISHED);
         shelfmark("upgrade-schema").exits(0);
+    }
 
-        try (RemoteLogMetadataManager returned = start(old, catalogue, 1)) {
-            awaitRefused(returned, orders, "newer than this build");
-        }
-
-        RemoteLogMetadataManager upgraded = ready(start(THIS_BUILD, catalogue, 1));
-        UpgradeTest.upload(upgraded, orders, 1, COPY_SEGMENT_FINISHED);
-        assertThat(upgraded.remoteLogSegmentMetadata(orders, 0, 0)).isPresent();
-        assertThat(upgraded.remoteLogSegmentMetadata(orders, 1, 100)).isPresent();
+    private List<String> dump(JdbcCatalogue catalogue, String database, String... options) throws IOException {
+        assumeTrue(
+                System.getenv("CI") != null
+                        || Files.exists(catalogue.server().programs().resolve("pg_dump")),
+                "left out: needs an installed PostgreSQL with pg_dump");
+        return Dumps.pgDump(catalogue, database, scratch.resolve("dump.sql"), options);
     }
 
     /** Broker 1 runs the previous release, and broker 2 has been upgraded. */

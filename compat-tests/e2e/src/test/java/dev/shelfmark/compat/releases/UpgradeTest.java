@@ -120,13 +120,13 @@ class UpgradeTest {
 
     @ParameterizedTest
     @MethodSource("recordings")
-    void schemaVersion1IsRefusedInOneLine(Path recording, @TempDir Path scratch) throws Exception {
+    void anOlderSchemaIsRefusedInOneLine(Path recording, @TempDir Path scratch) throws Exception {
         try (CatalogueServer catalogue = emptyServer(recording, scratch)) {
             Dumps.load(recording, catalogue);
             catalogue.migrate(catalogue.ownerSettings());
-            Dumps.claimVersion1(catalogue);
+            Dumps.claimOldVersion(catalogue);
             ShelfmarkCommand unused = ShelfmarkCommand.in(scratch, catalogue.ownerSettings(), "");
-            String advice = "first upgrade the brokers and the schema to Shelfmark 0.5.0";
+            String advice = "run 'shelfmark upgrade-schema' with .*0[.]6[.]0";
 
             for (String command : List.of(
                     "upgrade-schema",
@@ -143,13 +143,13 @@ class UpgradeTest {
                                 .output())
                         .as(command)
                         .hasLineCount(1)
-                        .contains(advice);
+                        .containsPattern(advice);
             }
             try (RemoteLogMetadataManager broker = start(catalogue, scratch)) {
                 await().atMost(LIMIT)
                         .untilAsserted(() -> assertThatThrownBy(() -> broker.highestOffsetForEpoch(ORDERS, 0))
                                 .isInstanceOf(RetriableException.class)
-                                .hasMessageContaining(advice));
+                                .hasMessageFindingMatch(advice));
             }
         }
     }

@@ -157,16 +157,6 @@ left join epoch_highest_offset h on h.partition_id = p.partition_id and h.leader
 where s.deleted_at is null;
 comment on view epoch_coverage is 'One row per live segment and leader epoch, with the offsets that the segment holds in that epoch. highest_offset is the highest offset tiered in the epoch. It survives retention, but is null if no upload has finished, or if the offset was withdrawn because the topic was deleted or its tiering was turned off.';
 
--- Up to release 0.5.0, the column "cause" of the next view was called "kind". We rename it because PostgreSQL can only
--- drop a column together with its view, which would take the view's grants and the users' own views with it.
-do $$
-begin
-  if exists (select from pg_catalog.pg_attribute where attrelid = to_regclass('anomalies') and attname = 'kind') then
-    alter view anomalies rename column kind to cause;
-  end if;
-end
-$$;
-
 -- Reports the problems that are evident from the rows alone, using the default age limits of `shelfmark check`.
 -- Problems that need more context, such as gaps, are left to that command. The columns "finding" and "cause" have the
 -- same values as the fields "kind" and "cause" in the command's JSON.

@@ -13,7 +13,6 @@ import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.cluster.CutoverMarker;
 import dev.shelfmark.tool.support.cluster.ExpectedPartitions;
 import dev.shelfmark.tool.support.cluster.MarkerStatus;
-import dev.shelfmark.tool.support.cluster.SchemaUpgrade;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
@@ -141,9 +140,6 @@ public final class InitCommand extends ToolCommand {
             requireNew(cluster);
         }
         roles.createIfAsked(administration, out()::println);
-        SchemaUpgrade upgrade = SchemaUpgrade.read(administration, context().now());
-        upgrade.requireNoObjection();
-        upgrade.warning().ifPresent(warning -> err().warning(warning));
         administration.migrate().forEach(step -> out().println("done: " + step));
         out().println("the schema is at version " + administration.schema().current());
 

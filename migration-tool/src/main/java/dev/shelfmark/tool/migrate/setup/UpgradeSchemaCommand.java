@@ -3,7 +3,6 @@ package dev.shelfmark.tool.migrate.setup;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.admin.StoreAdministration.SchemaStatus;
 import dev.shelfmark.tool.support.cli.ToolCommand;
-import dev.shelfmark.tool.support.cluster.SchemaUpgrade;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -34,10 +33,7 @@ public final class UpgradeSchemaCommand extends ToolCommand {
     @Override
     protected void run() {
         StoreAdministration administration = target().schemaAdministration();
-        SchemaUpgrade upgrade = SchemaUpgrade.read(administration, context().now());
-        upgrade.warning().ifPresent(warning -> err().warning(warning));
         if (dryRun) {
-            upgrade.objection().ifPresent(why -> err().warning(why));
             SchemaStatus status = administration.schema();
             List<String> pending = new ArrayList<>(status.pending());
             pending.addAll(administration.pendingGrants());
@@ -48,7 +44,6 @@ public final class UpgradeSchemaCommand extends ToolCommand {
                 target().warnOfRefusals();
             }
         } else {
-            upgrade.requireNoObjection();
             administration.migrate().forEach(step -> out().println("done: " + step));
             out().println("the schema is at version " + administration.schema().current());
             target().warnOfRefusals();

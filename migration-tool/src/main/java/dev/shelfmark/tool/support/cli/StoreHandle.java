@@ -11,7 +11,7 @@ import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
-import dev.shelfmark.tool.support.cluster.SchemaUpgrade;
+import dev.shelfmark.tool.support.cluster.OldBrokers;
 import dev.shelfmark.tool.support.cluster.Statuses;
 import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -120,7 +120,7 @@ public final class StoreHandle {
     public List<ClusterStatus> statuses() {
         warned = true;
         List<ClusterStatus> statuses = ClusterStatus.readAll(schemaAdministration(), context.now());
-        SchemaUpgrade.requireNoOlderBrokers(statuses);
+        OldBrokers.requireNone(statuses);
         return statuses;
     }
 

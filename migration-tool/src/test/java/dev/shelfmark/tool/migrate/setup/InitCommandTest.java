@@ -87,7 +87,6 @@ class InitCommandTest {
         assertMarked(50);
     }
 
-    /** A cluster that 0.4.0 has registered is in the same situation. */
     @Test
     void aClusterThatWasRegisteredWithoutBrokersIsMarkedByASecondRun() {
         String cure = "'shelfmark init'";

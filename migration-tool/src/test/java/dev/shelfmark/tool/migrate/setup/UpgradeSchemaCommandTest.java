@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.jdbc.JdbcStoreProvider;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
-import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.tool.Shell;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,8 +11,6 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class UpgradeSchemaCommandTest {
 
@@ -46,48 +43,21 @@ class UpgradeSchemaCommandTest {
                         ""));
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {3, 4})
-    void theUpgradeWaitsForRunningBrokersOfThePreviousReleaseAndWarnsOfStoppedOnes(int schemaVersion) {
-        shell.registered();
-        shell.provider.schemaVersion = schemaVersion;
-        shell.provider.supportedVersion = 5;
-        shell.store().initCatalogueId(Shell.CLUSTER, "id");
-        heartbeat(1, "0.5.0", Duration.ofMinutes(1));
-        heartbeat(2, "0.40.0", Duration.ZERO);
-        heartbeat(3, "0.4.0", Duration.ofMinutes(6));
-        heartbeat(4, "0.5.0", Duration.ZERO);
-        shell.store().putRegistration(Shell.CLUSTER, 4, BrokerRegistration.stopped(""));
-        String onlyTheFirst = "broker 1 of cluster " + Shell.CLUSTER + ". Upgrade";
-
-        assertThat(shell.runConfigured("upgrade-schema").exits(1).err()).contains("release 0.5.0: " + onlyTheFirst);
-        assertThat(shell.runConfigured("init", "--cluster", "new", "--no-broker-check")
-                        .exits(1)
-                        .err())
-                .contains(onlyTheFirst);
-        assertThat(shell.runConfigured("upgrade-schema", "--dry-run").exits(0).err())
-                .contains(onlyTheFirst);
-        assertThat(shell.provider.schemaVersion).isEqualTo(schemaVersion);
-
-        heartbeat(1, "0.6.0", Duration.ZERO);
-        assertThat(shell.runConfigured("upgrade-schema").exits(0).err())
-                .contains("cannot use the new schema", "broker 3", "broker 4");
-        assertThat(shell.provider.schemaVersion).isEqualTo(5);
-    }
-
     @Test
     void commandsRefuseWhileABrokerOfAnOlderReleaseRuns() {
         shell.registered();
-        heartbeat(1, "0.4.0", Duration.ofMinutes(1));
+        heartbeat(1, "0.5.0", Duration.ofMinutes(1));
 
         for (String command : List.of("upgrade-schema", "state", "check", "repair --yes")) {
             assertThat(shell.runConfigured(command).exits(1).err())
                     .as(command)
                     .hasLineCount(1)
-                    .contains("0.4.0, which runs on broker 1", "first upgrade the brokers to Shelfmark 0.5.0");
+                    .contains("0.5.0, which runs on broker 1", "first upgrade the brokers to Shelfmark 0.6.0");
         }
 
-        heartbeat(1, "0.4.0", Duration.ofMinutes(6));
+        heartbeat(1, "0.5.0", Duration.ofMinutes(6));
+        heartbeat(2, "0.6.0", Duration.ZERO);
+        heartbeat(3, "0.50.0", Duration.ZERO);
         shell.runConfigured("state").exits(0);
     }
 

@@ -1,37 +1,31 @@
--- The current PostgreSQL schema of Shelfmark's catalogue, which holds the remote log segments of any number of Kafka clusters.
+-- The tables of Shelfmark's catalogue, which holds the remote log segments of any number of Kafka clusters. The views for
+-- audits are in R__audit_views.sql, and docs/guides/postgresql.md describes the privileges.
 --
--- This file is for reading. Do not run it: 'shelfmark init' and 'shelfmark upgrade-schema' create the tables from a series of
--- migrations, and record those in the table schema_history. A test checks that the migrations lead to exactly these tables.
--- The read-only views in the schema shelfmark_audit are described in docs/guides/audit.md,
--- and the privileges in docs/guides/postgresql.md.
+-- Do not run this file by hand, because 'shelfmark init' and 'shelfmark upgrade-schema' also record it in the table
+-- schema_history. The B in its name makes it one of Flyway's baseline migrations: it takes an empty schema straight to
+-- version 5, and is skipped in a schema that has a version already.
 --
--- Keys. A partition is known by cluster, topic id and number; names are information. Segments refer to it by a bigint, which
--- keeps the millions of segment rows and their indexes narrow. Cluster ids and topic names are collated "C": their order
--- is then bytewise, cheap to compare, and no upgrade of the operating system's locales can damage an index on them.
+-- Keys. A partition is identified by its cluster, topic id and number. Other tables refer to it by a bigint, which keeps
+-- the millions of segment rows and their indexes narrow. Cluster ids and topic names have the collation "C", so that they
+-- are cheap to compare, and an upgrade of the operating system's locales cannot damage their indexes.
 --
--- That bigint is called partition_id in every table: in a subquery, a name that the inner table lacks means the outer table's column.
--- It is the time in microseconds and three random digits, so it ascends like a sequence. A sequence itself is set back by a dump that is
--- loaded over a living catalogue, and left behind by logical replication; new partitions would then collide with old ones.
+-- That bigint is called partition_id in every table, because a subquery that names a column which its own table lacks
+-- would silently get the outer table's column. It consists of the time in microseconds and three random digits. We use no
+-- sequence, because loading a dump or logical replication can leave a sequence behind, and ids would then collide.
 --
--- No foreign key leads from topic_partition to cluster: the catalogue reads the cluster's record before it speaks for it,
--- and a row lock on one cluster row from every new partition would make that row a meeting point of all writers.
+-- Foreign keys. topic_partition has none to cluster, because every new partition would lock the same row. segment has none
+-- either, since the check doubled the time of an import, and whoever inserts a segment holds the lock on its partition's
+-- row anyway. The key of epoch_highest_offset is cheap, and prevents anyone from truncating topic_partition, or from
+-- deleting a partition by hand that has ever had a finished segment.
 --
--- segment has no foreign key either: the statement that inserts a segment has just written its partition's row and holds that row's lock to
--- the end of the transaction, a load's as well as a commit's. Checking it took as long as all of the rest when millions of segments were
--- copied in. epoch_highest_offset keeps its foreign key: few rows are inserted there, and it keeps a partition that ever had a finished
--- segment from being deleted by hand, and topic_partition from being truncated.
+-- Codes. segment.state and topic_partition.deletion hold Kafka's ids of the states, which the views spell out. A segment is
+-- live while deleted_at is null. That time comes from the database's clock, because it decides when the row may be purged,
+-- and the brokers' clocks differ.
 --
--- Codes. segment.state and topic_partition.deletion hold Kafka's own ids of the states; the views (R__audit_views.sql) spell them out.
--- "Live" is deleted_at is null, so that queries and indexes repeat only the code of finished. deleted_at is the database's clock,
--- because it decides when a row may be purged and brokers' clocks differ.
---
--- Storage.
--- * topic_partition and epoch_highest_offset are updated with every change of a partition, and no updated column is indexed: with
---   room left in the page (fillfactor) such updates stay in it (HOT) and touch no index. They are small and hot, so they
---   are vacuumed after a fixed number of changes rather than after a fifth of the table.
--- * segment is updated three times in a row's life, and each time its indexed version changes, so that no update can be HOT and
---   room left in the page would be wasted: it is packed full. A fifth of a table with tens of millions of rows is too much to leave
---   dead, so it is vacuumed and analysed after a fiftieth.
+-- Storage. The small tables are updated very often, but never in an indexed column. Their fillfactor leaves room in each
+-- page, so that these updates touch no index (HOT), and they are vacuumed after a fixed number of changes. In contrast,
+-- each update of a segment changes its indexed version, so that table is packed full. It can have tens of millions of
+-- rows, and is therefore vacuumed when 2% of them have changed, instead of the usual 20%.
 
 create table cluster (
   cluster_id text collate "C" primary key,
@@ -101,9 +95,9 @@ comment on column segment.state is '0 copy started, 1 copy finished, 2 delete st
 comment on column segment.deleted_at is 'When it became delete finished, by the database''s clock; null while it is live.';
 comment on column segment.deleted_from is 'The cluster id again, in deleted rows only: the purge of one cluster then never walks over the rows of another.';
 
--- Which segments hold an offset: those starting between offset - max_offset_span and offset.
--- Each live segment is in one of these two, so a lookup never meets failed uploads. One index with the state as a third column is larger
--- by half: PostgreSQL fills the pages of a partition's ascending entries only if a key has at most 16 bytes.
+-- These two find the segments that hold an offset, which start between offset - max_offset_span and offset. Finished
+-- segments have their own index, so that a lookup never meets failed uploads. One index with the state as a third column
+-- would be 50% larger, because PostgreSQL fills the pages of ascending entries only if a key has at most 16 bytes.
 create index segment_finished_start on segment (partition_id, start_offset) where state = 1;
 create index segment_unfinished_start on segment (partition_id, start_offset) where state <> 1 and deleted_at is null;
 -- What changed since a version.
@@ -133,11 +127,11 @@ comment on table epoch_highest_offset is 'By leader epoch, the highest offset th
 comment on column epoch_highest_offset.highest_offset is '-2 if it was withdrawn, because the partition''s last segment was deleted with its topic''s tiering.';
 comment on column epoch_highest_offset.version is 'The partition''s version that raised it last.';
 
--- Bringing a cluster's history in: who is at it, and how far they came.
+-- The next three tables record who is importing a cluster's metadata, and how far the import has come.
 --
--- The claim's row is changed, and the cluster's row is locked, in the transaction of every load: a loader that was paused and lost its
--- claim, or that goes on after the cluster was declared ready, changes nothing. Rows of import_progress live from the load of a
--- partition to the next checkpoint of its source, so the table stays small; claims and checkpoints are a few rows a cluster.
+-- Every load updates the claim and locks the cluster's row in its own transaction. An importer therefore changes nothing
+-- after it has lost its claim, or after the cluster has become ready. A row of import_progress is needed only until the
+-- next checkpoint of its source, so that table stays small.
 
 create table import_claim (
   cluster_id text collate "C" primary key,
@@ -166,11 +160,8 @@ create table import_progress (
 );
 comment on table import_progress is 'Partitions that are brought in further than their source''s checkpoint.';
 
--- What brokers say of themselves, for the switch from Kafka's metadata topic to this catalogue and back.
---
--- The switch itself is the cluster's row. A broker writes here which revision of that row it acts on; nobody moves on before every
--- broker has acknowledged. One small row a broker, written by that broker alone every few seconds: with room left in the page the updates
--- stay in it (HOT), and the table is vacuumed after a fixed number of them.
+-- Every few seconds, each broker reports here which revision of the cluster's row it acts on. A migration or a rollback
+-- takes its next step only when all brokers have acknowledged the last one.
 
 create table broker_heartbeat (
   cluster_id            text collate "C" not null,
@@ -203,13 +194,11 @@ comment on column broker_heartbeat.lease_ms is 'For how long after it last read 
 comment on column broker_heartbeat.at is 'When it was written, by the database''s clock as the broker knows it.';
 comment on column broker_heartbeat.topic_manager is 'During a migration or a rollback: whether Kafka''s own metadata manager runs on the broker, or could start.';
 
--- Who changed what, and when: a row for each change of a segment or of a partition's deletion, kept for a while.
+-- The history has an entry for each change of a segment or of a partition's deletion.
 --
--- Rows are inserted by the statement that makes the change, never updated, and deleted when their time is over. There is no foreign key to
--- topic_partition: that statement has just written the partition's row, and the check of it would be half of what a row costs.
--- expires_at is settled when a row is written, so that a purge needs no cluster in the row or in its index: whoever finds a row past it
--- may remove it. recorded_at and expires_at are the database's clock. Both indexes grow at their right end, or nearly so, which
--- is as cheap as an index gets.
+-- The statement that makes a change also inserts its entry, which is never updated. A foreign key to topic_partition would
+-- double the cost of an entry. expires_at is fixed when the entry is written, so that any broker can purge it without
+-- knowing its cluster's settings. Both recorded_at and expires_at come from the database's clock.
 
 create table state_change (
   partition_id       bigint not null,
@@ -237,10 +226,8 @@ comment on column state_change.reason is 'Why a broker deleted the segment: EXPI
 -- What may be purged.
 create index state_change_expiry on state_change (expires_at);
 
--- The changes of a commit that made several, in one row: each then takes a third of the disk, and the server a sixth less time for the commit.
--- A commit of one change still leaves a row of state_change, which is what that costs least.
---
--- No two commits of a partition interleave, so the order by version of the last change of each is that of all their changes.
+-- A commit with several changes stores them in one row of this table instead, which takes a third of the disk space and a
+-- sixth less time. The commits of a partition never interleave, so sorting the rows by version also sorts their changes.
 
 create table state_change_group (
   partition_id        bigint not null,
@@ -283,10 +270,8 @@ select partition_id, version, expires_at, true as lockable from state_change whe
 create view expired_state_change_group as
 select partition_id, version, expires_at, true as lockable from state_change_group where (expires_at <= now()) is true;
 
--- How far brokers have brought a cluster's catalogue, so that they notice when the database went back or is another one.
---
--- A broker raises its counter after it committed something, and keeps in a file what it saw. One small row a broker, written by that
--- broker alone: with room left in the page the updates stay in it (HOT).
+-- The last two tables let brokers notice that the database has gone back in time, or is a different one. A broker raises
+-- its counter after it has committed something, and remembers what it has seen in a file.
 
 create table catalogue_id (
   cluster_id              text collate "C" primary key,

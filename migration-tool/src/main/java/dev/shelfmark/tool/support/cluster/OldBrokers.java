@@ -1,0 +1,42 @@
+package dev.shelfmark.tool.support.cluster;
+
+import dev.shelfmark.audit.status.ClusterStatus;
+import dev.shelfmark.store.cluster.BrokerHeartbeat;
+import dev.shelfmark.tool.support.failure.CommandException;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Keeps the command away from brokers that are older than the previous release, because they could misread the records
+ * that it writes. The schema's version cannot rule that out, since several releases work with the same version.
+ */
+public final class OldBrokers {
+
+    private static final String PREVIOUS_RELEASE = "0.6.0";
+    private static final Pattern UNSUPPORTED_RELEASES = Pattern.compile("0\\.[1-5]\\..*");
+
+    private OldBrokers() {}
+
+    /** Fails if such a broker is running. A stopped broker does not count, because it may never return. */
+    public static void requireNone(List<ClusterStatus> clusters) {
+        // A damaged heartbeat must not stop the commands that report or repair it.
+        List<BrokerHeartbeat> older = clusters.stream()
+                .filter(status -> status.whyHeartbeatsAreUnknown().isEmpty())
+                .flatMap(status -> status.runningBrokers().stream())
+                .filter(beat -> UNSUPPORTED_RELEASES.matcher(beat.version()).matches())
+                .toList();
+        if (!older.isEmpty()) {
+            throw CommandException.refused(
+                    "this release cannot work with Shelfmark " + older.get(0).version()
+                            + ", which runs on " + describe(older) + ": first upgrade the brokers to Shelfmark "
+                            + PREVIOUS_RELEASE + " (docs/guides/lifecycle.md#upgrade-the-plugin)");
+        }
+    }
+
+    private static String describe(List<BrokerHeartbeat> brokers) {
+        return brokers.stream()
+                .map(beat -> "broker " + beat.brokerId() + " of cluster " + beat.clusterId())
+                .collect(Collectors.joining(", "));
+    }
+}
