@@ -33,13 +33,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** The views for SQL users: the queries of docs/guides/audit.md, run as an auditor, and each anomaly that is planted. */
+/** The views for SQL users: the queries of docs/guides/audit.md, run as an auditor. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("integration")
 final class AuditViewsTest {
 
     private static final Pattern QUERY = Pattern.compile("### ([^\\n]*)\\n```sql\\n(.*?)```", Pattern.DOTALL);
-    private static final Duration MONTH = Duration.ofDays(30);
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
     private final TestDatabase database = TestServer.shared().database();
@@ -78,7 +77,6 @@ final class AuditViewsTest {
         assertThat(other.query(
                         "select segments || ' ' || delete_started || ' ' || deletion from shelfmark_audit.partitions"))
                 .containsExactly("0 1 ALL_SEGMENTS_IN_DELETION");
-        assertThat(other.query("select finding from shelfmark_audit.anomalies")).isEmpty();
     }
 
     /** For example from a producer that sends nanoseconds instead of milliseconds. */
@@ -95,7 +93,6 @@ final class AuditViewsTest {
                     "shelfmark_audit.segments",
                     "shelfmark_audit.partitions",
                     "shelfmark_audit.topics",
-                    "shelfmark_audit.anomalies",
                     "shelfmark_audit.epoch_coverage")) {
                 other.query("select * from " + view);
             }
@@ -137,7 +134,7 @@ final class AuditViewsTest {
         while (queries.find()) {
             answers.put(queries.group(1), ask(queries.group(2)));
         }
-        assertThat(answers).hasSize(11);
+        assertThat(answers).hasSize(10);
         String answer = TextualId.of(answering.segmentId());
         assertThat(answers.get("Which objects hold offset 84213 of orders-7?"))
                 .hasSize(2)
@@ -183,60 +180,5 @@ final class AuditViewsTest {
                         row -> row.get("leader_epoch") + ":" + row.get("start_offset") + "-" + row.get("end_offset"))
                 .containsExactly("3:83000-84099", "4:84100-84999");
         assertThat(answers.get("Which partitions have many small segments?")).isEmpty();
-        assertThat(answers.get("What is wrong?")).isEmpty();
-    }
-
-    @Test
-    void theAnomaliesViewShowsExactlyThePlantedFaults() {
-        TestDatabase other = TestServer.shared().database();
-        try (CatalogueStore planted = other.store()) {
-            healthy(planted, "HEALTHY");
-            healthy(planted, "RECORDS_DELETED_BEFORE_THE_UPLOAD")
-                    .put(AuditFixture.segment(COPY_SEGMENT_FINISHED, 600, 699, Map.of(4, 650L), MONTH));
-
-            healthy(planted, "DANGLING_COPY")
-                    .put(AuditFixture.segment(COPY_SEGMENT_STARTED, 600, 699, Map.of(4, 600L), MONTH));
-            healthy(planted, "DANGLING_DELETE")
-                    .put(AuditFixture.segment(DELETE_SEGMENT_STARTED, 250, 299, Map.of(1, 250L), MONTH));
-            healthy(planted, "EPOCHS_OUTSIDE_SEGMENT")
-                    .put(AuditFixture.segment(COPY_SEGMENT_FINISHED, 600, 699, Map.of(4, 600L, 5, 750L), MONTH));
-            healthy(planted, "HIGHEST_OFFSET_TOO_LOW");
-            healthy(planted, "HEAD_MISMATCH");
-            healthy(planted, "UNREADABLE_ROW").put(AuditFixture.finished(4, 600, 699));
-            healthy(planted, "PURGE_BACKLOG");
-
-            other.execute("""
-                    update shelfmark.epoch_highest_offset h set highest_offset = 555 from shelfmark.topic_partition p
-                    where p.partition_id = h.partition_id and p.topic_name = 'HIGHEST_OFFSET_TOO_LOW' and h.leader_epoch = 3;
-                    update shelfmark.topic_partition set live_segments = 17 where topic_name = 'HEAD_MISMATCH';
-                    update shelfmark.segment s set state = 9 from shelfmark.topic_partition p
-                    where p.partition_id = s.partition_id and p.topic_name = 'UNREADABLE_ROW' and s.start_offset = 600 and s.state = 1;
-                    update shelfmark.segment s set deleted_at = now() - interval '11 days' from shelfmark.topic_partition p
-                    where p.partition_id = s.partition_id and p.topic_name = 'PURGE_BACKLOG' and s.deleted_at is not null;
-                    """);
-        }
-        List<String> found = other.query("select topic || ' is ' || cause from shelfmark_audit.anomalies order by 1");
-        assertThat(found)
-                .containsExactly(
-                        "DANGLING_COPY is DANGLING_COPY",
-                        "DANGLING_DELETE is DANGLING_DELETE",
-                        "EPOCHS_OUTSIDE_SEGMENT is EPOCHS_OUTSIDE_SEGMENT",
-                        "HEAD_MISMATCH is HEAD_MISMATCH",
-                        "HIGHEST_OFFSET_TOO_LOW is HIGHEST_OFFSET_TOO_LOW",
-                        "PURGE_BACKLOG is PURGE_BACKLOG",
-                        "UNREADABLE_ROW is UNREADABLE_ROW");
-    }
-
-    private static AuditFixture healthy(CatalogueStore store, String topic) {
-        AuditFixture ours = AuditFixture.of(store, UUID.randomUUID(), 0, topic);
-        ours.put(
-                AuditFixture.segment(DELETE_SEGMENT_FINISHED, 0, 99, Map.of(1, 0L), Duration.ofDays(5)),
-                AuditFixture.segment(DELETE_SEGMENT_STARTED, 100, 199, Map.of(1, 100L), MINUTE),
-                AuditFixture.finished(1, 200, 299),
-                AuditFixture.segment(COPY_SEGMENT_FINISHED, 300, 399, Map.of(1, 300L, 2, 350L, 3, 350L), MONTH),
-                AuditFixture.finished(3, 400, 499),
-                AuditFixture.segment(COPY_SEGMENT_FINISHED, 500, 599, Map.of(3, 500L, 4, 600L), MINUTE),
-                AuditFixture.segment(COPY_SEGMENT_STARTED, 600, 699, Map.of(4, 600L), MINUTE));
-        return ours;
     }
 }

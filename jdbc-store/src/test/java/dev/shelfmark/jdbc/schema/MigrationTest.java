@@ -268,7 +268,7 @@ final class MigrationTest {
         String readable = "select table_name from information_schema.role_table_grants"
                 + " where grantee = 'auditor' and table_schema = 'shelfmark_audit' order by 1";
         List<String> views = database.query(readable);
-        for (String dropped : List.of("view shelfmark_audit.anomalies", "function shelfmark.textual_id cascade")) {
+        for (String dropped : List.of("view shelfmark_audit.history", "function shelfmark.textual_id cascade")) {
             database.execute("drop " + dropped);
             try (StoreAdministration administration = database.administration()) {
                 assertThat(administration.schema().pending()).containsExactly("audit views");

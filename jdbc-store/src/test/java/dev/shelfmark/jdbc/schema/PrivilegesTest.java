@@ -102,7 +102,6 @@ final class PrivilegesTest {
                         "topic_partition select");
         assertThat(privileges("auditor", "shelfmark_audit"))
                 .containsExactly(
-                        "anomalies select",
                         "epoch_coverage select",
                         "history select",
                         "partitions select",
@@ -224,7 +223,7 @@ final class PrivilegesTest {
         List<String> relations = database.query("""
                 select oid::regclass from pg_class
                 where relkind in ('r', 'v') and relnamespace::regnamespace::text like 'shelfmark%'""");
-        assertThat(relations).hasSizeGreaterThan(20);
+        assertThat(relations).hasSizeGreaterThanOrEqualTo(20);
         try (Connection auditor = DriverManager.getConnection(database.url(), "auditor", "auditor");
                 Statement hostile = auditor.createStatement()) {
             for (String relation : relations) {

@@ -196,9 +196,9 @@ final class RolesTest {
         createRoles();
         grantsOfAnUpgrade();
 
-        database.execute("drop view shelfmark_audit.anomalies");
+        database.execute("drop view shelfmark_audit.history");
         assertThat(grantsOfAnUpgrade())
-                .containsExactly("privileges of an auditor: shelfmark_auditor (select on shelfmark_audit.anomalies)");
+                .containsExactly("privileges of an auditor: shelfmark_auditor (select on shelfmark_audit.history)");
 
         forgetPrivilegesOnSchema("shelfmark");
         assertThat(grantsOfAnUpgrade()).hasSize(2).allMatch(line -> line.contains("(usage on schema shelfmark"));

@@ -158,6 +158,7 @@ class RollingUpgradeTest {
         JdbcCatalogue catalogue = closeLater(JdbcCatalogue.start());
         catalogue.createDatabase("previous");
         PreviousRelease.upgradeSchema(catalogue.ownerSettings("previous"), scratch);
+        catalogue.server().execute("previous", "drop view shelfmark_audit.anomalies");
 
         assertThat(dump(catalogue, JdbcCatalogue.DATABASE, "--schema-only"))
                 .contains("CREATE TABLE shelfmark.segment (", "GRANT SELECT ON TABLE shelfmark.cluster TO broker;")

@@ -42,13 +42,14 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * This build continues where each release stopped: on the catalogue and the checkpoint files that the release wrote. So
- * it fails if a released migration, a stored code, a key or an attribute changes.
+ * it fails if a column, a stored code, a key or an attribute changes.
  */
 @Tag("dynamodb")
 class UpgradeTest {
@@ -151,6 +152,20 @@ class UpgradeTest {
                                 .isInstanceOf(RetriableException.class)
                                 .hasMessageFindingMatch(advice));
             }
+        }
+    }
+
+    @Test
+    void anUpgradeKeepsAUsersViewThatDependsOnAnomalies(@TempDir Path scratch) throws Exception {
+        Path recording = Releases.DIRECTORY.resolve("0.6.0/jdbc");
+        try (JdbcCatalogue catalogue = (JdbcCatalogue) emptyServer(recording, scratch)) {
+            Dumps.load(recording, catalogue);
+            catalogue.server().execute(JdbcCatalogue.DATABASE, "create view mine as table shelfmark_audit.anomalies");
+
+            catalogue.migrate(catalogue.ownerSettings());
+
+            assertThat(catalogue.server().query(JdbcCatalogue.DATABASE, "select count(*) from mine"))
+                    .hasSize(1);
         }
     }
 
