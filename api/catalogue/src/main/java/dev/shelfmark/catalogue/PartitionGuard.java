@@ -7,8 +7,13 @@ import dev.shelfmark.store.StoreException;
 import java.util.Optional;
 
 /**
- * Protects a broker from a store that has lost commits. The catalogue shows a partition's state to the guard before
- * using that state, whether it comes from the store or from the cache. Implementations are thread-safe.
+ * Lets a broker stop the catalogue from answering with data that the broker knows to be incomplete. For example, the broker
+ * has acknowledged uploads up to offset 199, but after a failover the database ends at offset 99. A lookup of offset 150
+ * must then fail, because Kafka would take an empty answer to mean that the records are gone.
+ *
+ * <p>The guard learns what the broker has acknowledged in {@link #beforeAcknowledging}. For each read, whether from the
+ * store or from the cache, the catalogue first calls {@link #beforeRead}, and then passes the summary that it has found to
+ * the returned {@link Check}. Implementations are thread-safe.
  */
 public interface PartitionGuard {
 
@@ -37,7 +42,10 @@ public interface PartitionGuard {
         default void requireComplete(PartitionSummary summary) {}
     }
 
-    /** Returns the check for a read that begins after this call. */
+    /**
+     * Returns the check for a read that is about to begin. The check expects only what has been acknowledged so far,
+     * because the read may rightly miss a later commit.
+     */
     default Check beforeRead(PartitionKey key) {
         return Check.NONE;
     }
@@ -46,9 +54,9 @@ public interface PartitionGuard {
     default void onDeletionMark(PartitionKey key) {}
 
     /**
-     * Tells the catalogue what to prefetch for a follower's poll that is answered from this summary. Returns the offset
-     * from which the guard will need the finished segments, or empty if it needs none. This is only an optimisation
-     * (see {@link SegmentCatalogue#knownSegments}).
+     * When a follower asks for its highest tiered offset, the guard may need the leader's new segments for the broker's
+     * journal. Returns the offset from which the catalogue should prefetch them, or empty if none are needed. This is only
+     * an optimisation (see {@link SegmentCatalogue#knownSegments}).
      */
     default Optional<Long> firstOffsetNeededAfterPoll(PartitionKey key, PartitionSummary summary) {
         return Optional.empty();

@@ -25,9 +25,12 @@ import java.util.UUID;
 import java.util.function.Predicate;
 
 /**
- * Reads one partition's {@link Excerpt}: the summary, the index {@code live} from both ends, and the index
- * {@code changes} from the newest change backwards. For a healthy partition, each of the three queries ends after one
- * short page. No index has just the unfinished segments, so those in the middle of the log are left out.
+ * Reads the two ends of a partition's log (an {@link Excerpt}), so that a quick check does not pay for the segments in
+ * between. After the partition summary, we query the oldest live segments, then the newest ones, and finally the
+ * segments that have changed most recently. In a healthy partition, each of these queries needs one short page.
+ *
+ * <p>The queries do not share a snapshot, so we start again if a segment is newer than the summary. Unfinished segments
+ * in the middle of the log may be left out, because no index can find them cheaply.
  */
 final class ExcerptReader {
 
@@ -66,26 +69,27 @@ final class ExcerptReader {
     private Optional<Excerpt> read(PartitionSummary summary) {
         Query upwards = query(Index.LIVE);
         List<SegmentRecord> first =
-                readUntil(upwards, rows -> passMargin(rows, row -> row.startOffset() > request.upTo()));
+                readUntil(upwards, rows -> hasFullMargin(rows, row -> row.startOffset() > request.upTo()));
         long omittedAfter = Long.MAX_VALUE;
         long omittedBefore = -1;
         if (upwards.hasMore()) {
             Query downwards = query(Index.LIVE).descending();
             List<SegmentRecord> last =
-                    readUntil(downwards, rows -> passMargin(rows, row -> row.startOffset() < request.from()));
+                    readUntil(downwards, rows -> hasFullMargin(rows, row -> row.startOffset() < request.from()));
             if (last.isEmpty() || segments.size() >= CatalogueListing.MAX_PAGE) {
                 return Optional.empty();
             }
-            // Further segments may start at the same offset as the one at which a query has stopped.
+            // A query may stop between two segments with the same start offset, so that offset counts as omitted.
             omittedAfter = lastOf(first).startOffset() - 1;
             omittedBefore = downwards.hasMore() ? lastOf(last).startOffset() + 1 : -1;
         }
-        // This comes last, so that it shows any commit that the other queries have overlapped with.
-        readUntil(query(Index.CHANGES).descending(), this::explainTheEnds);
+        // We read the changes last, so that they reveal any commit that was made during the other queries.
+        readUntil(query(Index.CHANGES).descending(), this::reachBackFarEnough);
         return Optional.of(new Excerpt(summary, List.copyOf(segments.values()), omittedAfter, omittedBefore));
     }
 
-    private boolean passMargin(List<SegmentRecord> rows, Predicate<SegmentRecord> isBeyondRequest) {
+    /** Whether a query has found more than {@link Excerpt#MARGIN} segments beyond the requested offsets. */
+    private boolean hasFullMargin(List<SegmentRecord> rows, Predicate<SegmentRecord> isBeyondRequest) {
         return rows.stream()
                         .filter(row -> row.finished() || request.isOfLeftovers())
                         .filter(isBeyondRequest)
@@ -94,10 +98,11 @@ final class ExcerptReader {
     }
 
     /**
-     * Whether the newest changes reach back far enough. If uploads have failed, we need the first failure since the
-     * last success. If a deletion is unfinished, we need the last one that did finish.
+     * Whether we have read enough of the recent changes to tell how long the partition has been stalled. If uploads are
+     * failing, we need all attempts since the last success. If a deletion is unfinished, we need the last one that did
+     * finish.
      */
-    private boolean explainTheEnds(List<SegmentRecord> changes) {
+    private boolean reachBackFarEnough(List<SegmentRecord> changes) {
         if (changes.size() < Excerpt.MARGIN) {
             return false;
         }
@@ -119,7 +124,7 @@ final class ExcerptReader {
         return segments.values().stream().anyMatch(condition);
     }
 
-    /** Reads growing pages until the segments that the query has found are enough, or the excerpt is full. */
+    /** Adds ever larger pages to the excerpt until it is full, or the query has found enough or has ended. */
     private List<SegmentRecord> readUntil(Query query, Predicate<List<SegmentRecord>> areEnough) {
         List<SegmentRecord> found = new ArrayList<>();
         while (segments.size() < CatalogueListing.MAX_PAGE) {

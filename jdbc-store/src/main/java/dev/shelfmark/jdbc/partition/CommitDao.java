@@ -246,8 +246,8 @@ public final class CommitDao {
 
     /**
      * Binds the segments' columns. Leader epochs are passed as array literals, because an SQL array of arrays must be
-     * rectangular, and {@code unnest} would flatten it. Custom metadata is passed as hexadecimal text, because arrays
-     * of {@code bytea} cannot be bound.
+     * rectangular, and {@code unnest} would flatten it. Custom metadata is passed as hexadecimal text, so that
+     * {@link Columns} needs no further type.
      */
     private static void bindSegments(Columns<SegmentRecord> segments) {
         segments.ids("segmentId", SegmentRecord::segmentId)
