@@ -63,9 +63,9 @@ final class Replica {
         return offset < epochFileStart ? EpochOffset.NONE : new EpochOffset(epochAt(offset), offset);
     }
 
-    /** Returns the log start as the plugin reads it, which a kill does not set back. */
+    /** Returns the log start as the plugin reads it. */
     LogStart logStartOnDisk() {
-        return new LogStart(Math.max(logStart, epochFileStart), epochAt(logStart), localStart(), false);
+        return new LogStart(logStart, epochAt(logStart), localStart(), false);
     }
 
     int epochAt(long offset) {

@@ -58,10 +58,7 @@ final class RetentionPass {
                     .forEach(this::select);
         }
         if (logStart > log.logStart && broker.isRunning()) {
-            // Records that a kill has revived were given up before, and a clean-up may give them up again.
-            if (logStart > log.logStartOnDisk().offset()) {
-                requireEnoughLeft();
-            }
+            requireEnoughLeft();
             log.raiseLogStart(logStart);
             partition.retainedFrom = Math.max(partition.retainedFrom, logStart);
         }

@@ -38,8 +38,8 @@ public interface LocalLogs {
     /**
      * Where a log starts.
      *
-     * @param offset the log start offset. If a kill has set that offset back, this is still the offset before the kill.
-     *     Without a metric that belongs to the log, it is too low in a replica that was built from the remote tier
+     * @param offset the log start offset. Without a metric that belongs to the log, it is too high if a kill has set it
+     *     back, and too low in a replica that was built from the remote tier
      * @param epoch the log's first leader epoch
      * @param localOffset the base offset of the first segment on the broker's disk
      * @param isMetricHidden whether a JMX filter hides a metric that we need to learn the log start offset

@@ -10,11 +10,15 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.management.MalformedObjectNameException;
 import javax.management.ObjectName;
@@ -29,9 +33,14 @@ public final class LogDirectories implements LocalLogs {
     private static final String META_PROPERTIES = "meta.properties";
     private static final String TOPIC_ID = "topic_id: ";
     private static final Pattern SEGMENT = Pattern.compile("\\d{20}\\.log");
+    private static final Pattern ABANDONED = Pattern.compile("(.+)\\.[^.-]+-(stray|delete)");
+
+    /** The partitions that had a stray or deleted log in a log directory, at a modification time of that directory. */
+    private record Abandoned(long modifiedMs, Set<String> partitions) {}
 
     private final Path first;
     private final int brokerId;
+    private final Map<Path, Abandoned> abandoned = new ConcurrentHashMap<>();
 
     /** The log directories that the MBeans name, or an empty list if they have not named any yet. */
     private volatile List<Path> named = List.of();
@@ -102,8 +111,9 @@ public final class LogDirectories implements LocalLogs {
      * {@inheritDoc}
      *
      * <p>The start of the first leader epoch is usually right, and certainly belongs to this log. However, Kafka writes
-     * that file a moment late, and leaves it too low in a replica that was built from the remote tier. We therefore
-     * prefer Kafka's metric if it is higher, unless it may belong to another log.
+     * that file a moment late, leaves it too low in a replica that was built from the remote tier, and leaves it too
+     * high when a kill sets the log start offset back. We therefore prefer Kafka's metric, unless it may belong to
+     * another log.
      */
     @Override
     public LogStart logStart(String topic, PartitionKey key) throws IOException {
@@ -114,12 +124,13 @@ public final class LogDirectories implements LocalLogs {
             }
             Path log = found.get();
             LogMetrics metrics = new LogMetrics(topic, key.partition());
-            OptionalLong measured = metrics.logStartOffset();
             List<EpochOffset> epochs = epochStarts(log);
             EpochOffset firstEpoch = epochs.isEmpty() ? new EpochOffset(0, 0) : epochs.get(0);
             long offset = firstEpoch.offset();
-            if (measured.orElse(0) > offset && !hasNamesake(log) && describes(metrics, log)) {
-                offset = measured.getAsLong();
+            // The metric is read last, so that it is not the older of the two if the offset moves meanwhile.
+            long measured = metrics.logStartOffset().orElse(offset);
+            if (measured != offset && !hasNamesake(log) && describes(metrics, log)) {
+                offset = measured;
             }
             return new LogStart(offset, firstEpoch.epoch(), firstLocalOffset(log), metrics.isAnyHidden());
         } catch (IllegalArgumentException e) {
@@ -142,12 +153,27 @@ public final class LogDirectories implements LocalLogs {
 
     /** Whether the broker has a stray or deleted log of the same name, such as {@code orders-0.5a1b-stray}. */
     private boolean hasNamesake(Path log) {
-        Pattern namesake = Pattern.compile(Pattern.quote(log.getFileName() + ".") + "[^.-]+-(stray|delete)");
-        // Kafka loads no log from a directory that cannot be listed.
         return all().stream()
-                .flatMap(directory -> Stream.ofNullable(directory.toFile().list()))
-                .flatMap(Stream::of)
-                .anyMatch(namesake.asMatchPredicate());
+                .anyMatch(directory ->
+                        abandonedIn(directory).contains(log.getFileName().toString()));
+    }
+
+    /** All partitions share a listing until the directory changes, which Kafka's checkpoints do every few seconds. */
+    private Set<String> abandonedIn(Path directory) {
+        long modifiedMs = directory.toFile().lastModified();
+        Abandoned known = abandoned.get(directory);
+        if (known == null || known.modifiedMs() != modifiedMs) {
+            // Kafka loads no log from a directory that cannot be listed.
+            Set<String> partitions = Stream.ofNullable(directory.toFile().list())
+                    .flatMap(Stream::of)
+                    .map(ABANDONED::matcher)
+                    .filter(Matcher::matches)
+                    .map(name -> name.group(1))
+                    .collect(Collectors.toSet());
+            known = new Abandoned(modifiedMs, partitions);
+            abandoned.put(directory, known);
+        }
+        return known.partitions();
     }
 
     /**

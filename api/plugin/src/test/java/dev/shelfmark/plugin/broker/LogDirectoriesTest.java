@@ -6,14 +6,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.TextualId;
+import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.management.JMException;
@@ -116,7 +121,7 @@ class LogDirectoriesTest {
             ObjectName name =
                     new ObjectName("kafka.log:type=Log,name=" + gauge.getKey() + ",topic=" + topic + ",partition=0");
             ManagementFactory.getPlatformMBeanServer()
-                    .registerMBean(new StandardMBean(gauge.getValue(), GaugeMXBean.class, true), name);
+                    .registerMBean(new StandardMBean(gauge.getValue()::getValue, GaugeMXBean.class, true), name);
             registered.add(name);
         }
     }
@@ -124,13 +129,14 @@ class LogDirectoriesTest {
     @ParameterizedTest
     @CsvSource({
         "built-from-the-remote-tier, 240, 2, 70, 240",
-        "stale-and-lower, 0, 2, 70, 100",
+        "set-back-by-a-kill, 0, 2, 70, 0",
+        "stale-and-lower, 0, 1, 0, 100",
         "of-a-deleted-log, 240, 0, 0, 100",
         "of-more-segments, 240, 3, 70, 100",
         "of-another-size, 240, 2, 71, 100"
     })
-    void kafkasMetricCountsIfItIsHigherAndDescribesTheFolder(
-            String topic, long measured, long segments, long bytes, long expected) throws Exception {
+    void kafkasMetricCountsIfItDescribesTheFolder(String topic, long measured, long segments, long bytes, long expected)
+            throws Exception {
         measuredLog(topic);
         metrics(topic, measured, segments, () -> bytes);
 
@@ -171,6 +177,46 @@ class LogDirectoriesTest {
         Files.createDirectory(inJmx(logDirectory("second", BROKER)).resolve(folder));
 
         assertThat(directories.logStart(topic, ORDERS).offset()).isEqualTo(expected);
+    }
+
+    @Test
+    void allPartitionsShareOneListingUntilTheLogDirectoryChanges() throws Exception {
+        List<String> topics = List.of("rebuilt-a", "rebuilt-b", "rebuilt-c");
+        for (String topic : topics) {
+            measuredLog(topic);
+            metrics(topic, 240, 2, () -> 70);
+        }
+        Files.setLastModifiedTime(first, FileTime.fromMillis(1000));
+        AtomicLong listings = new AtomicLong();
+        LogDirectories counted = new LogDirectories(countingListings(first, listings), BROKER);
+
+        for (String topic : topics) {
+            assertThat(counted.logStart(topic, ORDERS).offset()).isEqualTo(240);
+        }
+        assertThat(listings).hasValue(1);
+
+        Files.createDirectory(first.resolve("rebuilt-a-0.5a1b-delete"));
+        assertThat(counted.logStart("rebuilt-a", ORDERS).offset()).isEqualTo(100);
+        assertThat(counted.logStart("rebuilt-b", ORDERS).offset()).isEqualTo(240);
+        assertThat(listings).hasValue(2);
+    }
+
+    private static Path countingListings(Path directory, AtomicLong listings) {
+        @SuppressWarnings("serial")
+        File counting = new File(directory.toString()) {
+            @Override
+            public String[] list() {
+                listings.incrementAndGet();
+                return Objects.requireNonNull(super.list());
+            }
+        };
+        InvocationHandler handler = (proxy, method, arguments) -> switch (method.getName()) {
+            case "toFile" -> counting;
+            case "toAbsolutePath" -> proxy;
+            default -> method.invoke(directory, arguments);
+        };
+        return (Path)
+                Proxy.newProxyInstance(LogDirectoriesTest.class.getClassLoader(), new Class<?>[] {Path.class}, handler);
     }
 
     @Test

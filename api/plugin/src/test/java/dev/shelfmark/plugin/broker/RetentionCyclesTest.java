@@ -113,8 +113,7 @@ final class RetentionCyclesTest {
             if (!isFileReadable) {
                 throw new IOException("Input/output error");
             }
-            return new LogStart(
-                    hasMetric ? Math.max(fileStart, logStart) : fileStart, firstEpoch, localStart, !hasMetric);
+            return new LogStart(hasMetric ? logStart : fileStart, firstEpoch, localStart, !hasMetric);
         }
     }
 
@@ -425,9 +424,9 @@ final class RetentionCyclesTest {
     }
 
     @Test
-    void recordsThatAKillHasRevivedDoNotCountButGoWithTheNextOnes() {
+    void withoutTheMetricRecordsThatAKillHasRevivedGoWithTheNextOnes() {
+        hasMetric = false;
         fileStart = 6;
-        isDatabaseRefusing = true;
         assertThat(run(5)).isZero();
 
         limit = 3 * BYTES;

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The histories in which Kafka's sum of sizes is wrong. In each, the log start offset must end up exactly where the limit puts it. */
 @Tag("long-kafka")
-@Timeout(900)
+@Timeout(1500)
 final class RetentionCasesBrokerTest {
 
     private static final int RECORDS = 800;
@@ -66,7 +66,7 @@ final class RetentionCasesBrokerTest {
     @ParameterizedTest
     @MethodSource("versions")
     void retentionGivesUpExactlyWhatTheLimitRequires(String version) {
-        try (Cases cases = new Cases(KafkaDistribution.release(version))) {
+        try (Cases cases = new Cases(KafkaDistribution.release(version), builder -> builder.brokers(2))) {
             List<Log> racing = new ArrayList<>();
             for (int i = 0; i < RACING_TOPICS; i++) {
                 racing.add(cases.inBothTiersAndWithinItsLimit("racing-" + i));
@@ -92,13 +92,8 @@ final class RetentionCasesBrokerTest {
             }
             cases.copyingIsDisabled(uncopied);
             readOnly.expireTheOldRecords();
-        }
-    }
+            readOnly.expireEverything();
 
-    @ParameterizedTest
-    @MethodSource("versions")
-    void retentionIsAsExactAfterElections(String version) {
-        try (Cases cases = new Cases(KafkaDistribution.release(version), builder -> builder.brokers(2))) {
             cases.aFollowerIsElectedWhileCopyingIsDisabled();
             cases.uncleanElectionsAbandonSegments();
         }
@@ -412,19 +407,30 @@ final class RetentionCasesBrokerTest {
         }
 
         void aKillSetsTheLogStartBack() {
-            Log log = onlyTiered("killed");
-            broker.storage().failAt(StoragePoint.BEFORE_DELETE);
-            log.deleteRecordsBefore(8);
-            log.awaitFailedCycles();
-            broker.kill();
-            broker.storage().release(StoragePoint.BEFORE_DELETE);
-            broker.start();
-            cluster.awaitUp(broker);
-            log.topic.await(0, "set back", now -> now.start() < log.startOf(8));
+            Log cut = onlyTiered("killed-cut");
+            TieredTopic topic = cluster.create(kafka.suiting(TopicSpec.named("killed-limited", 1)));
+            try (Ledger ledger = new Ledger(topic, 0)) {
+                ledger.write(RECORDS);
+                topic.awaitTiered(0);
+                Log limited = new Log(catalogue, topic);
+                broker.storage().failAt(StoragePoint.BEFORE_DELETE);
+                cut.deleteRecordsBefore(8);
+                limited.limitToSegmentsFrom(4);
+                cut.awaitFailedCycles();
+                limited.awaitFailedCycles();
 
-            log.limitToSegmentsFrom(12);
+                broker.kill();
+                broker.storage().release(StoragePoint.BEFORE_DELETE);
+                broker.start();
+                cluster.awaitUp(broker);
 
-            log.awaitNoRowsBefore(12);
+                // Consumers cannot read the revived records, so these must expire again without waiting for new ones.
+                limited.awaitNoRowsBefore(4);
+                ledger.verify(topic.offsets(0).start(), "read_uncommitted");
+            }
+            cut.topic.await(0, "set back", now -> now.start() < cut.startOf(8));
+            cut.limitToSegmentsFrom(12);
+            cut.awaitNoRowsBefore(12);
         }
 
         /** A starting broker may follow its partitions for a moment, and would then learn the highest offsets from its polls. */
@@ -546,6 +552,12 @@ final class RetentionCasesBrokerTest {
             awaitNoRowsBefore((int) segments.stream()
                     .filter(row -> row.endOffset() < RECORDS / 2)
                     .count());
+        }
+
+        void expireEverything() {
+            topic.configure("retention.ms", "1000");
+            topic.await(0, "empty", now -> now.start() == RECORDS);
+            eventually("all segments to go", () -> assertThat(liveRows()).isEmpty());
         }
 
         void deleteRecordsBefore(int segment) {
