@@ -24,23 +24,20 @@ import org.yaml.snakeyaml.nodes.Tag;
 /** A file that the operator is going to give to {@code kubectl apply}, with a {@code Kafka} resource among its documents. */
 record Manifests(Path path, List<JsonNode> documents) {
 
-    /** Reads dates as text, as Kubernetes does. */
+    /** Reads dates as text, and takes the last value of a repeated key, as kubectl does. */
     private static final class KubernetesYaml extends SafeConstructor {
-        KubernetesYaml(LoaderOptions options) {
-            super(options);
+        KubernetesYaml() {
+            super(new LoaderOptions());
             yamlConstructors.put(Tag.TIMESTAMP, new ConstructYamlStr());
         }
     }
 
     static Manifests read(Path path) {
-        LoaderOptions options = new LoaderOptions();
-        // Pasting lines easily leaves two keys 'config' or 'template', of which only the second would count.
-        options.setAllowDuplicateKeys(false);
         ObjectMapper json = new ObjectMapper();
         try {
             return new Manifests(
                     path,
-                    Streams.stream(new Yaml(new KubernetesYaml(options)).loadAll(Files.readString(path)))
+                    Streams.stream(new Yaml(new KubernetesYaml()).loadAll(Files.readString(path)))
                             .<JsonNode>map(json::valueToTree)
                             .flatMap(each ->
                                     isOfKind(each, "List") ? each.path("items").valueStream() : Stream.of(each))
@@ -52,7 +49,7 @@ record Manifests(Path path, List<JsonNode> documents) {
             String line = e instanceof MarkedYAMLException marked && marked.getProblemMark() != null
                     ? " (line " + (marked.getProblemMark().getLine() + 1) + ")"
                     : "";
-            throw CommandException.usage("the file " + path + " is not valid YAML, or has a key twice" + line);
+            throw CommandException.usage("the file " + path + " is not valid YAML" + line);
         }
     }
 

@@ -23,10 +23,6 @@ final class ResourceDifferences {
 
     private static final String LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 
-    /** Labels and annotations that tools add while they apply a file. */
-    private static final Pattern OF_A_TOOL = Pattern.compile(
-            "app\\.kubernetes\\.io/instance|(kubectl\\.kubernetes\\.io|argocd\\.argoproj\\.io|kapp\\.k14s\\.io)/.*");
-
     /** The fields that take free-form values, which may be secrets. */
     private static final Pattern FREE_FORM =
             Pattern.compile("\\.(config|listenerConfig|env|javaSystemProperties|annotations)\\b");
@@ -44,13 +40,13 @@ final class ResourceDifferences {
         return differences.found;
     }
 
-    /** Other programs label and annotate resources too, and a file only removes what an earlier file has set. */
+    /** Only Strimzi's own keys instruct its operator, and a file only removes what an earlier file has set. */
     private void compareMetadata(String field, JsonNode running, JsonNode manifest) {
         Set<String> keys = new LinkedHashSet<>();
         for (JsonNode file : List.of(lastApplied(running), manifest)) {
             file.at("/metadata/" + field).fieldNames().forEachRemaining(keys::add);
         }
-        keys.removeIf(OF_A_TOOL.asMatchPredicate());
+        keys.removeIf(key -> !key.startsWith("strimzi.io/"));
         for (String key : keys) {
             compare(
                     "metadata." + field + "[" + key + "]",

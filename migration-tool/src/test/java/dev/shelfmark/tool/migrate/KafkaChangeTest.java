@@ -145,7 +145,11 @@ final class KafkaChangeTest {
     void whatTheServerAndOtherProgramsFillInIsNoDifference() throws IOException {
         running.set("status", yaml("{clusterId: id}"));
         running.withObject("/metadata").put("generation", 7).put("resourceVersion", "12");
-        running.withObject("/metadata/labels").put("app.kubernetes.io/instance", "argo");
+        running.withObject("/metadata/labels")
+                .put("app.kubernetes.io/instance", "argo")
+                .put("helm.sh/chart", "kafka-1.0")
+                .put("strimzi.io/kept", "yes");
+        edited.withObject("/metadata/labels").put("helm.sh/chart", "kafka-1.1").put("strimzi.io/kept", "yes");
         running.withObject("/metadata/annotations")
                 .put("kubectl.kubernetes.io/last-applied-configuration", running.toString())
                 .put("added-by", "somebody else");
@@ -158,7 +162,7 @@ final class KafkaChangeTest {
         assertThat(changeOf(list.replace("\"DAY\"", "2026-01-01")).obstacles()).isEmpty();
 
         edited.withObject("/metadata").remove("labels");
-        assertThat(error()).contains("remove metadata.labels[team]");
+        assertThat(error()).contains("remove metadata.labels[strimzi.io/kept]");
     }
 
     @Test
@@ -277,12 +281,21 @@ final class KafkaChangeTest {
     }
 
     @Test
+    void aRepeatedKeyIsJudgedByItsLastValue() throws IOException {
+        String file = edited + "\n---\n" + job;
+        String image = "\"image\":\"kafka-with-s3:1\"";
+
+        assertThat(changeOf(file.replace(image, "image: other," + image)).obstacles())
+                .isEmpty();
+        assertThat(changeOf(file.replace(image, image + ",image: other")).obstacles())
+                .anyMatch(obstacle -> obstacle.blocks() && obstacle.text().contains("change spec.kafka.image"));
+    }
+
+    @Test
     void aBrokenFileIsNamedWithoutItsContent() {
-        for (String broken : List.of("spec:\n  password: hunter2: x\n", "config: {a: hunter2}\nconfig: {}\n")) {
-            assertThatThrownBy(() -> changeOf(broken))
-                    .hasMessage("the file " + path + " is not valid YAML, or has a key twice (line 2)")
-                    .hasNoCause();
-        }
+        assertThatThrownBy(() -> changeOf("spec:\n  password: hunter2: x\n"))
+                .hasMessage("the file " + path + " is not valid YAML (line 2)")
+                .hasNoCause();
         for (String other : List.of("", "node.id=1", lines.toString())) {
             assertThatThrownBy(
                             () -> Manifests.read(Files.writeString(path, other)).apiVersion())
