@@ -132,7 +132,7 @@ final class DynamoDbAdministrationTest {
                 .contains("enabled removal of deleted segments by time to live");
     }
 
-    /** The page's table has a key, tags and provisioned units; it also shows what a restored table lacks. */
+    /** The page's table has a key and tags, and may have provisioned units. It also shows what a restored table lacks. */
     @Test
     void theTableOfTheDocumentationIsAcceptedAndCompleted() throws IOException {
         String json = Files.readString(Path.of("..", "docs", "reference", "dynamodb-table.json"));
@@ -142,7 +142,11 @@ final class DynamoDbAdministrationTest {
                 .readValue(json, CreateTableRequest.serializableBuilderClass())
                 .build();
         String table = newTable();
-        client.createTable(documented.toBuilder().tableName(table).build());
+        client.createTable(documented.toBuilder()
+                .tableName(table)
+                .billingMode("PROVISIONED")
+                .provisionedThroughput(units -> units.readCapacityUnits(25L).writeCapacityUnits(25L))
+                .build());
 
         StoreAdministration administration = dynamoDb.administration(Map.of(DynamoDbStoreConfig.TABLE, table));
         assertThat(administration.schema().pending()).contains("enable deletion protection");
@@ -153,8 +157,7 @@ final class DynamoDbAdministrationTest {
         assertThat(description.deletionProtectionEnabled()).isTrue();
         assertThat(description.provisionedThroughput())
                 .as("unchanged")
-                .satisfies(units -> assertThat(units.writeCapacityUnits())
-                        .isEqualTo(documented.provisionedThroughput().writeCapacityUnits()));
+                .satisfies(units -> assertThat(units.writeCapacityUnits()).isEqualTo(25));
     }
 
     @Test

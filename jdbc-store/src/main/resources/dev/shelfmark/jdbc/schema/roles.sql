@@ -70,7 +70,7 @@ begin
     select nspowner::regrole as owner into other from pg_namespace where nspname = each_name and nspowner <> to_regrole(owner_role);
     if found then
       raise exception 'the schema % exists and belongs to %; nothing was changed', each_name, other.owner
-        using hint = format('Use another database, or run: alter schema %I owner to %I', each_name, owner_role);
+        using hint = 'Check that this is the right database, because the schema may hold another catalogue';
     end if;
   end loop;
 

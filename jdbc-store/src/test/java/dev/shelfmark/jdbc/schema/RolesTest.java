@@ -52,7 +52,7 @@ final class RolesTest {
             database.execute("create schema shelfmark_audit");
             assertThatThrownBy(() -> administrator.createRoles(UnaryOperator.identity()))
                     .isInstanceOf(StoreException.AccessDenied.class)
-                    .hasMessageContaining("alter schema shelfmark_audit owner to shelfmark_owner");
+                    .hasMessageContaining("Check that this is the right database");
             List<String> steps = administrator.pendingRoles();
             assertThat(steps).contains("create the role shelfmark_broker");
             assertThat(database.query(USUAL_ROLES)).isEmpty();

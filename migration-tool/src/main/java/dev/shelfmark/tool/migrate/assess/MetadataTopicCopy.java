@@ -114,8 +114,9 @@ public final class MetadataTopicCopy implements TopicCopy {
         } else if (layout.topics().stream().anyMatch(ClusterLayout.Topic::tiered)) {
             throw CommandException.refused(
                     "the cluster has tiered topics, but no topic " + MetadataTopic.NAME
-                            + ". If its brokers run Shelfmark, add --config to read its catalogue. Otherwise nothing is tiered, because Kafka's"
-                            + " own manager could not create that topic: check remote.log.metadata.manager.listener.name, the login in"
+                            + ". If its brokers run Shelfmark, add --config to read its catalogue. Shelfmark cannot read"
+                            + " a third party's metadata manager. With Kafka's own manager, nothing is tiered, because it"
+                            + " could not create that topic: check remote.log.metadata.manager.listener.name, the login in"
                             + " rlmm.config.remote.log.metadata.common.client.*, and that"
                             + " rlmm.config.remote.log.metadata.topic.replication.factor (3 by default) does not exceed the number of brokers");
         }
