@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.audit;
 
 import dev.shelfmark.tool.audit.Statement.Situation;
+import dev.shelfmark.tool.support.cluster.StaleOffsets;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.util.ArrayList;
@@ -30,7 +31,8 @@ final class TopicSettings {
         if (!topic.tiered()) {
             return Statement.of(
                     Situation.DISABLED,
-                    "OFF: remote.storage.enable is false.",
+                    "OFF: remote.storage.enable is false. If the topic has been tiered, run 'shelfmark check' first. "
+                            + StaleOffsets.KEEP_LOCAL_RECORDS + ".",
                     commandToSet(topic, "remote.storage.enable=true"));
         }
         if (topic.copyDisabled()) {

@@ -76,7 +76,8 @@ public enum Advice {
                         + " caught up (docs/design/kafka-retention-bug.md). " + kind.advice();
             case LEFTOVER_SEGMENT ->
                 "You pay for the objects until you delete them with your storage's own tools."
-                        + " First make sure that no copy of this cluster uses them." + LIST
+                        + " First make sure that nobody needs their records, and that no copy of this cluster uses them."
+                        + " If tiering is off, leave it off, or records on disk would be lost." + LIST
                         + " The finding ends when a check with --bucket sees that they are gone.";
             case STALE_OFFSETS ->
                 "Leave tiering off until retention has deleted these records, or until you have migrated to Shelfmark,"
@@ -88,9 +89,7 @@ public enum Advice {
                 "You pay for the objects until you delete them with your storage's own tools. Run"
                         + " 'shelfmark check --each' with --bucket to list the first object of each segment.";
             case UNDELETED_SEGMENT -> "Delete the objects with your storage's own tools if nobody needs the records.";
-            case OBJECT_OF_UNKNOWN_TOPIC ->
-                "The topic may have been deleted. Delete the objects with your storage's"
-                        + " own tools, but only if no other cluster uses this bucket and prefix.";
+            case OBJECT_OF_UNKNOWN_TOPIC -> kind.advice() + " Then use your storage's own tools.";
             default -> kind.advice();
         };
     }

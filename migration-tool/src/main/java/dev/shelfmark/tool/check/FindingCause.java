@@ -111,10 +111,12 @@ public enum FindingCause {
     UPLOADS_BEHIND(FindingType.UPLOADS_BEHIND, Severity.WARNING, Remedy.BY_HAND),
     OVERDUE_RETENTION(FindingType.OVERDUE_RETENTION, Severity.WARNING, Remedy.BY_HAND),
     EMPTY_CLEANUP_POLICY(FindingType.EMPTY_CLEANUP_POLICY, Severity.ERROR, Remedy.BY_HAND),
-    /** The segment's topic was deleted. */
+    /** The segment's topic was deleted, or lost with the brokers' disks. */
     DELETED_TOPIC(FindingType.LEFTOVER_SEGMENT, Severity.WARNING, Remedy.RETIRE),
     /** The topic's tiering was turned off. */
     TIERING_OFF(FindingType.LEFTOVER_SEGMENT, Severity.WARNING, Remedy.RETIRE),
+    /** Like {@link #TIERING_OFF}, but a recovery has found that the segment's objects are gone. */
+    DELETED_WITH_TIERING(FindingType.LEFTOVER_SEGMENT, Severity.WARNING, Remedy.RECOVER),
     /** The topic's tiering is off, but the partition summary still has the highest offsets of records on disk. */
     STALE_OFFSETS(FindingType.STALE_OFFSETS, Severity.WARNING, Remedy.REPAIR),
     /** An upload began longer ago than {@code --age}, and never finished. */
@@ -189,6 +191,11 @@ public enum FindingCause {
 
     public Severity severity() {
         return severity;
+    }
+
+    /** Whether the repair withdraws the partition's highest offsets, because its topic's tiering is off. */
+    public boolean withdrawsOffsets() {
+        return this == TIERING_OFF || this == DELETED_WITH_TIERING || this == STALE_OFFSETS;
     }
 
     public Remedy remedy() {

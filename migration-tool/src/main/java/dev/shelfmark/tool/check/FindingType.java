@@ -39,7 +39,7 @@ public enum FindingType {
             "A segment's row is unreadable or contradicts the segment, so lookups in its" + " partition may fail.",
             "A repair can rewrite the row from the segment's objects. However, if a newer release of"
                     + " Shelfmark wrote the row, use that release instead. If the objects are wrong rather"
-                    + " than the row, restore them, or remove them and use --retire."),
+                    + " than the row, restore them, or remove them and give up their records with --retire."),
     OUTDATED_ROWS(
             "The catalogue has lost changes to a partition. Brokers may miss segments, refuse the"
                     + " partition, or count expired segments towards retention.bytes.",
@@ -49,7 +49,7 @@ public enum FindingType {
                     + " reach the segment.",
             "Check that the bucket and the prefix are correct, and restore the objects from an earlier"
                     + " version or a copy. As a last resort, move consumers past the segment's offsets and retire"
-                    + " the row, which leaves a gap or permanently moves the log start offset."),
+                    + " the row once it is older than --age, which leaves a gap or permanently moves the log start offset."),
     DAMAGED_SEGMENT(
             "A segment's objects are damaged or unreadable. Consumers that reach the segment may get"
                     + " stuck, skip records, or see aborted records.",
@@ -125,9 +125,11 @@ public enum FindingType {
                     + " However, Kafka still deletes its tiered segments.",
             "Set retention.ms and retention.bytes to -1, or cleanup.policy to delete."),
     LEFTOVER_SEGMENT(
-            "A segment was left behind when its topic was deleted or its tiering was turned off."
-                    + " Kafka will not try to delete it again.",
-            "Retire the rows, and then run 'shelfmark clean' to delete the objects."),
+            "A segment's topic no longer exists, or its tiering is off, so Kafka will not delete the segment. A topic that"
+                    + " was lost with the brokers' disks looks the same as a deleted one.",
+            "If nobody meant to delete the topic, first save its records with 'shelfmark restore topic'. If tiering is"
+                    + " off, leave it off while the rows exist, or records on disk would be lost. To destroy the segments,"
+                    + " retire the rows once they are older than --age, and run 'shelfmark clean'."),
     STALE_OFFSETS(
             "A topic's tiering is off and its segments are gone, but their offsets still count as tiered. If tiering is"
                     + " turned on again, the leader skips the records on its disk, and local retention deletes them.",
@@ -152,8 +154,8 @@ public enum FindingType {
                     + " nobody needs the records."),
     OBJECT_OF_UNKNOWN_TOPIC(
             "Some objects have no metadata, and belong to a topic that the brokers do not" + " know or do not tier.",
-            "Before you delete the objects, make sure that no cluster with a different catalogue"
-                    + " uses this bucket and prefix."),
+            "The objects may be the last copy of a lost topic. Before you delete them, make sure that nobody needs"
+                    + " their records, and that no other cluster uses this bucket and prefix."),
     PURGE_BACKLOG(
             "The rows of deleted segments are overdue for purging.",
             "On PostgreSQL, the brokers purge these rows, so look for failures in their logs. On"

@@ -89,8 +89,7 @@ final class FinishedRowRules {
                 row,
                 "the segment has expired, because the log starts at offset "
                         + snapshot.log().start());
-        boolean objectsAreGone = snapshot.objects() != null && snapshot.objectsOf(row) == null;
-        if (objectsAreGone) {
+        if (snapshot.hasNoObjects(row)) {
             return finding.withAction(snapshot.retirementOf(row));
         }
         // We only begin the deletion, so that a broker finishes it and deletes the remaining objects.
@@ -113,8 +112,7 @@ final class FinishedRowRules {
         if (snapshot.isLost(row)) {
             // This row was changed within --age, or reasonToRemove would have caught it. Do not retire it yet, because
             // we may be looking at a replica of the bucket that is lagging behind.
-            return Optional.of(withoutObjects(
-                    snapshot, row, "; the segment is more recent than --age, so it cannot be retired yet"));
+            return Optional.of(withoutObjects(snapshot, row, "; the segment is more recent than --age"));
         }
         if (objects == null || objects.hasProblem() || snapshot.isBelowLogStart(row)) {
             return Optional.empty();

@@ -83,7 +83,7 @@ public final class OrphanRules {
         }
         return switch (snapshot.topic().existence()) {
             case PRESENT, ASSUMED -> classifyInExistingTopic(objects, row);
-            case DELETED -> classifyLeftover(objects, row, "its topic was deleted");
+            case DELETED -> classifyLeftover(objects, row, "it may be the last copy of a topic that no longer exists");
             case UNKNOWN ->
                 possibleLastCopy(
                         FindingCause.OBJECT_OF_UNKNOWN_TOPIC,

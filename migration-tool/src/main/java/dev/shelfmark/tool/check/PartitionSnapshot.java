@@ -234,6 +234,11 @@ record PartitionSnapshot(
         return objects != null && (found == null || !found.complete());
     }
 
+    /** Whether the bucket is known to lack all objects of a segment. */
+    boolean hasNoObjects(SegmentRecord row) {
+        return objects != null && objectsOf(row) == null;
+    }
+
     private boolean hasIntactObjects(SegmentRecord row) {
         SegmentObjects found = objectsOf(row);
         return found != null && found.complete() && !found.hasProblem();

@@ -28,8 +28,7 @@ final class SegmentRules {
             return List.of();
         }
         if (snapshot.topic().existence() == TopicExistence.DELETION_ABANDONED) {
-            String detail =
-                    "the segment's topic no longer exists, but its segments were changed less than --age ago, so they cannot be retired yet";
+            String detail = "the segment's topic no longer exists, but its rows are more recent than --age";
             return snapshot.rows().live().stream()
                     .map(row -> snapshot.leftover(FindingCause.DELETED_TOPIC, row, detail))
                     .toList();
@@ -71,13 +70,12 @@ final class SegmentRules {
         for (SegmentRecord row : snapshot.rows().live()) {
             String detail = "the topic's tiering was turned off (remote.storage.enable is false)";
             if (!snapshot.isInFlight(row)) {
-                findings.add(snapshot.leftover(FindingCause.TIERING_OFF, row, detail)
-                        .withAction(snapshot.retirementOf(row)));
+                boolean isDeleted = snapshot.isPaused() && snapshot.hasNoObjects(row);
+                FindingCause cause = isDeleted ? FindingCause.DELETED_WITH_TIERING : FindingCause.TIERING_OFF;
+                findings.add(snapshot.leftover(cause, row, detail).withAction(snapshot.retirementOf(row)));
             } else if (row.state() != SegmentState.DELETE_SEGMENT_STARTED || row.eventTimestampMs() < stalledMs) {
                 findings.add(snapshot.leftover(
-                        FindingCause.TIERING_OFF,
-                        row,
-                        detail + "; the segment is more recent than --age, so it cannot be retired yet"));
+                        FindingCause.TIERING_OFF, row, detail + "; the segment is more recent than --age"));
             }
         }
         staleOffsets(snapshot).ifPresent(findings::add);

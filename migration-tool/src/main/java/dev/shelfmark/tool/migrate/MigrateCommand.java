@@ -219,7 +219,7 @@ public final class MigrateCommand extends ToolCommand {
             default -> throw run.state.wrongState();
         }
         switchover.confirm();
-        MissingOffsets.warnAfterCutover(run);
+        MissingOffsets.requireNoneAfterCutover(run);
         progress().line("done: the migration is complete, and the brokers do not need another restart");
     }
 

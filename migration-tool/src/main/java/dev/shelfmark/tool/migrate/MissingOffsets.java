@@ -103,21 +103,23 @@ final class MissingOffsets {
     }
 
     /**
-     * Warns of offsets that have gone missing since the last look, for example because a topic's tiering came back
-     * before the cutover could make it safe. The cutover has happened, so nothing here may fail the command.
+     * Fails if offsets have gone missing since the last look, for example because a topic's tiering came back
+     * before the cutover could make it safe. The cutover has happened, so a look that fails is only a warning.
      */
-    static void warnAfterCutover(Migration run) {
+    static void requireNoneAfterCutover(Migration run) {
         run.cancellation.endIn(run.options.deadline());
+        List<Coverage.Gap> gaps = List.of();
         try {
-            List<Coverage.Gap> gaps = find(run, () -> {}).stream()
+            gaps = find(run, () -> {}).stream()
                     .filter(gap -> !run.acceptedLoss.covers(gap))
                     .toList();
-            if (!gaps.isEmpty()) {
-                run.progress.warning(describe(gaps) + ". Do not restart any broker yet. " + RUN_CHECK);
-            }
         } catch (CommandException | StoreException e) {
             run.progress.warning("could not look for missing offsets after the cutover, so run 'shelfmark check': "
                     + e.getMessage());
+        }
+        if (!gaps.isEmpty()) {
+            throw CommandException.refused("the cutover is complete, so every broker needs the plugin. However, "
+                    + describe(gaps) + ". Do not restart any broker yet. " + RUN_CHECK);
         }
     }
 

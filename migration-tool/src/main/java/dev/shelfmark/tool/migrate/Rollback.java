@@ -263,7 +263,8 @@ final class Rollback implements Switchover.Work {
                 .readHoles()
                 .ifPresent(holes -> run.progress.warning(
                         "Kafka's own manager will not find some offsets, because they are hidden by a"
-                                + " segment that finished later: " + holes));
+                                + " segment that finished later: " + holes
+                                + ". If consumers need these records, stay with the catalogue, or migrate again"));
     }
 
     /** Moves the import's checkpoints past the export, so that a later migration reads only newer records. */

@@ -5,7 +5,6 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.support.cli.Workers;
 import dev.shelfmark.tool.support.cluster.StaleOffsets;
-import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.time.Instant;
 import java.util.HashMap;
@@ -71,14 +70,11 @@ final class UntieredTopics {
     void makeSafe() {
         if (!stale.isEmpty()) {
             withdraw();
-            run.progress.line("withdrew the highest offsets of " + Formats.count(stale.size(), "partition")
-                    + " whose tiering is off, so that all records on disk are uploaded if tiering comes back");
+            run.progress.warning("tiering is off for " + String.join(", ", new TreeSet<>(stale.values())) + ". "
+                    + StaleOffsets.KEEP_LOCAL_RECORDS);
         }
-        for (String topic : withLeftovers) {
-            run.progress.warning("Kafka has not deleted all segments of " + topic + ", which would lose records if its"
-                    + " tiering came back. After the migration, first run 'shelfmark repair --yes --topic " + topic
-                    + " --retire " + topic + " --age 0s'");
-        }
+        withLeftovers.forEach(
+                topic -> run.progress.warning("after the migration, " + StaleOffsets.leaveTieringOff(topic)));
     }
 
     private void withdraw() {

@@ -58,7 +58,7 @@ record OfflineRepair(
         if (why.isPresent()) {
             throw CommandException.refused("tiered storage would remain paused: " + why.get());
         }
-        return report(quarantinesOf(leaderless));
+        return report(plan, quarantinesOf(leaderless));
     }
 
     @Override
@@ -76,10 +76,11 @@ record OfflineRepair(
             requireTieringWouldResume(brokers);
         }
         List<QuarantinedPartition> unproved;
+        RepairPlan plan;
         try (Recovery recovery = pauseTiering()) {
             awaitBrokers(recovery, brokers);
             Set<PartitionKey> leaderless = leaderlessPartitions();
-            repairRows(recovery, leaderless);
+            plan = repairRows(recovery, leaderless);
             recovery.writeBarrier();
             requireCoverage(brokers, leaderless);
             unproved = quarantinesOf(leaderless);
@@ -89,7 +90,7 @@ record OfflineRepair(
                     new PartitionLocker(checker.sources().administration(), brokers, brokerWait));
         }
         session.print("cluster " + clusterId() + " is ready: tiered storage will resume within seconds");
-        return report(unproved);
+        return report(plan, unproved);
     }
 
     private void recoverAndStayPaused() {
@@ -153,12 +154,13 @@ record OfflineRepair(
         return entries;
     }
 
-    private ExitCode report(List<QuarantinedPartition> unproved) {
+    private ExitCode report(RepairPlan plan, List<QuarantinedPartition> unproved) {
         for (QuarantinedPartition partition : unproved) {
             session.print(partition.topicName() + "-" + partition.key().partition() + " stays quarantined: "
                     + CheckRun.NO_LEADER);
         }
-        return unproved.isEmpty() ? ExitCode.OK : ExitCode.REFUSED;
+        plan.unfinished().forEach(session::print);
+        return unproved.isEmpty() && plan.unfinished().isEmpty() ? ExitCode.OK : ExitCode.REFUSED;
     }
 
     private Recovery pauseTiering() {
@@ -202,7 +204,7 @@ record OfflineRepair(
                 .isEmpty();
     }
 
-    private void repairRows(Recovery recovery, Set<PartitionKey> leaderless) {
+    private RepairPlan repairRows(Recovery recovery, Set<PartitionKey> leaderless) {
         RepairExecutor executor = new RepairExecutor(session.store().store(), recovery::check);
         RepairPlan plan =
                 RepairRun.applying(session, checker, policy, executor).runOnce(CheckScope.pausedExcept(leaderless));
@@ -210,6 +212,7 @@ record OfflineRepair(
         if (why.isPresent()) {
             throw staysPaused(why.get());
         }
+        return plan;
     }
 
     private Optional<String> reasonToStayPaused(RepairPlan plan, Set<PartitionKey> leaderless) {

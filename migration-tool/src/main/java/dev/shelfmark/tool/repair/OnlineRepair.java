@@ -25,7 +25,8 @@ record OnlineRepair(CheckSession session, ConsistencyChecker checker, RepairPoli
         return exitCode(plan);
     }
 
-    private static ExitCode exitCode(RepairPlan plan) {
+    private ExitCode exitCode(RepairPlan plan) {
+        plan.unfinished().forEach(session::print);
         return plan.isResolved() ? ExitCode.OK : ExitCode.REFUSED;
     }
 }

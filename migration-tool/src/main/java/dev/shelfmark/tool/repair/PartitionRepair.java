@@ -89,7 +89,7 @@ final class PartitionRepair implements Repair {
         try (RepairRun run = RepairRun.previewing(session, checker, policy)) {
             for (List<PartitionKey> batch : Lists.partition(List.copyOf(damaged), QuarantineNotice.MAX_NAMED)) {
                 List<CheckedPartition> provable = selectProvable(batch, run);
-                run.run(CheckScope.locked(keysOf(provable)));
+                failures.addAll(run.run(CheckScope.locked(keysOf(provable))).unfinished());
                 provable.forEach(partition -> showQuarantine(partition, Outcome.WOULD_REPAIR, run));
                 resumed += provable.size();
             }
@@ -196,7 +196,7 @@ final class PartitionRepair implements Repair {
         Topics before = checker.topics();
         lock(provable);
         checker.reloadTopics();
-        run.run(CheckScope.locked(keysOf(provable)));
+        failures.addAll(run.run(CheckScope.locked(keysOf(provable))).unfinished());
 
         Set<PartitionKey> proved = proveAndResume(keysOf(provable), executor);
         locker.remove(proved);
@@ -358,7 +358,8 @@ final class PartitionRepair implements Repair {
     }
 
     private ExitCode finish(RepairPlan planOfOthers) {
-        failures.forEach(session::print);
+        failures.addAll(planOfOthers.unfinished());
+        failures.stream().distinct().forEach(session::print);
         return failures.isEmpty() && planOfOthers.isResolved() ? ExitCode.OK : ExitCode.REFUSED;
     }
 

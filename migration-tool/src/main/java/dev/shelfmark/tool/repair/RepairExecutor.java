@@ -22,7 +22,6 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.tool.check.Finding;
-import dev.shelfmark.tool.check.FindingCause;
 import dev.shelfmark.tool.support.cluster.Actor;
 import dev.shelfmark.tool.support.cluster.DeletionMarks;
 import dev.shelfmark.tool.support.cluster.StaleOffsets;
@@ -103,7 +102,7 @@ final class RepairExecutor {
         // Kafka has abandoned the deletion that follows when tiering is switched off, so finish it as the broker would
         // have, by withdrawing the partition's highest offsets.
         rows.stream()
-                .filter(finding -> finding.cause() == FindingCause.TIERING_OFF)
+                .filter(finding -> finding.cause().withdrawsOffsets())
                 .findFirst()
                 .ifPresent(retired -> withdrawOffsets(
                         retired.place().key(),

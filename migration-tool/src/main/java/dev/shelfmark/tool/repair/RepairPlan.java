@@ -7,6 +7,7 @@ import dev.shelfmark.tool.check.FindingCause;
 import dev.shelfmark.tool.check.FindingCause.Remedy;
 import dev.shelfmark.tool.check.FindingCause.Severity;
 import dev.shelfmark.tool.repair.RepairPolicy.Permission;
+import dev.shelfmark.tool.support.cluster.StaleOffsets;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param reasonToRecover the first finding that can only be repaired while its partition is locked or tiered storage is
  *     paused, or null
  * @param topicsToRetire the topics with rows that will only be repaired with {@code --retire}
+ * @param unfinished a line for each thing that the operator still has to do, although tiered storage may resume
  * @param losses the causes of data loss that remain after the repair
  * @param notApplied how many changes could not be applied
  */
@@ -30,6 +32,7 @@ record RepairPlan(
         CheckSummary summary,
         @Nullable Finding reasonToRecover,
         List<String> topicsToRetire,
+        List<String> unfinished,
         List<FindingCause> losses,
         long notApplied) {
 
@@ -40,6 +43,7 @@ record RepairPlan(
                 && summary.coversAllOffsets()
                 && !summary.omitted(Unexamined.OBJECTS)
                 && topicsToRetire.isEmpty()
+                && unfinished.isEmpty()
                 && (losses.isEmpty() || policy.permits(Permission.LOSE_HISTORY));
     }
 
@@ -48,7 +52,7 @@ record RepairPlan(
         String omissions = String.join("; ", summary.warnings());
         if (losses.stream().anyMatch(cause -> cause.remedy() == Remedy.RETIRE)) {
             return Optional.of("consumers would get stuck at segments that they cannot read. Restore the missing"
-                    + " objects, or add --retire");
+                    + " objects, or add --retire to give up their records");
         }
         if (summary.omitted(Unexamined.PARTITIONS)) {
             return Optional.of(omissions);
@@ -79,7 +83,7 @@ record RepairPlan(
     RepairPlan withLoss(FindingCause cause) {
         List<FindingCause> all =
                 Stream.concat(losses.stream(), Stream.of(cause)).distinct().toList();
-        return new RepairPlan(policy, summary, reasonToRecover, topicsToRetire, all, notApplied);
+        return new RepairPlan(policy, summary, reasonToRecover, topicsToRetire, unfinished, all, notApplied);
     }
 
     /** Collects a plan without keeping the findings, of which there may be millions. */
@@ -87,6 +91,7 @@ record RepairPlan(
 
         private final RepairPolicy policy;
         private final Set<String> topicsToRetire = new TreeSet<>();
+        private final Set<String> unfinished = new TreeSet<>();
         private final Set<FindingCause> losses = EnumSet.noneOf(FindingCause.class);
         private @Nullable Finding reasonToRecover;
         private long notApplied;
@@ -109,13 +114,24 @@ record RepairPlan(
                 // rewritten.
                 return;
             }
-            for (Finding finding : findings) {
-                if (policy.needsRetireOption(finding)) {
-                    topicsToRetire.add(finding.place().topic());
-                }
-                if (finding.cause().severity() == Severity.LOSS && !policy.retires(finding)) {
-                    losses.add(finding.cause());
-                }
+            findings.stream()
+                    .filter(finding -> !policy.retires(finding) && !policy.rewrites(finding))
+                    .forEach(this::addRemaining);
+        }
+
+        private void addRemaining(Finding finding) {
+            String topic = finding.place().topic();
+            if (finding.cause() == FindingCause.TIERING_OFF) {
+                unfinished.add(StaleOffsets.leaveTieringOff(topic));
+            } else if (policy.needsRetireOption(finding)) {
+                topicsToRetire.add(topic);
+            } else if (finding.cause().remedy() == Remedy.RETIRE && policy.isRetirable(finding.place())) {
+                unfinished.add("some rows of " + topic + " can only be retired once they are older than --age");
+            } else if (finding.cause().remedy() == Remedy.REWRITE && !policy.permits(Permission.REWRITE_ROWS)) {
+                unfinished.add("lookups in " + topic + " may fail until you follow the advice for " + finding.kind());
+            }
+            if (finding.cause().severity() == Severity.LOSS) {
+                losses.add(finding.cause());
             }
         }
 
@@ -125,7 +141,13 @@ record RepairPlan(
 
         RepairPlan build(CheckSummary summary) {
             return new RepairPlan(
-                    policy, summary, reasonToRecover, List.copyOf(topicsToRetire), List.copyOf(losses), notApplied);
+                    policy,
+                    summary,
+                    reasonToRecover,
+                    List.copyOf(topicsToRetire),
+                    List.copyOf(unfinished),
+                    List.copyOf(losses),
+                    notApplied);
         }
     }
 }

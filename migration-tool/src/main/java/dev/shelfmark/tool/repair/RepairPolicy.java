@@ -84,7 +84,7 @@ record RepairPolicy(List<String> retirableTopics, Set<Permission> permissions) {
         return finding.cause().remedy() == Remedy.RETIRE && finding.action() != null && isRetirable(finding.place());
     }
 
-    private boolean isRetirable(Finding.Place place) {
+    boolean isRetirable(Finding.Place place) {
         return retirableTopics.stream()
                 .map(topic -> new PartitionFilter(null, topic, Set.of()))
                 .anyMatch(filter -> filter.selects(place.key(), place.topic()));

@@ -13,6 +13,7 @@ import dev.shelfmark.tool.check.FindingsTable;
 import dev.shelfmark.tool.check.Outcome;
 import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import dev.shelfmark.tool.support.cli.Workers;
+import dev.shelfmark.tool.support.cluster.StaleOffsets;
 import dev.shelfmark.tool.support.console.Formats;
 import java.util.ArrayList;
 import java.util.List;
@@ -225,8 +226,11 @@ final class RepairRun implements AutoCloseable {
                     .customMetadataWarning()
                     .ifPresent(warning -> session.progress().warning(warning));
         }
+        if (table.counts().keySet().stream().anyMatch(FindingCause::withdrawsOffsets)) {
+            session.progress().warning("a topic's tiering is off. " + StaleOffsets.KEEP_LOCAL_RECORDS);
+        }
         if (!topicsToRetire.isEmpty()) {
-            session.print("to retire the rows that are marked 'needs --retire', add --retire "
+            session.print("to give up the segments that are marked 'needs --retire', add --retire "
                     + String.join(",", topicsToRetire));
         }
     }

@@ -9,6 +9,7 @@ import dev.shelfmark.tool.support.cluster.ExpectedPartitions;
 import dev.shelfmark.tool.support.cluster.MarkerStatus;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.KafkaClients;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
@@ -142,6 +143,9 @@ public final class RestoreFinishCommand extends ToolCommand {
                 report(CutoverMarker.WRITTEN);
             } else if (status.kind() != MarkerStatus.Kind.FINE) {
                 progress().warning(status.text() + ". Run 'shelfmark repair' to see the next step");
+                if (status.kind() != MarkerStatus.Kind.NOT_CONFIGURED) {
+                    exitWith(ExitCode.REFUSED.code());
+                }
             }
         } catch (CommandException e) {
             throw CommandException.as(
@@ -165,6 +169,7 @@ public final class RestoreFinishCommand extends ToolCommand {
                     .next("the cutover marker was not written, because the brokers hide the value of their "
                             + MetadataTopic.PARTITIONS_SETTING
                             + ". Run 'shelfmark init --create-topic PARTITIONS' with that value");
+            exitWith(ExitCode.REFUSED.code());
         }
     }
 

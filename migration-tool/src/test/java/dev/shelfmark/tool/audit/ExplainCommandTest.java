@@ -187,7 +187,7 @@ final class ExplainCommandTest {
         setting = "remote.storage.enable=false";
         partition(0, 20);
 
-        assertThat(explain("")).contains("LEFTOVER_SEGMENT (and 2 more)");
+        assertThat(explain("")).contains("LEFTOVER_SEGMENT (and 2 more)", "local.retention.bytes to -2");
     }
 
     private String explain(String options) {

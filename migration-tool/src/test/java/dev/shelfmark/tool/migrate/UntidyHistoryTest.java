@@ -109,7 +109,8 @@ final class UntidyHistoryTest extends TieredCluster {
                 .anyMatch(note -> note.contains("leave tiering off for orders"));
         assertThat(orders.summary().highestOffsets()).containsEntry(2, 99L);
 
-        migrate(" --yes").exits(0);
+        assertThat(migrate(" --yes").exits(0).warnings())
+                .anyMatch(line -> line.contains(TOPIC) && line.contains("local.retention.bytes to -2"));
         assertThat(orders.summary().highestOffsets()).isEmpty();
 
         shell.runConfigured("rollback --yes").exits(0);
@@ -158,8 +159,7 @@ final class UntidyHistoryTest extends TieredCluster {
         Result migrated = migrate(" --yes").exits(0);
         assertThat(orders.summary().highestOffsets()).containsEntry(2, 99L);
 
-        shell.runConfigured(advice(migrated, "has not deleted all segments").get(0))
-                .exits(0);
+        shell.runConfigured(advice(migrated, "leave tiering off").get(0)).exits(0);
         assertThat(orders.summary().highestOffsets()).isEmpty();
     }
 
@@ -241,9 +241,10 @@ final class UntidyHistoryTest extends TieredCluster {
         configure(OFF);
         shell.brokers.onChange = () -> leaderHas(7, 0, 99, configure());
 
-        Result migrated = migrate(" --yes").exits(0);
+        Result migrated = migrate(" --yes").exits(1);
 
-        assertThat(migrated.warnings()).anyMatch(line -> line.contains("orders-7 (offsets 0 to 99)"));
+        assertThat(state()).isEqualTo(ClusterState.READY);
+        assertThat(migrated.err()).contains("the cutover is complete", "orders-7 (offsets 0 to 99)");
         assertThat(shell.runConfigured(advice(migrated, "no segment is known").get(0))
                         .exits(1)
                         .out())

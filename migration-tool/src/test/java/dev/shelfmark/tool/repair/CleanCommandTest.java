@@ -263,7 +263,7 @@ final class CleanCommandTest extends TieredCluster {
         SegmentRecord good = upload(segment(100, 199));
         assertThat(clean("").exits(1).err()).contains("OUTDATED_ROWS", "no object may be deleted");
 
-        repair(" --yes").exits(0);
+        repair(" --yes").exits(1);
 
         assertThat(rows()).last().returns(good.segmentId(), SegmentRecord::segmentId);
     }

@@ -213,6 +213,17 @@ final class RepairCommandTest extends TieredCluster {
     }
 
     @Test
+    void rowsThatAreTooRecentToRetireFailTheRepair() {
+        AuditFixture gone = AuditFixture.of(shell.store(), "gone", 0);
+        gone.put(upload(gone, at(Shell.NOW.minus(Duration.ofHours(3)), segment(0, 99))));
+
+        assertThat(repair(" --yes --retire gone").exits(1).err()).contains("older than --age");
+
+        repair(" --yes --retire gone --age 2h").exits(0);
+        assertThat(gone.summary().liveSegments()).isZero();
+    }
+
+    @Test
     void aBrokerOfAnotherClusterWithTheSameIdStopsEverything() {
         heartbeat(9, 1);
 
@@ -261,7 +272,7 @@ final class RepairCommandTest extends TieredCluster {
         shell.brokers.topics.replaceAll((id, was) -> MemoryBrokers.tiered(TOPIC, "remote.storage.enable=false"));
         assertThat(check("").exits(1).err()).contains("3 x LEFTOVER_SEGMENT");
 
-        assertThat(repair(" --yes").exits(1).err()).contains("add --retire orders");
+        assertThat(repair(" --yes").exits(1).err()).contains("--retire orders");
         assertThat(withoutPausing(() -> repair(" --yes --retire orders"))
                         .exits(0)
                         .err())
@@ -325,7 +336,7 @@ final class RepairCommandTest extends TieredCluster {
         localStart(300);
         List<SegmentRecord> before = rows();
 
-        assertThat(repair(" --yes --compare --retire * --wide").out())
+        assertThat(repair(" --yes --compare --retire * --wide").exits(1).out())
                 .contains("DAMAGED_ROW", "size 1 in the catalogue, 4711 in the bucket", "epoch 2 begins at 150");
         assertThat(repair(" --rewrite").exits(0).err())
                 .contains("would repair 2", "tiered storage is paused during the repair");

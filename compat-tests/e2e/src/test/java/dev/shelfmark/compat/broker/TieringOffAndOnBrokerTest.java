@@ -70,8 +70,7 @@ final class TieringOffAndOnBrokerTest {
             run("state set " + cluster.clusterId() + " restoring --yes --note backup")
                     .exits(0);
             broker.resume();
-            run("repair --yes --retire restored --age 0s --trust-bucket" + brokersAndBucket(cluster))
-                    .exits(0);
+            run("repair --yes --trust-bucket" + brokersAndBucket(cluster)).exits(0);
             topic.configure("remote.storage.enable", "true");
 
             ledger.write(100);

@@ -20,7 +20,19 @@ import java.util.concurrent.ThreadLocalRandom;
  * records that it still has on disk. The plugin withdraws them automatically, but Kafka's own manager does not.
  */
 public final class StaleOffsets {
+
+    /** A withdrawal does not reach the highest tiered offset that running brokers have in memory. */
+    public static final String KEEP_LOCAL_RECORDS = "Before you turn tiering on again, set local.retention.ms and"
+            + " local.retention.bytes to -2 until the uploads have caught up and 'shelfmark check' has no findings, or"
+            + " brokers may delete records that they have yet to upload";
+
     private StaleOffsets() {}
+
+    /** Returns the warning for a topic that still has rows although its tiering is off. */
+    public static String leaveTieringOff(String topic) {
+        return "leave tiering off for " + topic + " until 'shelfmark repair --yes --topic " + topic + " --retire "
+                + topic + " --age 0s' has given up its old segments, or the records on disk would be lost";
+    }
 
     /** Whether a partition has stale offsets, provided that its topic's tiering is off. */
     public static boolean existIn(PartitionSummary summary) {

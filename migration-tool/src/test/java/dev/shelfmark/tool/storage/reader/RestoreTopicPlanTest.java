@@ -95,6 +95,21 @@ final class RestoreTopicPlanTest {
     }
 
     @Test
+    void aTopicThatWasLostWithTheDisksCanBeRestoredAsCheckAdvises() throws IOException {
+        orders.write(1).upload(builder -> builder.finishedVersion(1).eventTimestampMs(0));
+        orders.shell.topic(new UUID(5, 5), "orders", -1);
+        // A missing object ends the command after its plan, before it needs real brokers.
+        deleted(Duration.ofDays(3));
+
+        assertThat(orders.shell
+                        .runConfigured("check --bootstrap-server broker:9092")
+                        .exits(1)
+                        .err())
+                .containsSubsequence("lost with the brokers' disks", "'shelfmark restore topic'", "'shelfmark clean'");
+        assertThat(plan("").exits(0).out().lines()).contains("0,3,1,0");
+    }
+
+    @Test
     void recreatedTopicDoesNotHideTheDeletedOne() throws IOException {
         deleted(Duration.ofHours(1));
         UUID newId = new UUID(5, 5);

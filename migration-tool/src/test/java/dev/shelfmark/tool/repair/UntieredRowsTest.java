@@ -1,0 +1,77 @@
+package dev.shelfmark.tool.repair;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.check.TieredCluster;
+import dev.shelfmark.tool.support.kafka.MemoryBrokers;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A backup has brought back a recent row of a topic whose tiering has been turned off since. */
+final class UntieredRowsTest extends TieredCluster {
+
+    enum Paused {
+        NOTHING,
+        THE_PARTITION,
+        THE_CLUSTER
+    }
+
+    private final SegmentRecord recent = at(Shell.NOW.minusSeconds(60), segment(0, 99));
+
+    UntieredRowsTest(@TempDir Path directory) throws IOException {
+        super(directory);
+        shell.registered();
+        row(recent);
+        shell.brokers.topics.replaceAll((id, was) -> MemoryBrokers.tiered(TOPIC, "remote.storage.enable=false"));
+    }
+
+    private void makeTheRepairPause(Paused paused) {
+        if (paused == Paused.THE_CLUSTER) {
+            shell.registered(ClusterState.RESTORING);
+        } else if (paused == Paused.THE_PARTITION) {
+            shell.store().initCatalogueId(Shell.CLUSTER, "id");
+            orders.summaryOf(3, 99, Map.of());
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"THE_PARTITION", "THE_CLUSTER"})
+    void aRecoveryRetiresTheRowIfItsObjectsAreGone(Paused paused) {
+        makeTheRepairPause(paused);
+
+        assertTieringMayComeBack(repair(" --yes --trust-bucket"));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void otherwiseTheRepairFailsAndEndsWithACommandThatWorks(Paused paused) {
+        upload(recent);
+        makeTheRepairPause(paused);
+        repair("").exits(1);
+
+        List<String> lines = repair(" --yes").exits(1).err().lines().toList();
+
+        String last = lines.get(lines.size() - 1);
+        assertThat(last).contains("leave tiering off for orders");
+        assertThat(state()).isEqualTo(ClusterState.READY);
+        repair(" --yes --retire orders").exits(1);
+        assertThat(orders.summary().liveSegments()).isEqualTo(1);
+
+        assertTieringMayComeBack(repair(last.replaceFirst(".*'shelfmark repair(.*?)'.*", "$1")));
+    }
+
+    private void assertTieringMayComeBack(Shell.Result repaired) {
+        repaired.exits(0);
+        assertThat(orders.summary().liveSegments()).isZero();
+        assertThat(orders.summary().highestOffsets()).isEmpty();
+        assertThat(repaired.err()).contains("local.retention.bytes to -2");
+    }
+}
