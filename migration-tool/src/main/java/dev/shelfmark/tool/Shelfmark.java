@@ -224,7 +224,7 @@ public final class Shelfmark implements Callable<Integer>, ToolContext.Root, Top
      *
      * @param wanted if it names a subcommand, the others are left out: reading all their options takes long
      */
-    private static CommandLine commandLine(ToolContext context, PrintWriter out, PrintWriter err, String wanted) {
+    static CommandLine commandLine(ToolContext context, PrintWriter out, PrintWriter err, String wanted) {
         CommandLine root = new CommandLine(new Shelfmark(context));
         List<Class<?>> named = COMMANDS.stream()
                 .filter(type -> type.getAnnotation(Command.class).name().equals(wanted))

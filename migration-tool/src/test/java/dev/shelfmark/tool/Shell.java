@@ -239,7 +239,10 @@ public final class Shell {
         AtomicInteger outer = MemoryStoreProvider.POOLS.get();
         MemoryStoreProvider.POOLS.remove();
         int exit = Shelfmark.commandLine(
-                        context, streams.apply(results), streams.apply(new PrintWriter(new Tee(err, terminal))))
+                        context,
+                        streams.apply(results),
+                        streams.apply(new PrintWriter(new Tee(err, terminal))),
+                        all.get(0))
                 .execute(all.toArray(String[]::new));
         results.flush();
         assertThat(MemoryStoreProvider.POOLS.get())
