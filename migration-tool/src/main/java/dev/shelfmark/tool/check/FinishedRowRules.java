@@ -31,7 +31,7 @@ final class FinishedRowRules {
             }
         }
         List<SegmentRecord> intact = new ArrayList<>(readable);
-        intact.removeIf(row -> !isIntact(snapshot, row));
+        intact.removeIf(row -> snapshot.objects() != null && !snapshot.hasIntactObjects(row));
         return new RuleStep(findings, new SegmentCoverage(readable, intact));
     }
 
@@ -100,11 +100,6 @@ final class FinishedRowRules {
         SegmentObjects objects = snapshot.objectsOf(row);
         String detail = objects == null ? "none of the segment's objects exists" : objects.problem();
         return snapshot.finding(FindingCause.ROW_WITHOUT_OBJECT, row, detail + remark);
-    }
-
-    private static boolean isIntact(PartitionSnapshot snapshot, SegmentRecord row) {
-        SegmentObjects objects = snapshot.objectsOf(row);
-        return !snapshot.lacksObjects(row) && (objects == null || !objects.hasProblem());
     }
 
     private static Optional<Finding> compareWithObjects(PartitionSnapshot snapshot, SegmentRecord row) {

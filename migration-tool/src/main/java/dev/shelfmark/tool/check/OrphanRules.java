@@ -127,6 +127,9 @@ public final class OrphanRules {
 
         Optional<String> outsideLog = described.flatMap(snapshot::whyOutsideLog);
         if (outsideLog.isPresent()) {
+            if (beginsWithForgottenRecords(described.orElseThrow(), objects)) {
+                return lastCopyOf(described.orElseThrow(), objects);
+            }
             boolean isSuperseded = described.filter(snapshot::isSuperseded).isPresent();
             return possibleLastCopy(
                     isSuperseded ? FindingCause.ABANDONED_OBJECTS : FindingCause.OUTSIDE_LOG,
@@ -150,6 +153,11 @@ public final class OrphanRules {
             return Optional.empty();
         }
         return lastCopyOf(segment.get(), objects);
+    }
+
+    private boolean beginsWithForgottenRecords(SegmentRecord segment, SegmentObjects objects) {
+        long firstWanted = Math.max(segment.startOffset(), firstWantedOffset(segment, objects));
+        return firstWanted < snapshot.log().start();
     }
 
     /** Returns the evidence that none of a segment's records depends on its objects; empty if there is none. */

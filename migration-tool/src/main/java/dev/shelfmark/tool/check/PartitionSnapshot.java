@@ -139,7 +139,7 @@ record PartitionSnapshot(
                 && (rows.find(segment.segmentId()) != null || !isReadableFrom(segment.startOffset()));
     }
 
-    /** Whether finished rows and the leader's disk together hold the whole log from an offset on. */
+    /** Whether finished rows hold the log from an offset on, except for what the leader has yet to upload. */
     private boolean isReadableFrom(long offset) {
         if (tiered == null || !hasLeaderOffsets()) {
             return false;
@@ -154,7 +154,7 @@ record PartitionSnapshot(
                 next = Math.max(next, row.endOffset() + 1);
             }
         }
-        return next >= tiered.localStart();
+        return next >= tiered.end();
     }
 
     /**
@@ -239,9 +239,13 @@ record PartitionSnapshot(
         return objects != null && objectsOf(row) == null;
     }
 
-    private boolean hasIntactObjects(SegmentRecord row) {
+    /** Whether the bucket has the records that a row claims, as far as its objects were read. */
+    boolean hasIntactObjects(SegmentRecord row) {
         SegmentObjects found = objectsOf(row);
-        return found != null && found.complete() && !found.hasProblem();
+        return found != null
+                && found.complete()
+                && !found.hasProblem()
+                && found.row(now).orElse(row).epochRanges().equals(row.epochRanges());
     }
 
     /** Whether consumers would be sent to objects that are missing. */
