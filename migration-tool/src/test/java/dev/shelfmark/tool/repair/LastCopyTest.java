@@ -1,0 +1,182 @@
+package dev.shelfmark.tool.repair;
+
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
+import static dev.shelfmark.tool.repair.RandomHistory.Trouble.DAMAGED_OBJECTS;
+import static dev.shelfmark.tool.repair.RandomHistory.Trouble.LOST_ROWS;
+import static dev.shelfmark.tool.repair.RandomHistory.Trouble.RESTORED_BACKUPS;
+import static dev.shelfmark.tool.repair.RandomHistory.Trouble.TIERING_OFF_AND_ON;
+import static dev.shelfmark.tool.repair.RandomHistory.Trouble.UNCLEAN_ELECTIONS;
+import static dev.shelfmark.tool.repair.RandomHistory.Trouble.WRONG_ROWS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.tool.repair.ModelBucket.Upload;
+import dev.shelfmark.tool.repair.ModelLog.Message;
+import dev.shelfmark.tool.repair.RandomHistory.Trouble;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Whatever has happened to a partition, following the advice of {@code check} must not destroy the last copy of a
+ * record. A {@link RandomHistory} happens to a {@link ModelCluster}, an {@link Operator} runs the real commands, and
+ * the {@link Judge} looks at what is left. A failure prints the whole history.
+ */
+@Tag("integration")
+final class LastCopyTest {
+
+    /** Try a few thousand after changing a rule. */
+    private static final int HISTORIES = Integer.getInteger("judge.histories", 120);
+
+    /** With only a few kinds of trouble in a history, it is more likely that they hit the same segment. */
+    private static final List<List<Trouble>> MIXES = List.of(
+            List.of(UNCLEAN_ELECTIONS, LOST_ROWS),
+            List.of(UNCLEAN_ELECTIONS, LOST_ROWS, DAMAGED_OBJECTS),
+            List.of(UNCLEAN_ELECTIONS, RESTORED_BACKUPS),
+            List.of(LOST_ROWS, WRONG_ROWS),
+            List.of(LOST_ROWS, DAMAGED_OBJECTS),
+            List.of(TIERING_OFF_AND_ON, LOST_ROWS),
+            List.of(TIERING_OFF_AND_ON, RESTORED_BACKUPS),
+            List.of(Trouble.values()));
+
+    private final ModelCluster cluster;
+    private final Operator operator;
+
+    LastCopyTest(@TempDir Path directory) throws IOException {
+        cluster = new ModelCluster(directory);
+        operator = new Operator(cluster);
+    }
+
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, HISTORIES / 10);
+    }
+
+    static Stream<Arguments> histories() {
+        return IntStream.range(0, HISTORIES).mapToObj(seed -> Arguments.of(seed, MIXES.get(seed % MIXES.size())));
+    }
+
+    @ParameterizedTest
+    @MethodSource("histories")
+    void noRecordLosesItsLastCopy(long seed, List<Trouble> troubles) {
+        RandomHistory history = new RandomHistory(cluster, seed, troubles);
+
+        history.play(8);
+        followAdviceNextDay();
+        // Some histories go on, so that trouble also meets the rows that a repair has written.
+        if (seed % 3 == 0) {
+            history.play(2);
+            followAdviceNextDay();
+        }
+    }
+
+    /** Keeping everything would satisfy the judge, but not whoever pays for the bucket. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void theObjectsOfOrdinaryFailedUploadsAreDeleted(long seed) {
+        new RandomHistory(cluster, seed, List.of()).play(20);
+        cluster.produce(1);
+        cluster.failToUpload(cluster.log.firstUntiered, cluster.log.end() - 1, 1);
+        cluster.upload(cluster.log.firstUntiered, cluster.log.end() - 1);
+        List<Upload> failed = cluster.uploadsWhoseRow(row -> row.state() == COPY_SEGMENT_STARTED);
+        cluster.letADayPass();
+
+        operator.repair("");
+        operator.clean("");
+
+        assertThat(cluster.bucket.stored()).as(cluster::story).doesNotContainAnyElementsOf(failed);
+    }
+
+    // The rules were once wrong in the following histories, which are too rare to leave to chance.
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aCutSegmentLosesItsRow(boolean isStillOnDisk) {
+        Upload cut = produceAndUpload(0, 9);
+        cluster.elect(cluster.log.records(0, 5));
+        if (!isStillOnDisk) {
+            cluster.applyLocalRetention();
+        }
+        cluster.loseRow(cut);
+
+        assertSurvivesTheAdvice(cut);
+    }
+
+    @Test
+    void aCutSegmentLosesItsRowAndOverlapsTheAbandonedPartOfAnother() {
+        produceAndUpload(0, 9);
+        cluster.elect(cluster.log.records(0, 5));
+        Upload cut = produceAndUpload(5, 14);
+        cluster.elect(cluster.log.records(0, 8));
+        cluster.applyLocalRetention();
+        cluster.loseRow(cut);
+
+        assertSurvivesTheAdvice(cut);
+    }
+
+    @Test
+    void aCutSegmentLosesItsRowAndOverlapsAnEpochThatTheLeaderNeverHad() {
+        Upload cut = produceAndUpload(0, 9);
+        List<Message> offlineReplica = cluster.log.records(0, 5);
+        cluster.elect(cluster.log.records(0, 3));
+        produceAndUpload(0, 9);
+        cluster.elect(offlineReplica);
+        cluster.applyLocalRetention();
+        cluster.loseRow(cut);
+
+        assertSurvivesTheAdvice(cut);
+    }
+
+    @Test
+    void theLogStartOffsetMovesPastTheFirstRecordsOfACutSegment() {
+        Upload cut = produceAndUpload(0, 9);
+        cluster.elect(cluster.log.records(0, 5));
+        produceAndUpload(5, 14);
+        cluster.applyLocalRetention();
+        cluster.loseRow(cut);
+        cluster.moveLogStartToFirstRow();
+
+        // The operator deletes the segment, so the judge objects unless it was reported as a possible last copy.
+        followAdviceNextDay();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aWrongRowClaimsTheOffsetsOfASegmentWithoutARow(boolean isCut) {
+        Upload first = produceAndUpload(0, 9);
+        Upload second = produceAndUpload(10, 19);
+        produceAndUpload(20, 29);
+        if (isCut) {
+            cluster.elect(cluster.log.records(0, 15));
+        }
+        cluster.applyLocalRetention();
+        cluster.loseRow(second);
+        cluster.falsifyEndOffset(first, isCut ? 14 : 19);
+
+        assertSurvivesTheAdvice(second);
+    }
+
+    private Upload produceAndUpload(int first, int last) {
+        cluster.produce(last + 1 - cluster.log.end());
+        return cluster.upload(first, last);
+    }
+
+    private void assertSurvivesTheAdvice(Upload upload) {
+        followAdviceNextDay();
+        assertThat(upload.isIntact()).as(cluster::story).isTrue();
+    }
+
+    /** By then, {@code --age} no longer protects anything. */
+    private void followAdviceNextDay() {
+        cluster.letADayPass();
+        operator.followAdvice();
+    }
+}

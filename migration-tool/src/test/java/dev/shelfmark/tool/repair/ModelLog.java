@@ -1,0 +1,107 @@
+package dev.shelfmark.tool.repair;
+
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** The records of one partition as its leader has them, and which of them their owner still wants. */
+final class ModelLog {
+
+    static final int RECORD_BYTES = 10;
+
+    /** A record. After an unclean election, two records may have the same offset, but never the same epoch too. */
+    record Message(int offset, int epoch, Instant produced) {
+        @Override
+        public String toString() {
+            return offset + " of epoch " + epoch;
+        }
+    }
+
+    private final InstantSource clock;
+
+    /** By offset, including those before the log start offset. */
+    private final List<Message> records = new ArrayList<>();
+
+    /** The records before this offset were deleted on purpose. The log start offset can also move by accident. */
+    private int firstWanted;
+
+    int start;
+    int localStart;
+
+    /** Where the leader's next upload continues. Local retention may delete all records before this offset. */
+    int firstUntiered;
+
+    int epoch;
+    long retentionMs = -1;
+    long retentionBytes = -1;
+
+    ModelLog(InstantSource clock) {
+        this.clock = clock;
+    }
+
+    int end() {
+        return records.size();
+    }
+
+    List<Message> records(int from, int until) {
+        return List.copyOf(records.subList(from, until));
+    }
+
+    void append() {
+        records.add(new Message(end(), epoch, clock.instant()));
+    }
+
+    /** Continues with a new leader's records. Epochs rise by two, which leaves room for epochs without records. */
+    void continueWith(List<Message> replica) {
+        records.clear();
+        records.addAll(replica);
+        epoch += 2;
+    }
+
+    int epochAt(int offset) {
+        return offset < end() ? records.get(offset).epoch() : epoch;
+    }
+
+    /** Answers as Kafka does, with the start of the next epoch that this leader knows. */
+    int endOfEpoch(int ended) {
+        return IntStream.range(start, end())
+                .filter(offset -> epochAt(offset) > ended)
+                .findFirst()
+                .orElse(end());
+    }
+
+    void giveUpBefore(int offset) {
+        if (offset > start) {
+            firstWanted = offset;
+            start = offset;
+            localStart = Math.max(localStart, offset);
+            firstUntiered = Math.max(firstUntiered, offset);
+        }
+    }
+
+    void giveUpTieredRecords() {
+        firstWanted = localStart;
+        start = localStart;
+        firstUntiered = localStart;
+    }
+
+    /** Whether a record has survived all elections. */
+    boolean contains(Message message) {
+        return message.offset() < end() && records.get(message.offset()).equals(message);
+    }
+
+    boolean hasExpired(Message message) {
+        long ageMs = clock.millis() - message.produced().toEpochMilli();
+        long laterBytes = (end() - message.offset() - 1L) * RECORD_BYTES;
+        return (retentionMs >= 0 && ageMs > retentionMs) || (retentionBytes >= 0 && laterBytes >= retentionBytes);
+    }
+
+    /** The records from the log start offset on, and those that this offset has passed although retention keeps them. */
+    List<Message> retained() {
+        return records(firstWanted, end()).stream()
+                .filter(message -> message.offset() >= start || !hasExpired(message))
+                .toList();
+    }
+}
