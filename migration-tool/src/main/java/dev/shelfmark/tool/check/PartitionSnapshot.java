@@ -14,7 +14,6 @@ import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -136,34 +135,24 @@ record PartitionSnapshot(
     private boolean isCutButNeeded(SegmentRecord segment) {
         return !isPaused()
                 && epochEnds.containsKey(segment.leaderEpochs().lastEpoch())
-                && (rows.find(segment.segmentId()) != null || !isReadableFrom(segment.startOffset()));
-    }
-
-    /** Whether finished rows hold the log from an offset on, except for what the leader has yet to upload. */
-    private boolean isReadableFrom(long offset) {
-        if (tiered == null || !hasLeaderOffsets()) {
-            return false;
-        }
-        List<SegmentRecord> readable = rows.in(COPY_SEGMENT_FINISHED).stream()
-                .filter(row -> hasIntactObjects(row) && !isCut(row))
-                .sorted(Comparator.comparingLong(SegmentRecord::startOffset))
-                .toList();
-        long next = Math.max(offset, log.start());
-        for (SegmentRecord row : readable) {
-            if (row.startOffset() <= next) {
-                next = Math.max(next, row.endOffset() + 1);
-            }
-        }
-        return next >= tiered.end();
+                && (rows.find(segment.segmentId()) != null || !hasOtherCopy(segment));
     }
 
     /**
-     * Whether an election has removed some of a segment's records from the log. We cannot tell which, because for an
-     * epoch that it never had, the leader reports where the previous one has ended.
+     * Whether a segment's records before the cut are in finished segments too, or have yet to be uploaded. The same
+     * offsets in another leader epoch are no copy, because the leader may never have had that epoch.
      */
-    private boolean isCut(SegmentRecord segment) {
-        return segment.epochRanges().stream()
-                .anyMatch(range -> epochEnds.getOrDefault(range.epoch(), Long.MAX_VALUE) <= range.end());
+    private boolean hasOtherCopy(SegmentRecord segment) {
+        if (tiered == null || !hasLeaderOffsets()) {
+            return false;
+        }
+        long firstUntiered = tiered.end();
+        RecordSet copies = new RecordSet();
+        rows.in(COPY_SEGMENT_FINISHED).stream().filter(this::hasIntactObjects).forEach(copies::add);
+        return segment.epochRanges().stream().allMatch(range -> {
+            long cut = epochEnds.getOrDefault(range.epoch(), Long.MAX_VALUE);
+            return copies.covers(range, log.start(), Math.min(cut, firstUntiered) - 1);
+        });
     }
 
     /** Returns why none of a segment's records is in the log any more, if its first epoch has ended before them. */

@@ -18,18 +18,24 @@ final class RecordSet {
     private final Map<Integer, RangeSet<Long>> byEpoch = new HashMap<>();
 
     void add(SegmentRecord segment) {
-        segment.epochRanges().forEach(range -> held(range).add(offsets(range, 0)));
+        segment.epochRanges().forEach(range -> held(range).add(offsets(range)));
     }
 
     /** Whether the set has every record of a segment, from the log start offset on. */
     boolean covers(SegmentRecord segment, long logStart) {
-        return segment.epochRanges().stream()
-                .allMatch(range -> range.end() < logStart || held(range).encloses(offsets(range, logStart)));
+        return segment.epochRanges().stream().allMatch(range -> covers(range, logStart, range.end()));
+    }
+
+    /** Whether the set has those records of a range that lie between two offsets, both included. */
+    boolean covers(EpochRange range, long from, long to) {
+        long first = Math.max(from, range.start());
+        long last = Math.min(to, range.end());
+        return first > last || held(range).encloses(Range.closed(first, last));
     }
 
     /** Whether the set has any record of a segment. */
     boolean intersects(SegmentRecord segment) {
-        return segment.epochRanges().stream().anyMatch(range -> held(range).intersects(offsets(range, 0)));
+        return segment.epochRanges().stream().anyMatch(range -> held(range).intersects(offsets(range)));
     }
 
     private RangeSet<Long> held(EpochRange range) {
@@ -40,7 +46,7 @@ final class RecordSet {
      * Returns the offsets in Guava's canonical form, so that a {@link RangeSet} merges adjacent ranges such as 0-9 and
      * 10-19.
      */
-    private static Range<Long> offsets(EpochRange range, long from) {
-        return Range.closed(Math.max(from, range.start()), range.end()).canonical(DiscreteDomain.longs());
+    private static Range<Long> offsets(EpochRange range) {
+        return Range.closed(range.start(), range.end()).canonical(DiscreteDomain.longs());
     }
 }

@@ -122,12 +122,13 @@ final class LastCopyTest {
         assertSurvivesTheAdvice(cut);
     }
 
-    @Test
-    void aCutSegmentLosesItsRowAndOverlapsAnEpochThatTheLeaderNeverHad() {
+    @ParameterizedTest
+    @ValueSource(ints = {4, 9})
+    void aCutSegmentLosesItsRowAndOverlapsAnEpochThatTheLeaderNeverHad(int lastOffsetOfThatEpoch) {
         Upload cut = produceAndUpload(0, 9);
         List<Message> offlineReplica = cluster.log.records(0, 5);
         cluster.elect(cluster.log.records(0, 3));
-        produceAndUpload(0, 9);
+        produceAndUpload(0, lastOffsetOfThatEpoch);
         cluster.elect(offlineReplica);
         cluster.applyLocalRetention();
         cluster.loseRow(cut);
