@@ -94,8 +94,8 @@ public final class TrialImport implements AutoCloseable {
     private CommandException alreadyMigrated() {
         return CommandException.refused("cluster " + run.clusterId
                 + " has already been migrated, or began with Shelfmark, so " + MetadataTopic.NAME
-                + " is out of date. To read the catalogue instead, run 'shelfmark explain', 'shelfmark topics' or"
-                + " 'shelfmark check' with --config");
+                + " is out of date. Give 'shelfmark monitor', 'check', 'explain' or 'topics' the database with"
+                + " --config, so that they read the catalogue instead");
     }
 
     /**
@@ -164,13 +164,14 @@ public final class TrialImport implements AutoCloseable {
 
     /**
      * For a copy that is kept for long: looks again at the topic's settings, and at any doubt about its beginning. Returns
-     * false if the topic was truncated or recreated, because the copy then has events that Kafka has lost.
+     * false if the topic was recreated or cut at either end, because the copy then has events that Kafka has lost.
      */
     public boolean refresh() {
         MetadataTopic before = Objects.requireNonNull(imported);
         MetadataTopic now = run.topic.describe();
         Map<Integer, Long> ends = now.ends();
         if (!now.id().equals(before.id())
+                || now.removed() != before.removed()
                 || before.partitions().stream().anyMatch(old -> ends.getOrDefault(old.partition(), 0L) < old.end())) {
             return false;
         }

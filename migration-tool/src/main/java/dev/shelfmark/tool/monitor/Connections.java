@@ -14,6 +14,7 @@ import dev.shelfmark.tool.support.kafka.Brokers;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,9 +26,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Connections implements AutoCloseable {
 
-    /** If the copy fails to catch up this often in a row although the brokers answer, we make a new one. */
-    private static final int FAILURES_OF_A_COPY = 3;
-
     private record Copy(Brokers brokers, TopicCopy topic, boolean topicExists) {}
 
     private final ToolContext context;
@@ -37,7 +35,8 @@ final class Connections implements AutoCloseable {
     private final @Nullable Supplier<StoreHandle> stores;
     private final TopicCopy.Opener opener;
     private volatile @Nullable Copy copy;
-    private int failures;
+    private volatile boolean renew;
+    private final AtomicInteger copies = new AtomicInteger();
 
     /** @param stores null to follow Kafka's metadata topic */
     Connections(
@@ -95,21 +94,30 @@ final class Connections implements AutoCloseable {
         }
     }
 
+    /** Makes the next check begin as a new process would, with new clients and a new copy. */
+    void renew() {
+        renew = true;
+    }
+
+    /** How many copies have been made. Each copy numbers the partitions' versions in its own way. */
+    int copies() {
+        return copies.get();
+    }
+
     /** Returns the copy, after it has caught up with the topic. */
     private synchronized TopicCopy currentCopy(boolean topicExists) {
         Copy current = copy;
-        boolean isUsable = current != null && current.topicExists() == topicExists && failures < FAILURES_OF_A_COPY;
+        boolean isUsable = current != null && current.topicExists() == topicExists && !renew;
         TopicCopy topic =
                 current != null && isUsable && current.topic().refresh() ? current.topic() : newCopy(topicExists);
-        failures++;
         topic.catchUp();
-        failures = 0;
         return topic;
     }
 
     private TopicCopy newCopy(boolean topicExists) {
         close();
-        failures = 0;
+        renew = false;
+        copies.incrementAndGet();
         Brokers brokers = brokers();
         try {
             TopicCopy topic = opener.copyMetadataTopic(brokers, quietProgress());

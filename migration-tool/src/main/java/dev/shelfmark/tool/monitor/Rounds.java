@@ -25,6 +25,9 @@ final class Rounds implements Job {
     /** A failed round is tried again sooner, so that the results return soon after an outage. */
     private static final Duration RETRY = Duration.ofMinutes(1);
 
+    /** A single failure, as during a broker's restart, is not worth reading the metadata topic again. */
+    private static final int FAILURES_BEFORE_RENEWAL = 2;
+
     /**
      * What the rounds know.
      *
@@ -40,6 +43,8 @@ final class Rounds implements Job {
     private final RemoteSizes sizes = new RemoteSizes();
     private Observations observations;
     private Instant nextAt = Instant.MIN;
+    private int failures;
+    private int copies;
     private volatile Result result = new Result(Health.NOT_RUN, new Tally(), Map.of());
 
     Rounds(Connections connections, CheckOptions thresholds, Duration interval, Log log) {
@@ -88,6 +93,7 @@ final class Rounds implements Job {
             }
             result = new Result(health, findings, Map.copyOf(observations.current()));
             observations = observations.next();
+            failures = 0;
             nextAt = began.plus(interval);
         } catch (RuntimeException e) {
             if (!result.health().hasRun()
@@ -96,6 +102,9 @@ final class Rounds implements Job {
                 throw e;
             }
             log.failure("the round", e);
+            if (++failures % FAILURES_BEFORE_RENEWAL == 0) {
+                connections.renew();
+            }
             result = failed(result);
             observations = observations.again();
             nextAt = connections.now().plus(interval.compareTo(RETRY) < 0 ? interval : RETRY);
@@ -104,6 +113,10 @@ final class Rounds implements Job {
     }
 
     private CheckSummary check(ConsistencyChecker checker, Tally findings) {
+        if (copies != connections.copies()) {
+            copies = connections.copies();
+            observations.forgetRows();
+        }
         Advice advice = Advice.of(checker.sources().listing());
         CheckSummary summary =
                 checker.check(observations, found -> found.forEach(finding -> findings.add(finding, advice)));

@@ -191,27 +191,34 @@ final class MonitorCommandTest extends WatchedTopic {
     }
 
     @Test
-    void theMetadataTopicIsReadAgainOnlyIfTheCopyCannotFollowIt() {
+    void aMetadataTopicThatHasLostItsBeginningIsReadAgain() {
         partition.tier(50);
         watch(Manager.KAFKA, "");
-        long polled = shell.brokers.polled.get();
-        Runnable failure = () -> {
-            throw CommandException.kafka("the brokers refuse", null);
-        };
 
-        shell.brokers.onTopicStatuses = failure;
-        rounds(5);
-        shell.brokers.onTopicStatuses = () -> {};
-        rounds(1);
-        assertThat(shell.brokers.polled).hasValue(polled);
+        shell.brokers.truncate(shell.brokers.records().get(0).partition(), 20);
+        rounds(2);
 
-        partition.tier(1);
-        shell.brokers.onPoll = failure;
-        rounds(3);
-        shell.brokers.onPoll = () -> {};
-        rounds(1);
-        assertThat(shell.brokers.polled.get() - polled).isGreaterThanOrEqualTo(102);
-        assertThat(gauge("topic_remote_size_bytes", TOPIC)).contains(51.0 * SEGMENT);
+        assertThat(kindsOf(Manager.KAFKA, "check --quick")).contains("GAP");
+        assertThat(findings()).contains("GAP orders");
+        assertThat(gauge("topic_remote_size_bytes", TOPIC)).contains(40.0 * SEGMENT);
+    }
+
+    @Test
+    void theMetadataTopicIsReadAgainAfterTwoFailedRounds() {
+        partition.tier(50);
+        watch(Manager.KAFKA, "");
+
+        for (int failures = 1; failures <= 2; failures++) {
+            shell.brokers.polled.set(0);
+            shell.brokers.onDescribed = () -> {
+                throw CommandException.kafka("the certificate has expired", null);
+            };
+            rounds(failures);
+            shell.brokers.onDescribed = () -> {};
+            rounds(2);
+            assertThat(shell.brokers.polled.get() >= 100).isEqualTo(failures == 2);
+        }
+        assertThat(gauge("topic_remote_size_bytes", TOPIC)).contains(50.0 * SEGMENT);
     }
 
     @ParameterizedTest

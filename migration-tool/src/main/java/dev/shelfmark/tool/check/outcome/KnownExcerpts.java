@@ -62,6 +62,11 @@ public final class KnownExcerpts {
         }
     }
 
+    void clear() {
+        known.clear();
+        rows = 0;
+    }
+
     boolean keepsAny() {
         return maxRows > 0;
     }

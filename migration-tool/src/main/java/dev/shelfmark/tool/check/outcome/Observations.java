@@ -4,6 +4,7 @@ import dev.shelfmark.store.PartitionKey;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * What one check sees of the tiered partitions, and what the check before it saw. {@code monitor} hands this from round
@@ -42,6 +43,12 @@ public final class Observations {
     /** Returns the observations for another attempt, after this check has failed. */
     public Observations again() {
         return new Observations(earlier, sizes, excerpts);
+    }
+
+    /** Forgets what was read from the catalogue, but not how long anything has been waiting. */
+    public void forgetRows() {
+        sizes.retain(Set.of());
+        excerpts.clear();
     }
 
     /** Whether no other check follows, which could tell how long something waits. */

@@ -30,7 +30,7 @@ public interface TopicCopy extends CatalogueListing {
 
     /**
      * Brings what the copy knows about the topic itself up to date, such as its settings. Returns false if the topic was
-     * truncated or recreated, so that a new copy is needed.
+     * recreated or cut at either end, so that a new copy is needed.
      */
     boolean refresh();
 
