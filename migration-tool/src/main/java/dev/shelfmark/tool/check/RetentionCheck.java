@@ -88,7 +88,7 @@ final class RetentionCheck {
         Instant since = due.blockedSince() != null && due.blockedSince().isBefore(seen) ? due.blockedSince() : seen;
         Duration overdueFor = Duration.between(since, now);
         if (!isReported) {
-            judge(overdue(snapshot.place(), log, due).withSince(since), log, due, overdueFor);
+            judge(overdue(snapshot.place(), log, due).withSince(since), log, due, backlog, overdueFor);
         }
         return new PartitionOutcome.Retention(backlog, overdueFor, sizes.remoteBytes(), progress.oldestMs());
     }
@@ -103,8 +103,9 @@ final class RetentionCheck {
                         .toList();
     }
 
-    private void judge(Finding finding, PartitionLog log, RetentionProgress.Due due, Duration overdueFor) {
-        if (overdueFor.compareTo(options.stalledAfter) <= 0) {
+    private void judge(
+            Finding finding, PartitionLog log, RetentionProgress.Due due, Backlog backlog, Duration overdueFor) {
+        if (overdueFor.compareTo(options.stalledAfter) <= 0 && !backlog.hasWaited(options.stalledAfter, now)) {
             dueForUnknownTime.add(log.partition().toString());
         } else if (due.blocker() != null || overdueFor.compareTo(options.age) > 0) {
             findings.add(finding);

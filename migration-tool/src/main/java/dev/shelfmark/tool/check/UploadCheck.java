@@ -105,7 +105,7 @@ final class UploadCheck {
             leadersCatchingUp.add(log.leader());
         }
         backlog.since().filter(unused -> !isReported).ifPresent(since -> {
-            if (backlog.lag(now).compareTo(limit) > 0) {
+            if (backlog.hasWaited(limit, now)) {
                 late.add(new Late(place, log.leader(), uploads.describeWaiting(), uploads.stallSince(since)));
             } else {
                 waitingForUnknownTime.add(log.partition().toString());

@@ -49,17 +49,17 @@ final class OutcomesTest extends WatchedTopic {
         partition.tier(1);
         partition.produce(197);
         watch(manager, "");
-        for (int round = 1; round <= 3; round++) {
+        for (int round = 1; round <= 2; round++) {
             assertThat(findings()).isEmpty();
             partition.upload(shell.now);
             rounds(1);
         }
 
         assertThat(findings()).containsExactly("UPLOADS_BEHIND orders");
-        assertThat(gauge("topic_upload_lag_seconds", TOPIC)).contains(900.0);
+        assertThat(gauge("topic_upload_lag_seconds", TOPIC)).contains(600.0);
         assertThat(log()).contains("Broker 3 may upload only 1 B a second");
 
-        for (int i = 0; i < 193; i++) {
+        for (int i = 0; i < 194; i++) {
             partition.upload(shell.now);
         }
         rounds(1);
@@ -82,6 +82,17 @@ final class OutcomesTest extends WatchedTopic {
         other.produce(5);
         rounds(4);
         assertThat(findings()).containsExactlyInAnyOrder("STALLED_UPLOAD orders", "STALLED_UPLOAD payments");
+    }
+
+    @Test
+    void aRoundThatLooksAMomentEarlyDoesNotWaitForAnother() {
+        partition.tier(1);
+        partition.produce(5);
+        partition.startAt(100);
+        watch(Manager.SHELFMARK, "");
+        pass(Duration.ofMillis(599_850));
+
+        assertThat(findings()).containsExactlyInAnyOrder("STALLED_UPLOAD orders", "OVERDUE_RETENTION orders");
     }
 
     @Test

@@ -69,6 +69,14 @@ public final class Backlog {
     }
 
     /**
+     * Whether the oldest offset has waited for this long, give or take a twentieth. Rounds are not exactly five minutes
+     * apart, and a wait of 599.85 seconds should not need a third one.
+     */
+    public boolean hasWaited(Duration limit, Instant now) {
+        return lag(now).compareTo(limit.minus(limit.dividedBy(20))) > 0;
+    }
+
+    /**
      * Whether the leader is working this backlog off, however slowly. That is so if the backlog has moved within the
      * given time, or within the later half of its wait. Without the latter, one upload every 15 minutes would count
      * as progress and as a stall in turn.
