@@ -174,7 +174,7 @@ record DeletionProgress(
         boolean deletesTooMuch =
                 listing instanceof TopicCopy && log.topic().retentionBytes() >= 0 && row.eventTimestampMs() > dueMs;
         String danger = deletesTooMuch
-                ? ". DANGER: whenever the partition is above its retention.bytes, Kafka now advances the log start offset in every cycle, until no tiered record is left. Set retention.bytes=-1 now"
+                ? ". DANGER: whenever the partition is above its retention.bytes, Kafka now advances the log start offset in every cycle, until no tiered record is left"
                 : "";
         return deletion + waiting + danger;
     }

@@ -119,8 +119,8 @@ final class AccidentsTest extends TieredCluster {
         report(first, 1, DELETE_SEGMENT_STARTED);
 
         assertThat(kinds()).containsExactly("STALLED_DELETION");
-        assertThat(shell.run("check --output csv" + BROKERS).exits(1).out())
-                .contains("2 segments", "Set retention.bytes=-1 now");
+        assertThat(shell.run("check --output csv" + BROKERS).exits(1).out()).contains("2 segments", "DANGER");
+        assertThat(shell.run("explain orders" + BROKERS).out()).containsOnlyOnce("retention.bytes=-1");
 
         assertThat(shell.run("explain orders" + BROKERS).out())
                 .containsIgnoringWhitespaces(
