@@ -81,7 +81,7 @@ public enum FindingType {
                     + " docs/guides/restore.md. If they are gone, the command shows how to move"
                     + " consumers past the gap."),
     UNREADABLE_TOPIC(
-            "A leader fails to read a topic's oldest tiered record, so consumers that reach the tiered records get"
+            "A leader fails to read one of a topic's tiered records, so consumers that reach this record get"
                     + " stuck.",
             "Search the leader's log for 'reading the remote log offset' (on Kafka 3.9, for 'responding to offset"
                     + " request') to see the storage's error. Common causes are a missing permission to read"
@@ -162,7 +162,7 @@ public enum FindingType {
                     + " DynamoDB, run 'shelfmark upgrade-schema' to enable time to live."),
     NOT_EXAMINED(
             "The check could not examine everything, so it may have missed other problems.",
-            "Fix the problem that is described in the finding, and run the check again.");
+            "Until this has ended, do not take the lack of other findings as proof that all is well.");
 
     private final String meaning;
     private final String advice;

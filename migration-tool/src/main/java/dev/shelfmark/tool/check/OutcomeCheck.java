@@ -164,7 +164,7 @@ final class OutcomeCheck {
             noteUnknownWait("segments are due for deletion", retention.dueForUnknownTime());
         }
         if (reads != null) {
-            findings.addAll(reads.finish());
+            findings.addAll(reads.finish(notes));
         }
         return findings;
     }

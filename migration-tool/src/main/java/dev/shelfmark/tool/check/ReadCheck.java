@@ -6,6 +6,7 @@ import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.ReadProbe;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * Finds topics whose tiered records cannot be read, by {@linkplain ReadProbe probing} one partition of each. If only
@@ -50,7 +52,7 @@ public final class ReadCheck {
     }
 
     /** Sends the probes, one at a time. */
-    List<Finding> finish() {
+    List<Finding> finish(Consumer<String> notes) {
         Map<Candidate, ReadProbe> results = new LinkedHashMap<>();
         List<Candidate> open = chosen();
         for (int attempt = 1; attempt <= ATTEMPTS && !open.isEmpty(); attempt++) {
@@ -67,6 +69,11 @@ public final class ReadCheck {
             }
             open = failed;
         }
+        results.values().stream()
+                .filter(probe -> probe.result() == ReadProbe.Result.NOT_FOUND)
+                .map(ReadCheck::cannotProbe)
+                .distinct()
+                .forEach(notes);
         List<Finding> findings = new ArrayList<>();
         results.forEach((candidate, probe) -> judge(candidate.place(), probe).ifPresent(findings::add));
         return findings;
@@ -93,7 +100,7 @@ public final class ReadCheck {
 
     private ReadProbe probe(Candidate candidate) {
         beforeEachProbe.run();
-        ReadProbe probe = brokers.probe(candidate.log().partition(), spared);
+        ReadProbe probe = brokers.probe(candidate.log().partition(), ReadProbe.FIRST, spared);
         if (probe.mayOccupyLeader()) {
             spared.add(probe.leader());
         }
@@ -102,7 +109,7 @@ public final class ReadCheck {
 
     private static Optional<Finding> judge(Finding.Place place, ReadProbe probe) {
         return switch (probe.result()) {
-            case READ, NOTHING_TO_READ -> Optional.empty();
+            case READ, NOT_FOUND, NOTHING_TO_READ -> Optional.empty();
             case FAILED, TIMED_OUT -> Optional.of(finding(place, probe));
             case NOT_READY, LEADER_LOST ->
                 Optional.of(Finding.of(
@@ -113,10 +120,17 @@ public final class ReadCheck {
         };
     }
 
+    /** Returns the note for a topic in which not even the first tiered record was found. */
+    public static String cannotProbe(ReadProbe probe) {
+        return "cannot tell whether the tiered records of " + probe.partition().topic()
+                + " can be read, because the leader finds none by timestamp. They may have no timestamps";
+    }
+
     /** Returns the finding for a probe that has timed out, or whose failure has been confirmed. */
     public static Finding finding(Finding.Place place, ReadProbe probe) {
         String broker = "broker " + probe.leader();
-        String record = " the first record of " + probe.partition() + " from the remote storage";
+        String since = probe.sinceMs() == ReadProbe.FIRST ? "" : " since " + Instant.ofEpochMilli(probe.sinceMs());
+        String record = " the first record of " + probe.partition() + since + " from the remote storage";
         if (probe.result() == ReadProbe.Result.TIMED_OUT) {
             String detail = broker + " did not read" + record + " within "
                     + Formats.duration(ReadProbe.TIMEOUT.toMillis()) + ", so it was not asked about other topics";

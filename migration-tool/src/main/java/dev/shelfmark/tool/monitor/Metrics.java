@@ -37,7 +37,7 @@ final class Metrics implements MultiCollector {
         MONITOR_SUCCESS("1 if the last round or full check succeeded, and otherwise 0."),
         MONITOR_LAST_SUCCESS_TIMESTAMP_SECONDS("When the last successful round or full check ended, or 0."),
         MONITOR_DURATION_SECONDS("How long the last successful round or full check took."),
-        MONITOR_PROBING("1 if leaders are being asked to read tiered records, and otherwise 0."),
+        MONITOR_PROBING("1 if leaders are asked to read tiered records, and 0 if that is off, or paused for one."),
         MONITOR_START_TIMESTAMP_SECONDS("When the monitor started.");
 
         private final String help;

@@ -6,6 +6,7 @@ import dev.shelfmark.tool.check.Advice;
 import dev.shelfmark.tool.check.Finding;
 import dev.shelfmark.tool.check.ProbeOption;
 import dev.shelfmark.tool.check.ReadCheck;
+import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.ReadProbe;
@@ -15,6 +16,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -31,10 +34,18 @@ import org.jspecify.annotations.Nullable;
  * partition over time. This needs only the brokers, so it goes on while the database is down.
  *
  * <p>A probe occupies one of the threads that consumers need. We therefore send one probe at a time and at most one a
- * second, and leave a broker alone for an hour once a probe may be stuck in it.
+ * second, and leave a broker alone once a probe may be stuck in it: for five minutes at first, and for an hour if that
+ * happens again. On Kafka 3.9 it is always an hour, because the probe holds a request handler there.
  */
 final class Probes implements Job, AutoCloseable {
 
+    /** Kafka 4 answers from its disk if a timestamp overshoots, so that trying another one costs no remote read. */
+    private static final int TIMESTAMPS_PER_PROBE = 6;
+
+    /** The leader downloads a whole segment before it finds out that the records have no timestamps. */
+    private static final Duration SKIP_WITHOUT_TIMESTAMPS = Duration.ofDays(1);
+
+    private static final Duration SPARE_AT_FIRST = Duration.ofMinutes(5);
     private static final Duration SPARE_FOR = Duration.ofHours(1);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
     private static final Duration LONGEST_RETRY = Duration.ofMinutes(1);
@@ -52,14 +63,17 @@ final class Probes implements Job, AutoCloseable {
 
     private final Map<TopicPartition, Instant> partitionProbedAt = new HashMap<>();
     private final Map<Integer, Instant> leaderProbedAt = new HashMap<>();
-    private final Map<Integer, Instant> sparedUntil = new HashMap<>();
+    private final Map<String, Instant> skippedUntil = new HashMap<>();
+    private final Set<Integer> silentLeaders = new HashSet<>();
     private @Nullable Brokers brokers;
     private Instant nextRefreshAt = Instant.MIN;
     private Instant nextProbeAt = Instant.MIN;
     private boolean failuresFirst;
+    private boolean kafka4;
 
+    private final Map<Integer, Instant> sparedUntil = new ConcurrentHashMap<>();
     private final Map<String, TopicReads> topics = new ConcurrentHashMap<>();
-    private final Map<TopicPartition, ReadProbe> firstRecords = new ConcurrentHashMap<>();
+    private final Map<TopicPartition, ProbePositions> positions = new ConcurrentHashMap<>();
     private volatile Map<TopicPartition, Target> targets = Map.of();
     private volatile String clusterId = "";
     private volatile boolean probing;
@@ -98,6 +112,7 @@ final class Probes implements Job, AutoCloseable {
         Brokers cluster = connections.brokers();
         brokers = cluster;
         clusterId = cluster.clusterId();
+        kafka4 = cluster.runKafka4();
         boolean isOn = option.isOn(cluster);
         if (!isOn && option.isLeftToUs()) {
             log.note(ProbeOption.OFF_BEFORE_4);
@@ -111,10 +126,9 @@ final class Probes implements Job, AutoCloseable {
                 reads.failure() == null || found.containsKey(reads.failure().partition())
                         ? reads
                         : reads.withoutFailure());
-        firstRecords.values().removeIf(first -> {
-            Target target = found.get(first.partition());
-            return target == null || first.offset() < target.log().start();
-        });
+        positions.keySet().retainAll(found.keySet());
+        found.forEach((partition, target) -> positions.computeIfPresent(
+                partition, (unused, known) -> known.withLogStart(target.log().start())));
         probing = isOn;
     }
 
@@ -137,11 +151,15 @@ final class Probes implements Job, AutoCloseable {
 
     private boolean probeNext(Instant now) {
         sparedUntil.values().removeIf(until -> !now.isBefore(until));
+        skippedUntil.values().removeIf(until -> !now.isBefore(until));
         // Failures and the rest take turns, so that neither starves the other when there are many of both.
         failuresFirst = !failuresFirst;
-        Optional<Target> next = failuresFirst
-                ? nextFailure(now).or(() -> nextInTurn(now))
-                : nextInTurn(now).or(() -> nextFailure(now));
+        // The one probe that a silent leader gets must go to the record that timed out, or it could confirm nothing.
+        Optional<Target> failure = nextFailure(now);
+        Optional<Target> next =
+                failuresFirst || failure.filter(this::awaitsSecondTry).isPresent()
+                        ? failure.or(() -> nextInTurn(now))
+                        : nextInTurn(now).or(() -> failure);
         next.ifPresent(this::probe);
         nextProbeAt = connections.now().plus(pause);
         return next.isPresent();
@@ -156,7 +174,12 @@ final class Probes implements Job, AutoCloseable {
                             && reads.failure().partition().equals(target.log().partition())
                             && isDue(reads.probedAt(), reads.confirmed() ? interval : retry, now);
                 })
-                .min(Comparator.comparing(target -> readsOf(target).probedAt()));
+                .min(Comparator.comparing((Target target) -> !awaitsSecondTry(target))
+                        .thenComparing(target -> readsOf(target).probedAt()));
+    }
+
+    private boolean awaitsSecondTry(Target target) {
+        return readsOf(target).hasTimedOut() && !readsOf(target).confirmed();
     }
 
     /** Returns a partition of the topic, or else of the leader, that has waited longest for its turn. */
@@ -177,6 +200,7 @@ final class Probes implements Job, AutoCloseable {
     private Stream<Target> askable() {
         return targets.values().stream()
                 .filter(target -> target.log().hasRemoteOnlyRecords()
+                        && !skippedUntil.containsKey(target.place().topic())
                         && !sparedUntil.containsKey(target.log().leader()));
     }
 
@@ -196,20 +220,46 @@ final class Probes implements Job, AutoCloseable {
         leaderProbedAt.put(target.log().leader(), began);
         topics.put(partition.topic(), readsOf(target).probedAt(began));
 
-        ReadProbe probe = Objects.requireNonNull(brokers).probe(partition, Set.copyOf(sparedUntil.keySet()));
+        ReadProbe probe = read(target, began);
         if (probe.mayOccupyLeader()) {
-            sparedUntil.put(probe.leader(), connections.now().plus(SPARE_FOR));
+            boolean isFirst =
+                    silentLeaders.add(probe.leader()) && !readsOf(target).hasTimedOut();
+            Duration spare = kafka4 && isFirst ? Collections.min(List.of(SPARE_AT_FIRST, stalledAfter)) : SPARE_FOR;
+            sparedUntil.put(probe.leader(), connections.now().plus(spare));
             log.warning("broker " + probe.leader() + " did not answer a probe of " + partition
-                    + ", and will not be probed for an hour");
-        }
-        if (probe.result() == ReadProbe.Result.READ) {
-            firstRecords.put(partition, probe);
+                    + ", and will not be probed for " + Formats.duration(spare.toMillis()));
+        } else if (probe.result() == ReadProbe.Result.READ) {
+            silentLeaders.remove(probe.leader());
+            positions.put(
+                    partition,
+                    positions.getOrDefault(partition, ProbePositions.NONE).after(probe));
+        } else if (probe.result() == ReadProbe.Result.NOT_FOUND) {
+            skippedUntil.put(partition.topic(), began.plus(SKIP_WITHOUT_TIMESTAMPS));
+            log.note(ReadCheck.cannotProbe(probe));
         }
         topics.put(partition.topic(), readsOf(target).after(probe, began, stalledAfter));
     }
 
+    /** Asks for the record that has failed, or else for the walk's next one. If there is none, asks for the first. */
+    private ReadProbe read(Target target, Instant now) {
+        TopicPartition partition = target.log().partition();
+        ReadProbe failure = readsOf(target).failure();
+        LongStream timestamps = failure != null
+                ? LongStream.of(failure.sinceMs()).filter(sinceMs -> sinceMs != ReadProbe.FIRST)
+                : positions.getOrDefault(partition, ProbePositions.NONE).next(target.log(), now);
+        Brokers cluster = Objects.requireNonNull(brokers);
+        for (long sinceMs : timestamps.limit(kafka4 ? TIMESTAMPS_PER_PROBE : 1).toArray()) {
+            ReadProbe probe = cluster.probe(partition, sinceMs, sparedUntil.keySet());
+            if (probe.result() != ReadProbe.Result.NOT_FOUND) {
+                return probe;
+            }
+        }
+        return cluster.probe(partition, ReadProbe.FIRST, sparedUntil.keySet());
+    }
+
+    /** Whether probes are on, and paused for no broker. */
     boolean isProbing() {
-        return probing;
+        return probing && sparedUntil.isEmpty();
     }
 
     String clusterId() {
@@ -248,7 +298,8 @@ final class Probes implements Job, AutoCloseable {
 
     /** Returns the timestamp of each topic's oldest record that a probe has read, and that has not expired since. */
     Map<String, Long> firstRecordsMs() {
-        return firstRecords.values().stream()
+        return positions.values().stream()
+                .flatMap(known -> Stream.ofNullable(known.first()))
                 .collect(Collectors.toMap(first -> first.partition().topic(), ReadProbe::timestampMs, Math::min));
     }
 

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the probes have shown about one topic. After a failure we keep probing the same partition, until it is read.
+ * What the probes have shown about one topic. After a failure we keep asking for the same record, until it is read.
  *
  * @param probedAt when the last probe was sent, whatever came of it
  * @param readAt when a record was last read
@@ -47,10 +47,15 @@ record TopicReads(
     TopicReads after(ReadProbe probe, Instant now, Duration stalledAfter) {
         return switch (probe.result()) {
             case READ -> healthy(now, now);
-            case TIMED_OUT -> new TopicReads(now, readAt, probe, now, now, false, true);
+            case TIMED_OUT -> new TopicReads(now, readAt, probe, now, now, false, confirmed || hasTimedOut());
             case FAILED, NOT_READY -> afterError(probe, now, stalledAfter);
+            case NOT_FOUND -> healthy(now, Instant.EPOCH);
             case NOTHING_TO_READ, LEADER_LOST -> probedAt(now);
         };
+    }
+
+    boolean hasTimedOut() {
+        return failure != null && failure.result() == ReadProbe.Result.TIMED_OUT;
     }
 
     TopicReads probedAt(Instant now) {
@@ -60,7 +65,7 @@ record TopicReads(
     private TopicReads afterError(ReadProbe probe, Instant now, Duration stalledAfter) {
         ReadProbe last = failure;
         if (last == null || !last.isError() || (!confirmed && last.leader() != probe.leader())) {
-            return new TopicReads(now, readAt, probe, now, now, false, false);
+            return new TopicReads(now, readAt, probe, now, now, false, confirmed);
         }
         // An old error says nothing about the time since, in which the leader may have restarted. But we do not start
         // over twice in a row, because the pauses are also long when many topics fail slowly.

@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** When leaders are asked to read a tiered record, and what is made of their answers. */
@@ -59,6 +61,63 @@ final class ProbesTest extends WatchedTopic {
         assertThat(gauge("topic_readable", TOPIC)).contains(1.0);
     }
 
+    /** Gives the topic 2,000 tiered records, a second apart, and then one on the disk after a pause. */
+    private void dateRecords(Duration pause) {
+        partition.tier(18);
+        long endMs = partition.newestMs - pause.toMillis();
+        TreeSet<Long> dates = new TreeSet<>();
+        LongStream.rangeClosed(1, 2_000).forEach(age -> dates.add(endMs - age * 1_000));
+        shell.brokers.timestamps.put(partition.id.topicPartition(), dates);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PT0S", "P30D"})
+    void probesFindALossInTheMiddleAndStayThereUntilItHasExpired(Duration pause) {
+        dateRecords(pause);
+        shell.brokers.lostOffsets = offset -> offset >= 200 && offset < 1_800;
+        watch(Manager.SHELFMARK, " --topic orders");
+        for (int round = 0; round < 100 && findings().isEmpty(); round++) {
+            rounds(1);
+        }
+        rounds(3);
+        assertThat(findings()).containsExactly("UNREADABLE_TOPIC orders");
+        assertThat(probes.stream().dropWhile(probe -> !probe.isError()).distinct())
+                .hasSize(1);
+
+        partition.startAt(1_800);
+        rounds(1);
+        assertThat(findings()).isEmpty();
+    }
+
+    @Test
+    void probesMoveOnAndKeepTheFirstRecordsAgeAlthoughRetentionDeletesInEveryRound() {
+        dateRecords(Duration.ZERO);
+        watch(Manager.SHELFMARK, " --topic orders");
+        for (int round = 1; round <= 30; round++) {
+            partition.startAt(round);
+            rounds(1);
+        }
+
+        assertThat(probes).hasSize(31).anyMatch(probe -> probe.offset() > 1_500);
+        assertThat(probes)
+                .filteredOn(probe -> probe.sinceMs() == ReadProbe.FIRST)
+                .hasSizeGreaterThan(15);
+    }
+
+    @Test
+    void aTopicWithoutTimestampsGetsOneProbeAndOneNote() {
+        new Partition(TOPIC, 0, 3).tier(1);
+        ordersAnswers(Result.NOT_FOUND);
+        watch(Manager.SHELFMARK, " --topic orders");
+        rounds(12);
+
+        assertThat(probes).hasSize(1);
+        assertThat(log()).containsOnlyOnce("no timestamps");
+        assertThat(findings()).isEmpty();
+        assertThat(gauge("topic_readable", TOPIC)).isEmpty();
+        assertThat(once(Manager.SHELFMARK, "check").notes()).anyMatch(note -> note.contains("no timestamps"));
+    }
+
     @Test
     void aLeaderMayTakeTenMinutesToGetReady() {
         ordersAnswers(Result.NOT_READY);
@@ -91,7 +150,7 @@ final class ProbesTest extends WatchedTopic {
 
     @Test
     void errorsAreConfirmedAlthoughEachProbeWaitsLongForItsTurn() {
-        ReadProbe failed = ReadProbe.of(partition.id.topicPartition(), 3, Result.FAILED);
+        ReadProbe failed = ReadProbe.of(partition.id.topicPartition(), ReadProbe.FIRST, 3, Result.FAILED);
         TopicReads reads = TopicReads.NOT_PROBED;
         for (int i = 0; i < 3; i++) {
             reads = reads.after(failed, shell.now.plus(Duration.ofHours(i)), Duration.ofMinutes(10));
@@ -99,13 +158,43 @@ final class ProbesTest extends WatchedTopic {
         assertThat(reads.confirmed()).isTrue();
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, 5", "false, 60"})
+    void aSingleTimeoutOnlyPausesTheProbes(boolean kafka4, int pause) {
+        shell.brokers.kafka4 = kafka4;
+        ordersAnswers(Result.TIMED_OUT);
+        watch(Manager.SHELFMARK, " --probe");
+        seconds(3);
+        probes.clear();
+        ordersAnswers(Result.READ);
+        minutes(pause - 1);
+        assertThat(findings()).isEmpty();
+        assertThat(probes).isEmpty();
+        assertThat(isProbing()).isFalse();
+
+        minutes(2);
+        assertThat(isProbing()).isTrue();
+        assertThat(gauge("topic_readable", TOPIC)).contains(1.0);
+    }
+
     @Test
-    void aBrokerThatTimesOutIsLeftAloneForAnHour() {
+    void aBucketThatKeepsHangingGetsTwoProbesInAnHour() {
+        shell.brokers.probeResults = unused -> Result.TIMED_OUT;
+        watch(Manager.SHELFMARK, "");
+        minutes(6);
+        assertThat(findings()).hasSize(1);
+
+        minutes(54);
+        assertThat(probes).hasSize(2);
+    }
+
+    @Test
+    void aBrokerThatTimesOutTwiceIsLeftAloneForAnHour() {
         new Partition("elsewhere", 0, 4).tier(2);
         watch(Manager.SHELFMARK, "");
         minutes(1);
         ordersAnswers(Result.TIMED_OUT);
-        minutes(6);
+        minutes(11);
         assertThat(findings()).containsExactly("READ_TIMEOUT orders");
 
         probes.clear();

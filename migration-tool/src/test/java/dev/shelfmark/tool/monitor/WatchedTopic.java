@@ -248,6 +248,10 @@ abstract class WatchedTopic extends TieredCluster {
                 .findAny();
     }
 
+    boolean isProbing() {
+        return samples("monitor_probing").allMatch(sample -> sample.getValue() == 1);
+    }
+
     /** Returns the kind and the topic of each open finding. */
     List<String> findings() {
         return samples("findings")

@@ -131,13 +131,13 @@ public interface Brokers extends AutoCloseable {
     long firstOffsetSince(TopicPartition partition, long timestampMs);
 
     /**
-     * Asks a partition's leader to read the first record from the remote storage. The read occupies one of the threads
+     * Asks a partition's leader to read the first tiered record since a time. The read occupies one of the threads
      * that consumers need, so callers should send one probe at a time, and skip any leader that
      * {@linkplain ReadProbe#mayOccupyLeader may still be busy} with an earlier one.
      *
      * @param spared brokers that must not be asked
      */
-    ReadProbe probe(TopicPartition partition, Set<Integer> spared);
+    ReadProbe probe(TopicPartition partition, long sinceMs, Set<Integer> spared);
 
     /** Whether {@code metadata.version} shows that every broker runs Kafka 4.0 or newer. */
     boolean runKafka4();

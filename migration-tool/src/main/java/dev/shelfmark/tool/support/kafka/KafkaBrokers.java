@@ -168,8 +168,8 @@ public final class KafkaBrokers implements Brokers {
     }
 
     @Override
-    public ReadProbe probe(TopicPartition partition, Set<Integer> spared) {
-        return prober.probe(partition, spared);
+    public ReadProbe probe(TopicPartition partition, long sinceMs, Set<Integer> spared) {
+        return prober.probe(partition, sinceMs, spared);
     }
 
     @Override

@@ -4,14 +4,18 @@ import java.time.Duration;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What happened when a leader was asked for the first record of a partition, which it has to read from the remote
+ * What happened when a leader was asked for the first record since some time, which it has to read from the remote
  * storage through its own plugin. This needs only Describe on the topic.
  *
+ * @param sinceMs the timestamp that was asked for; {@link #FIRST} for the first record
  * @param leader the broker that was asked, or -1
  * @param offset the offset of the record that was read, or -1
  * @param timestampMs the timestamp of that record, or -1
  */
-public record ReadProbe(TopicPartition partition, int leader, Result result, long offset, long timestampMs) {
+public record ReadProbe(
+        TopicPartition partition, long sinceMs, int leader, Result result, long offset, long timestampMs) {
+
+    public static final long FIRST = 0;
 
     /** How long a leader may take. Kafka allows the same time for such a lookup by default. */
     public static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -28,13 +32,15 @@ public record ReadProbe(TopicPartition partition, int leader, Result result, lon
         TIMED_OUT,
         /** The leader stopped answering altogether during the probe. The read may still hold a thread. */
         LEADER_LOST,
-        /** No tiered record was read, for example because all records are on the disk, or because there is no leader. */
+        /** The timestamp leads to none of the records that only the remote storage has. */
+        NOT_FOUND,
+        /** The leader was not asked, for example because all records are on the disk, or it has changed meanwhile. */
         NOTHING_TO_READ
     }
 
     /** Returns a probe that has not read a record. */
-    public static ReadProbe of(TopicPartition partition, int leader, Result result) {
-        return new ReadProbe(partition, leader, result, -1, -1);
+    public static ReadProbe of(TopicPartition partition, long sinceMs, int leader, Result result) {
+        return new ReadProbe(partition, sinceMs, leader, result, -1, -1);
     }
 
     /** Whether the leader answered with an error, which a later probe has to confirm. */

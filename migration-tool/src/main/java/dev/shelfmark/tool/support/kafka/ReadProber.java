@@ -53,25 +53,27 @@ final class ReadProber implements AutoCloseable {
     }
 
     /** See {@link Brokers#probe}. */
-    ReadProbe probe(TopicPartition partition, Set<Integer> spared) {
+    ReadProbe probe(TopicPartition partition, long sinceMs, Set<Integer> spared) {
         int leader = leaderOf(partition);
         if (leader < 0 || spared.contains(leader)) {
-            return ReadProbe.of(partition, leader, Result.NOTHING_TO_READ);
+            return ReadProbe.of(partition, sinceMs, leader, Result.NOTHING_TO_READ);
         }
         // Ask for the local start first. It only ever rises, so a record below it cannot have been read from the disk.
         long localStart =
                 offset(kafka.admin(), partition, OffsetSpec.earliestLocal()).orElse(-1L);
         // The probe's own client asks this, so that it knows its way to the leader before we measure the time.
-        if (localStart <= 0
-                || offset(withoutRetries(), partition, OffsetSpec.earliest()).orElse(localStart) >= localStart) {
-            return ReadProbe.of(partition, leader, Result.NOTHING_TO_READ);
+        if (localStart <= 0 || !startsBefore(partition, localStart)) {
+            return ReadProbe.of(partition, sinceMs, leader, Result.NOTHING_TO_READ);
         }
         long began = System.nanoTime();
         try {
-            ListOffsetsResultInfo first = readFirstRecord(partition);
-            return first.offset() >= 0 && first.offset() < localStart
-                    ? new ReadProbe(partition, leader, Result.READ, first.offset(), first.timestamp())
-                    : ReadProbe.of(partition, leader, Result.NOTHING_TO_READ);
+            ListOffsetsResultInfo found = readRecord(partition, sinceMs);
+            if (found.offset() >= 0 && found.offset() < localStart) {
+                return new ReadProbe(partition, sinceMs, leader, Result.READ, found.offset(), found.timestamp());
+            }
+            // Retention may just have deleted the last tiered records.
+            Result result = startsBefore(partition, localStart) ? Result.NOT_FOUND : Result.NOTHING_TO_READ;
+            return ReadProbe.of(partition, sinceMs, leader, result);
         } catch (CommandException e) {
             if (e.getCause() instanceof AuthorizationException || e.getCause() instanceof AuthenticationException) {
                 throw e;
@@ -79,8 +81,12 @@ final class ReadProber implements AutoCloseable {
             // Without retries, Kafka's client reports every retriable error as a timeout, so we go by the elapsed time.
             boolean waited = System.nanoTime() - began > ReadProbe.TIMEOUT.toNanos() / 2;
             Result result = waited ? afterTimeout(partition, leader) : afterError(partition, leader, e);
-            return ReadProbe.of(partition, leader, result);
+            return ReadProbe.of(partition, sinceMs, leader, result);
         }
+    }
+
+    private boolean startsBefore(TopicPartition partition, long offset) {
+        return offset(withoutRetries(), partition, OffsetSpec.earliest()).orElse(offset) < offset;
     }
 
     private Admin withoutRetries() {
@@ -90,11 +96,11 @@ final class ReadProber implements AutoCloseable {
         return withoutRetries;
     }
 
-    private ListOffsetsResultInfo readFirstRecord(TopicPartition partition) {
+    private ListOffsetsResultInfo readRecord(TopicPartition partition, long sinceMs) {
         return kafka.get(
-                "read the first record of " + partition,
+                "read a tiered record of " + partition,
                 withoutRetries()
-                        .listOffsets(Map.of(partition, OffsetSpec.forTimestamp(0)))
+                        .listOffsets(Map.of(partition, OffsetSpec.forTimestamp(sinceMs)))
                         .partitionResult(partition));
     }
 

@@ -28,6 +28,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -341,7 +342,10 @@ public final class MemoryBrokers implements Brokers {
     /** How leaders answer a probe of a partition that has records only in the remote storage. */
     public volatile Function<TopicPartition, ReadProbe.Result> probeResults = partition -> ReadProbe.Result.READ;
 
-    /** The probes that have reached a leader. */
+    /** The offsets at which probes fail. A record's offset is its place among the {@link #timestamps}. */
+    public LongPredicate lostOffsets = offset -> false;
+
+    /** The probes that have reached the remote storage. */
     public final List<ReadProbe> probes = new CopyOnWriteArrayList<>();
 
     /** Partitions whose leader lets a request time out. */
@@ -350,18 +354,24 @@ public final class MemoryBrokers implements Brokers {
     public boolean kafka4 = true;
 
     @Override
-    public ReadProbe probe(TopicPartition partition, Set<Integer> spared) {
+    public ReadProbe probe(TopicPartition partition, long sinceMs, Set<Integer> spared) {
         PartitionLog log = logs.values().stream()
                 .filter(each -> each.partition().equals(partition))
                 .findAny()
                 .orElse(null);
         if (log == null || !log.hasRemoteOnlyRecords() || spared.contains(log.leader())) {
-            return ReadProbe.of(partition, log == null ? -1 : log.leader(), ReadProbe.Result.NOTHING_TO_READ);
+            return ReadProbe.of(partition, sinceMs, log == null ? -1 : log.leader(), ReadProbe.Result.NOTHING_TO_READ);
         }
-        ReadProbe.Result result = probeResults.apply(partition);
+        NavigableSet<Long> dates = timestamps.getOrDefault(partition, new TreeSet<>());
+        long offset = Math.max(log.start(), dates.headSet(sinceMs).size());
+        if (offset >= log.localStart()) {
+            return ReadProbe.of(partition, sinceMs, log.leader(), ReadProbe.Result.NOT_FOUND);
+        }
+        ReadProbe.Result result = lostOffsets.test(offset) ? ReadProbe.Result.FAILED : probeResults.apply(partition);
+        long timestampMs = dates.stream().skip(offset).findFirst().orElse(-1L);
         ReadProbe probe = result == ReadProbe.Result.READ
-                ? new ReadProbe(partition, log.leader(), result, log.start(), firstTimestampSince(partition, 0))
-                : ReadProbe.of(partition, log.leader(), result);
+                ? new ReadProbe(partition, sinceMs, log.leader(), result, offset, timestampMs)
+                : ReadProbe.of(partition, sinceMs, log.leader(), result);
         probes.add(probe);
         return probe;
     }
