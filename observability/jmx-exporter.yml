@@ -5,7 +5,17 @@ lowercaseOutputName: true
 includeObjectNames:
   - "dev.shelfmark:type=catalogue,*"
   - "dev.shelfmark:type=partitions,*"
+  - "kafka.server:type=BrokerTopicMetrics,name=Remote*PerSec,*"
+  - "kafka.server:type=DelayedRemoteFetchMetrics,*"
 rules:
+  # Kafka's own counters, with the same names as in the examples of Strimzi
+  - pattern: 'kafka.server<type=BrokerTopicMetrics, name=(Remote\w+)PerSec, topic=(.+)><>Count'
+    name: kafka_server_brokertopicmetrics_$1_total
+    type: COUNTER
+    labels: {topic: "$2"}
+  - pattern: 'kafka.server<type=(BrokerTopicMetrics|DelayedRemoteFetchMetrics), name=(Remote\w+|Expires)PerSec><>Count'
+    name: kafka_server_$1_$2_total
+    type: COUNTER
   # Partitions that the broker leads
   - pattern: "dev.shelfmark<type=partitions, broker=(.+), key=(.+)><>RemoteBytes"
     name: shelfmark_topic_remote_bytes

@@ -1,66 +1,103 @@
 # Alerts for Kafka's tiered storage. docs/guides/monitoring.md explains each metric, and has a row for each alert.
 groups:
-  # These need only 'shelfmark monitor', and work with or without the plugin. The monitor has already waited for --stalled-after before
-  # it reports an outcome, so these alerts wait only briefly.
+  # These work with or without the plugin. They need 'shelfmark monitor', and Kafka's own counters from the JMX exporter.
   - name: shelfmark-monitor
     rules:
+      - record: shelfmark:remote_errors
+        expr: >-
+          label_replace(
+            {__name__=~"kafka_server_brokertopicmetrics_remote(fetch|copy|delete)errors_total",topic!=""},
+            "operation", "$1", "__name__", ".*remote(.+)errors_total")
+      # An operation on a topic keeps failing if a broker has run for seven minutes, and in that time
+      # - it has never been free of errors for three minutes, or
+      # - it was asked to fetch, early and late, and has not read a byte. Kafka counts no error when all its readers hang.
+      # A topic's counter only appears with its first event, which increase() would miss.
+      - record: shelfmark:keeps_failing
+        expr: >-
+          (
+            min_over_time((shelfmark:remote_errors != bool shelfmark:remote_errors offset 3m or shelfmark:remote_errors > bool 0)[7m:15s]) == 1
+            and shelfmark:remote_errors offset 7m
+            or label_replace(
+              kafka_server_brokertopicmetrics_remotefetchrequests_total{topic!=""} > kafka_server_brokertopicmetrics_remotefetchrequests_total offset 1m
+              and kafka_server_brokertopicmetrics_remotefetchrequests_total offset 4m
+              unless kafka_server_brokertopicmetrics_remotefetchrequests_total offset 4m == kafka_server_brokertopicmetrics_remotefetchrequests_total offset 7m
+              unless (
+                kafka_server_brokertopicmetrics_remotefetchbytes_total
+                unless kafka_server_brokertopicmetrics_remotefetchbytes_total == kafka_server_brokertopicmetrics_remotefetchbytes_total offset 7m
+              ),
+              "operation", "fetch", "", "")
+          )
+          unless ignoring (topic, operation) changes(process_start_time_seconds[7m]) > 0
+      # The next three rules join what the brokers and the monitor report, so that a topic pages once. Both have already waited.
+      # Brokers do not export their cluster's id, so the label "namespace" tells clusters apart.
       - alert: ShelfmarkTopicUnreadable
-        expr: shelfmark_findings{kind=~"UNREADABLE_TOPIC|READ_TIMEOUT"} > 0
-        for: 1m
+        expr: >-
+          group by (namespace, topic) (
+            max_over_time(shelfmark:keeps_failing{operation="fetch"}[5m])
+            or max_over_time(shelfmark_findings{kind=~"UNREADABLE_TOPIC|READ_TIMEOUT"}[2m]))
         labels: {severity: critical}
         annotations:
-          summary: "Topic {{ $labels.topic }} in cluster {{ $labels.cluster }}: consumers cannot read its tiered records"
-          description: "The leader has failed to read the oldest tiered record, or has not done so in time. The leader's log has the storage's error."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#{{ $labels.kind | toLower }}"
-      - alert: ShelfmarkTopicLosesRecords
-        expr: shelfmark_findings{kind="EXPIRED_TOO_EARLY"} > 0
-        for: 1m
-        labels: {severity: critical}
-        annotations:
-          summary: "Topic {{ $labels.topic }} in cluster {{ $labels.cluster }}: Kafka is giving up records that retention.bytes should keep"
-          description: "Set retention.bytes=-1 on the topic now, and only then make deletions work again."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#{{ $labels.kind | toLower }}"
+          summary: "Topic {{ $labels.topic }}: consumers cannot read its tiered records"
+          description: "Consumers' fetches or the monitor's probes keep failing or hanging. The leader's log has the storage's error."
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#unreadable_topic"
       - alert: ShelfmarkTopicNotUploaded
-        expr: shelfmark_findings{kind="STALLED_UPLOAD"} > 0
-        for: 1m
+        expr: >-
+          group by (namespace, topic) (
+            max_over_time(shelfmark:keeps_failing{operation="copy"}[2m])
+            or max_over_time(shelfmark_findings{kind="STALLED_UPLOAD"}[2m])
+            or shelfmark_upload_pending_seconds > 600)
         labels: {severity: critical}
         annotations:
-          summary: "Topic {{ $labels.topic }} in cluster {{ $labels.cluster }}: uploads have stopped, so the brokers' disks fill up"
-          description: "The monitor's log names the broker or the transaction, and 'shelfmark explain {{ $labels.topic }}' has the details."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#{{ $labels.kind | toLower }}"
-      - alert: ShelfmarkTopicUploadsBehind
-        expr: shelfmark_findings{kind="UPLOADS_BEHIND"} > 0
-        for: 1m
-        labels: {severity: warning}
-        annotations:
-          summary: "Topic {{ $labels.topic }} in cluster {{ $labels.cluster }}: uploads do not keep up"
-          description: "Unless tiering was just turned on for a large topic, raise the leader's copy quota or its number of copy threads."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#{{ $labels.kind | toLower }}"
+          summary: "Topic {{ $labels.topic }}: uploads fail or have stopped, so the brokers' disks fill up"
+          description: "'shelfmark explain {{ $labels.topic }}' names the broker or the transaction."
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#stalled_upload"
       - alert: ShelfmarkTopicDeletionsFail
-        expr: shelfmark_findings{kind="STALLED_DELETION"} > 0
-        for: 1m
+        # Kafka tries to delete what a failed upload has left, which often fails for the same reason.
+        expr: >-
+          group by (namespace, topic) (
+            max_over_time(shelfmark:keeps_failing{operation="delete"}[2m])
+            unless ignoring (operation) max_over_time(shelfmark:keeps_failing{operation="copy"}[5m])
+            or max_over_time(shelfmark_findings{kind="STALLED_DELETION"}[2m]))
         labels: {severity: critical}
         annotations:
-          summary: "Topic {{ $labels.topic }} in cluster {{ $labels.cluster }}: expired segments cannot be deleted"
+          summary: "Topic {{ $labels.topic }}: expired segments cannot be deleted"
           description: "With Kafka's own manager, first set retention.bytes=-1. Then look for the storage's error in the leader's log."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#{{ $labels.kind | toLower }}"
-      - alert: ShelfmarkTopicRetentionOverdue
-        expr: shelfmark_findings{kind="OVERDUE_RETENTION"} > 0
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#stalled_deletion"
+      - alert: ShelfmarkRemoteFetchesExpire
+        # A stuck consumer loses two fetches a second, or a large share if it retries slowly. If no read ends at all, the topic's alert fires.
+        expr: >-
+          (
+            rate(kafka_server_delayedremotefetchmetrics_expires_total[3m]) > 1
+            or rate(kafka_server_delayedremotefetchmetrics_expires_total[4m]) > 0.1 * rate(kafka_server_brokertopicmetrics_remotefetchrequests_total[4m])
+          )
+          and rate(kafka_server_brokertopicmetrics_remotefetchbytes_total[4m]) > 0
+          unless (rate(kafka_server_delayedremotefetchmetrics_expires_total[2m]) == 0 and rate(kafka_server_brokertopicmetrics_remotefetchrequests_total[2m]) > 0)
+        for: 6m
+        labels: {severity: critical}
+        annotations:
+          summary: "Broker {{ $labels.instance }}: the remote storage answers too late, so consumers get few tiered records or none"
+          description: "Raise remote.fetch.max.wait.ms on the brokers, for example to 3000, and turn on the storage plugin's cache."
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkremotefetchesexpire"
+      - alert: ShelfmarkTopicBehind
+        expr: shelfmark_findings{kind=~"UPLOADS_BEHIND|OVERDUE_RETENTION"} > 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "Topic {{ $labels.topic }} in cluster {{ $labels.cluster }}: records are kept for longer than its retention allows"
-          description: "'shelfmark explain {{ $labels.topic }}' says what holds them back, such as a record with a timestamp in the future."
+          summary: >-
+            Topic {{ $labels.topic }} in cluster {{ $labels.cluster }}:
+            {{ if eq $labels.kind "UPLOADS_BEHIND" }}uploads do not keep up{{ else }}records are kept for longer than its retention allows{{ end }}
+          description: "The monitor's log says why, for example because of the copy quota or a timestamp in the future."
           runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#{{ $labels.kind | toLower }}"
       # The next two rules select by severity, so that every other serious finding fires an alert too, whatever its kind.
       - alert: ShelfmarkCheckFoundLoss
-        expr: shelfmark_findings{severity="loss",kind!~"UNREADABLE_TOPIC|EXPIRED_TOO_EARLY"} > 0
+        expr: shelfmark_findings{severity="loss",kind!="UNREADABLE_TOPIC"} > 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: >-
             {{ with $labels.topic }}Topic {{ . }} in cluster{{ else }}Cluster{{ end }} {{ $labels.cluster }}:
             {{ if eq $labels.kind "MISSING_OBJECT" }}objects are missing from the bucket
+            {{- else if eq $labels.kind "EXPIRED_TOO_EARLY" }}Kafka is giving up records, so set retention.bytes=-1 now
             {{- else if eq $labels.kind "GAP" }}some tiered offsets are in no segment
             {{- else if eq $labels.kind "ONLY_LOCAL" }}records that count as tiered are only on the brokers' disks
             {{- else if eq $labels.kind "OUTSIDE_LOG" }}the brokers' disks have lost records that were tiered
@@ -87,7 +124,9 @@ groups:
           runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#{{ $labels.kind | toLower }}"
       - alert: ShelfmarkCheckFoundRisk
         # During a rolling restart, a partition may lack a leader and so cannot be examined. The delay lets that pass.
-        expr: shelfmark_findings{severity="warning",kind=~"SAFEGUARD_OFF|STALE_OFFSETS|NOT_EXAMINED"} > 0
+        expr: >-
+          shelfmark_findings{severity="warning",kind=~"SAFEGUARD_OFF|STALE_OFFSETS|NOT_EXAMINED"} > 0
+          or max without (topic) (shelfmark_findings{kind="PURGE_BACKLOG"}) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -95,6 +134,7 @@ groups:
             {{ with $labels.topic }}Topic {{ . }} in cluster{{ else }}Cluster{{ end }} {{ $labels.cluster }}:
             {{ if eq $labels.kind "SAFEGUARD_OFF" }}a safeguard is off
             {{- else if eq $labels.kind "STALE_OFFSETS" }}turning tiering on again would lose records
+            {{- else if eq $labels.kind "PURGE_BACKLOG" }}rows of deleted segments are not purged
             {{- else }}the monitor cannot see everything{{ end }} ({{ $labels.kind }})
           description: "The monitor's log has an example. 'shelfmark check --only {{ $labels.kind }}' with the same brokers and bucket names the cause and the next step."
           runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#{{ $labels.kind | toLower }}"
@@ -106,20 +146,20 @@ groups:
           summary: "{{ with $labels.topic }}Topic {{ . }} in cluster{{ else }}Cluster{{ end }} {{ $labels.cluster }}: the bucket has objects that Kafka will never delete ({{ $labels.kind }})"
           description: "You pay for these objects. 'shelfmark check --only {{ $labels.kind }}' with the bucket names them, and the next step."
           runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#{{ $labels.kind | toLower }}"
-      - alert: ShelfmarkPurgeBehind
-        expr: max without (topic) (shelfmark_findings{kind="PURGE_BACKLOG"}) > 0
-        for: 15m
+      - alert: ShelfmarkKafkaMetricsAbsent
+        expr: absent(kafka_server_brokertopicmetrics_remotefetcherrors_total)
+        for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "Cluster {{ $labels.cluster }}: rows of deleted segments are not purged"
-          description: "Do brokers run, and do their logs tell of failed purges? On DynamoDB: is the table's time to live on?"
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#purge_backlog"
+          summary: "No broker exports Kafka's counters of remote fetches, so a stuck consumer may go unnoticed"
+          description: "Run Prometheus' JMX exporter with this release's jmx-exporter.yml."
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkbrokermetricsabsent"
       - alert: ShelfmarkMonitorAbsent
         expr: absent(shelfmark_monitor_start_timestamp_seconds)
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "Prometheus has no metrics from 'shelfmark monitor', so the alerts about topics cannot fire"
+          summary: "Prometheus has no metrics from 'shelfmark monitor', so lost data may go unnoticed"
           description: "Start 'shelfmark monitor', and let Prometheus scrape it. It listens only on loopback unless you give it --listen."
           runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkmonitorabsent"
       - alert: ShelfmarkMonitorFails
@@ -206,26 +246,15 @@ groups:
           summary: "Broker {{ $labels.broker }}: the queue of writes does not empty"
           description: "The database is slow; see shelfmark_store_request_latency_p99_ms."
           runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkwritesqueue"
-      - alert: ShelfmarkWritesFail
-        expr: >-
-          increase(shelfmark_call_failures_total{operation=~"add|update|delete-partition"}[3m]) > 0
-          or (shelfmark_call_failures_total{operation=~"add|update|delete-partition"} unless shelfmark_call_failures_total offset 3m) > 0
-        for: 5m
-        labels: {severity: critical}
-        annotations:
-          summary: "Broker {{ $labels.broker }}: writes of kind {{ $labels.operation }} fail"
-          description: "Segments are not copied to the remote tier, or not deleted from it. Kafka tries again; local disks fill up meanwhile."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkwritesfail"
-      - alert: ShelfmarkReadsFail
-        expr: >-
-          increase(shelfmark_call_failures_total{operation!~"add|update|delete-partition"}[3m]) > 0
-          or (shelfmark_call_failures_total{operation!~"add|update|delete-partition"} unless shelfmark_call_failures_total offset 3m) > 0
+      - alert: ShelfmarkCallsFail
+        # This only warns, because the topics that suffer have alerts of their own.
+        expr: increase(shelfmark_call_failures_total[3m]) > 0 or (shelfmark_call_failures_total unless shelfmark_call_failures_total offset 3m) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Broker {{ $labels.broker }}: reads of kind {{ $labels.operation }} fail"
-          description: "Consumers of tiered data wait and try again."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkreadsfail"
+          summary: "Broker {{ $labels.broker }}: calls of kind {{ $labels.operation }} fail"
+          description: "The broker's log has the cause. Kafka tries again, while uploads, deletions or consumers wait."
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkcallsfail"
       - alert: ShelfmarkCommitConflicts
         expr: increase(shelfmark_commit_conflicts_total[15m]) > 10
         for: 15m
@@ -234,11 +263,3 @@ groups:
           summary: "Broker {{ $labels.broker }} keeps losing commits to another writer"
           description: "Two brokers write one partition: one of them is a stale leader. Nothing is written wrongly."
           runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkcommitconflicts"
-      - alert: ShelfmarkUploadStalled
-        expr: shelfmark_upload_pending_seconds > 600
-        for: 1m
-        labels: {severity: critical}
-        annotations:
-          summary: "Broker {{ $labels.broker }} has not finished an upload of {{ $labels.topic }}-{{ $labels.partition }} for ten minutes"
-          description: "'shelfmark explain {{ $labels.topic }}' says why. If the upload hangs, restart the broker or move the leader."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkuploadstalled"

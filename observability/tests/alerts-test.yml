@@ -23,7 +23,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning}
             exp_annotations:
-              summary: "Prometheus has no metrics from 'shelfmark monitor', so the alerts about topics cannot fire"
+              summary: "Prometheus has no metrics from 'shelfmark monitor', so lost data may go unnoticed"
               description: "Start 'shelfmark monitor', and let Prometheus scrape it. It listens only on loopback unless you give it --listen."
               runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkmonitorabsent"
   - name: metrics that are there, but for a restart
@@ -93,34 +93,24 @@ tests:
               summary: "Broker 1: the queue of writes does not empty"
               description: "The database is slow; see shelfmark_store_request_latency_p99_ms."
               runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkwritesqueue"
-  - name: failing writes and reads
+  - name: failing calls
     interval: 1m
     input_series:
       - series: shelfmark_call_failures_total{broker="1",operation="add"}
         values: _x5 1+1x20
-      - series: shelfmark_call_failures_total{broker="1",operation="lookup"}
-        values: 0+1x25
       # One failure, as at a failover of the database, wakes nobody.
       - series: shelfmark_call_failures_total{broker="2",operation="add"}
         values: 0x6 1x20
     alert_rule_test:
-      - {eval_time: 6m, alertname: ShelfmarkWritesFail, exp_alerts: []}
+      - {eval_time: 6m, alertname: ShelfmarkCallsFail, exp_alerts: []}
       - eval_time: 14m
-        alertname: ShelfmarkWritesFail
+        alertname: ShelfmarkCallsFail
         exp_alerts:
-          - exp_labels: {severity: critical, broker: "1", operation: add}
+          - exp_labels: {severity: warning, broker: "1", operation: add}
             exp_annotations:
-              summary: "Broker 1: writes of kind add fail"
-              description: "Segments are not copied to the remote tier, or not deleted from it. Kafka tries again; local disks fill up meanwhile."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkwritesfail"
-      - eval_time: 14m
-        alertname: ShelfmarkReadsFail
-        exp_alerts:
-          - exp_labels: {severity: warning, broker: "1", operation: lookup}
-            exp_annotations:
-              summary: "Broker 1: reads of kind lookup fail"
-              description: "Consumers of tiered data wait and try again."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkreadsfail"
+              summary: "Broker 1: calls of kind add fail"
+              description: "The broker's log has the cause. Kafka tries again, while uploads, deletions or consumers wait."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkcallsfail"
   - name: conflicts that continue
     interval: 1m
     input_series:
@@ -137,23 +127,6 @@ tests:
               summary: "Broker 1 keeps losing commits to another writer"
               description: "Two brokers write one partition: one of them is a stale leader. Nothing is written wrongly."
               runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkcommitconflicts"
-  - name: an upload that does not finish, and slow ones that do
-    interval: 1m
-    input_series:
-      - series: shelfmark_upload_pending_seconds{broker="1",topic="orders",partition="7"}
-        values: 30+60x12
-      - series: shelfmark_upload_pending_seconds{broker="2",topic="orders",partition="8"}
-        values: 30+60x6 30+60x6
-    alert_rule_test:
-      - {eval_time: 9m, alertname: ShelfmarkUploadStalled, exp_alerts: []}
-      - eval_time: 11m
-        alertname: ShelfmarkUploadStalled
-        exp_alerts:
-          - exp_labels: {severity: critical, broker: "1", topic: orders, partition: "7"}
-            exp_annotations:
-              summary: "Broker 1 has not finished an upload of orders-7 for ten minutes"
-              description: "'shelfmark explain orders' says why. If the upload hangs, restart the broker or move the leader."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkuploadstalled"
   - name: a journal that cannot be written, and one that can again at its next try
     interval: 1m
     input_series:
@@ -203,102 +176,139 @@ tests:
               summary: "Broker 1 has quarantined 3 partitions"
               description: "Their tiered data cannot be read, and their uploads wait. 'shelfmark state' names them, and 'shelfmark repair' opens them."
               runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkpartitionsquarantined"
-  - name: each outcome fires its own alert, and no other
+  - name: consumers that get stuck in the tenth minute page once for each topic, and stay paged
     interval: 1m
     input_series:
-      - series: shelfmark_findings{cluster="c",topic="orders",kind="UNREADABLE_TOPIC",severity="loss"}
-        values: _ 1x20
-      - series: shelfmark_findings{cluster="c",topic="orders",kind="EXPIRED_TOO_EARLY",severity="loss"}
-        values: _ 1x20
-      - series: shelfmark_findings{cluster="c",topic="orders",kind="UPLOADS_BEHIND",severity="warning"}
-        values: _ 1x20
-      - series: shelfmark_findings{cluster="c",topic="orders",kind="STALLED_DELETION",severity="error"}
-        values: _ 1x20
-      - series: shelfmark_findings{cluster="c",topic="orders",kind="OVERDUE_RETENTION",severity="warning"}
-        values: _ 1x20
-      - series: shelfmark_findings{cluster="c",topic="payments",kind="READ_TIMEOUT",severity="error"}
-        values: _x4 1x16
-    alert_rule_test:
-      - eval_time: 2m
-        alertname: ShelfmarkTopicUnreadable
-        exp_alerts:
-          - exp_labels: {severity: critical, cluster: c, topic: orders, kind: UNREADABLE_TOPIC}
-            exp_annotations:
-              summary: "Topic orders in cluster c: consumers cannot read its tiered records"
-              description: "The leader has failed to read the oldest tiered record, or has not done so in time. The leader's log has the storage's error."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#unreadable_topic"
-      - eval_time: 2m
-        alertname: ShelfmarkTopicLosesRecords
-        exp_alerts:
-          - exp_labels: {severity: critical, cluster: c, topic: orders, kind: EXPIRED_TOO_EARLY}
-            exp_annotations:
-              summary: "Topic orders in cluster c: Kafka is giving up records that retention.bytes should keep"
-              description: "Set retention.bytes=-1 on the topic now, and only then make deletions work again."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#expired_too_early"
-      - eval_time: 2m
-        alertname: ShelfmarkTopicUploadsBehind
-        exp_alerts:
-          - exp_labels: {severity: warning, cluster: c, topic: orders, kind: UPLOADS_BEHIND}
-            exp_annotations:
-              summary: "Topic orders in cluster c: uploads do not keep up"
-              description: "Unless tiering was just turned on for a large topic, raise the leader's copy quota or its number of copy threads."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#uploads_behind"
-      - eval_time: 2m
-        alertname: ShelfmarkTopicDeletionsFail
-        exp_alerts:
-          - exp_labels: {severity: critical, cluster: c, topic: orders, kind: STALLED_DELETION}
-            exp_annotations:
-              summary: "Topic orders in cluster c: expired segments cannot be deleted"
-              description: "With Kafka's own manager, first set retention.bytes=-1. Then look for the storage's error in the leader's log."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#stalled_deletion"
-      - eval_time: 2m
-        alertname: ShelfmarkTopicRetentionOverdue
-        exp_alerts:
-          - exp_labels: {severity: warning, cluster: c, topic: orders, kind: OVERDUE_RETENTION}
-            exp_annotations:
-              summary: "Topic orders in cluster c: records are kept for longer than its retention allows"
-              description: "'shelfmark explain orders' says what holds them back, such as a record with a timestamp in the future."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#overdue_retention"
-      - eval_time: 6m
-        alertname: ShelfmarkTopicUnreadable
-        exp_alerts:
-          - exp_labels: {severity: critical, cluster: c, topic: orders, kind: UNREADABLE_TOPIC}
-            exp_annotations:
-              summary: "Topic orders in cluster c: consumers cannot read its tiered records"
-              description: "The leader has failed to read the oldest tiered record, or has not done so in time. The leader's log has the storage's error."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#unreadable_topic"
-          - exp_labels: {severity: critical, cluster: c, topic: payments, kind: READ_TIMEOUT}
-            exp_annotations:
-              summary: "Topic payments in cluster c: consumers cannot read its tiered records"
-              description: "The leader has failed to read the oldest tiered record, or has not done so in time. The leader's log has the storage's error."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#read_timeout"
-      - {eval_time: 20m, alertname: ShelfmarkCheckFoundLoss, exp_alerts: []}
-      - {eval_time: 20m, alertname: ShelfmarkCheckFoundError, exp_alerts: []}
-  - name: a second topic stalls, and the first is cured
+      # The counters appear with a high value, on two brokers, and a scrape fails. Later the monitor agrees.
+      - {series: 'kafka_server_brokertopicmetrics_remotefetcherrors_total{instance="1",topic="denied"}', values: _x10 900+900x3 stale 5400+900x20}
+      - {series: 'kafka_server_brokertopicmetrics_remotefetcherrors_total{instance="2",topic="denied"}', values: _x12 900+900x20}
+      - {series: 'shelfmark_findings{cluster="c",topic="denied",kind="UNREADABLE_TOPIC",severity="loss"}', values: _x20 1x10}
+      # One attempt every three minutes, beside a healthy consumer.
+      - {series: 'kafka_server_brokertopicmetrics_remotefetcherrors_total{instance="1",topic="slow"}', values: _x10 1x2 2x2 3x2 4x2 5x2 6x2 7x2}
+      - {series: 'kafka_server_brokertopicmetrics_remotefetchrequests_total{instance="1",topic="slow"}', values: 1+500x30}
+      - {series: 'kafka_server_brokertopicmetrics_remotefetchbytes_total{instance="1",topic="slow"}', values: 1+500x30}
+      # One attempt every five minutes.
+      - {series: 'kafka_server_brokertopicmetrics_remotefetchrequests_total{instance="1",topic="very-slow"}', values: _x10 1x4 2x4 3x4 4x4 5}
+      # All readers hang, so fetches first expire, and are then rejected.
+      - {series: 'kafka_server_brokertopicmetrics_remotefetchrequests_total{instance="3",topic="hanging"}', values: 1+100x30}
+      - {series: 'kafka_server_brokertopicmetrics_remotefetchbytes_total{instance="3",topic="hanging"}', values: 1+100x10 1001x20}
+      - {series: 'kafka_server_brokertopicmetrics_remotefetchrequests_total{instance="3"}', values: 1+100x30}
+      - {series: 'kafka_server_brokertopicmetrics_remotefetchbytes_total{instance="3"}', values: 1+100x10 1001x20}
+      - {series: 'kafka_server_delayedremotefetchmetrics_expires_total{instance="3"}', values: _x10 50 110x20}
+    promql_expr_test:
+      - eval_time: 14m
+        expr: &ever count by (alertname, topic, instance) (max_over_time(ALERTS{alertstate="firing",alertname!~".*Absent"}[1h]))
+        exp_samples: []
+      - eval_time: 18m
+        expr: &now count by (alertname, topic, instance) (ALERTS{alertstate="firing",alertname!~".*Absent"})
+        exp_samples:
+          - {labels: '{alertname="ShelfmarkTopicUnreadable",topic="denied"}', value: 1}
+          - {labels: '{alertname="ShelfmarkTopicUnreadable",topic="slow"}', value: 1}
+          - {labels: '{alertname="ShelfmarkTopicUnreadable",topic="very-slow"}', value: 1}
+          - {labels: '{alertname="ShelfmarkTopicUnreadable",topic="hanging"}', value: 1}
+      - eval_time: 30m
+        expr: count by (alertname) (count_over_time(ALERTS{alertstate="firing",alertname!~".*Absent"}[690s]) == 12) / 4
+        exp_samples:
+          - {labels: '{alertname="ShelfmarkTopicUnreadable"}', value: 1}
+      - eval_time: 30m
+        expr: *ever
+        exp_samples:
+          - {labels: '{alertname="ShelfmarkTopicUnreadable",topic="denied"}', value: 1}
+          - {labels: '{alertname="ShelfmarkTopicUnreadable",topic="slow"}', value: 1}
+          - {labels: '{alertname="ShelfmarkTopicUnreadable",topic="very-slow"}', value: 1}
+          - {labels: '{alertname="ShelfmarkTopicUnreadable",topic="hanging"}', value: 1}
+  - name: hiccups and restarts page nobody
     interval: 1m
     input_series:
-      - series: shelfmark_findings{cluster="c",topic="orders",kind="STALLED_UPLOAD",severity="error"}
-        values: 1x7 stale
-      - series: shelfmark_findings{cluster="c",topic="payments",kind="STALLED_UPLOAD",severity="error"}
-        values: _x4 1x10
-    alert_rule_test:
-      - eval_time: 3m
-        alertname: ShelfmarkTopicNotUploaded
-        exp_alerts:
-          - exp_labels: {severity: critical, cluster: c, topic: orders, kind: STALLED_UPLOAD}
-            exp_annotations:
-              summary: "Topic orders in cluster c: uploads have stopped, so the brokers' disks fill up"
-              description: "The monitor's log names the broker or the transaction, and 'shelfmark explain orders' has the details."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#stalled_upload"
-      - eval_time: 9m
-        alertname: ShelfmarkTopicNotUploaded
-        exp_alerts:
-          - exp_labels: {severity: critical, cluster: c, topic: payments, kind: STALLED_UPLOAD}
-            exp_annotations:
-              summary: "Topic payments in cluster c: uploads have stopped, so the brokers' disks fill up"
-              description: "The monitor's log names the broker or the transaction, and 'shelfmark explain payments' has the details."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#stalled_upload"
-      - {eval_time: 12m, alertname: ShelfmarkCheckFoundError, exp_alerts: []}
+      # Errors from before the first scrape, and two bad minutes that each span two scrapes.
+      - {series: 'kafka_server_brokertopicmetrics_remotefetcherrors_total{instance="1",topic="orders"}', values: 70x9 500 900x3 1400 1800x20}
+      # Three restarts in quick succession, each with errors until the metadata is loaded.
+      - {series: 'kafka_server_brokertopicmetrics_remotefetcherrors_total{instance="2",topic="orders"}', values: _x10 40x2 90x2 60x20}
+      - {series: 'process_start_time_seconds{instance="2"}', values: 0x9 590x2 770x2 950x20}
+      # The bucket hangs for a minute, twice. On broker 4 the consumer gives up.
+      - {series: 'kafka_server_delayedremotefetchmetrics_expires_total{instance="3"}', values: 0x9 60 110x3 170 220x20}
+      - {series: 'kafka_server_brokertopicmetrics_remotefetchrequests_total{instance="3"}', values: 0+120x35}
+      - {series: 'kafka_server_brokertopicmetrics_remotefetchbytes_total{instance="3"}', values: 0+120x35}
+      - {series: 'kafka_server_brokertopicmetrics_remotefetchrequests_total{instance="4",topic="orders"}', values: _x10 60 120x20}
+      # A large backfill loses the odd fetch.
+      - {series: 'kafka_server_delayedremotefetchmetrics_expires_total{instance="5"}', values: 0+20x35}
+      - {series: 'kafka_server_brokertopicmetrics_remotefetchrequests_total{instance="5"}', values: 0+6000x35}
+      - {series: 'kafka_server_brokertopicmetrics_remotefetchbytes_total{instance="5"}', values: 0+6000x35}
+    promql_expr_test:
+      - eval_time: 35m
+        expr: *ever
+        exp_samples: []
+  - name: fetches that expire, beside healthy consumers and with slow retries
+    interval: 1m
+    input_series:
+      - {series: 'kafka_server_delayedremotefetchmetrics_expires_total{instance="1"}', values: _x10 20+120x20}
+      - {series: 'kafka_server_brokertopicmetrics_remotefetchrequests_total{instance="1"}', values: 0+6000x30}
+      - {series: 'kafka_server_brokertopicmetrics_remotefetchbytes_total{instance="1"}', values: 0+6000x30}
+      - {series: 'kafka_server_delayedremotefetchmetrics_expires_total{instance="2"}', values: _x10 1x1 2x1 3x1 4x1 5x1}
+      - {series: 'kafka_server_brokertopicmetrics_remotefetchrequests_total{instance="2"}', values: 0x9 1x1 2x1 3x1 4x1 5x1}
+      - {series: 'kafka_server_brokertopicmetrics_remotefetchbytes_total{instance="2"}', values: 0x9 1x1 2x1 3x1 4x1 5x1}
+    promql_expr_test:
+      - eval_time: 18m
+        expr: *now
+        exp_samples:
+          - {labels: '{alertname="ShelfmarkRemoteFetchesExpire",instance="1"}', value: 1}
+          - {labels: '{alertname="ShelfmarkRemoteFetchesExpire",instance="2"}', value: 1}
+  - name: uploads and deletions page once, whoever reports them, until they are cured
+    interval: 1m
+    input_series:
+      - {series: 'kafka_server_brokertopicmetrics_remotecopyerrors_total{instance="1",topic="refused"}', values: 2+2x15 32x15}
+      - {series: 'kafka_server_brokertopicmetrics_remotedeleteerrors_total{instance="1",topic="refused"}', values: 2+2x15 32x15}
+      - {series: 'shelfmark_upload_pending_seconds{instance="1",topic="refused",partition="0"}', values: 30+60x15 stale}
+      - {series: 'shelfmark_findings{cluster="c",topic="refused",kind="STALLED_UPLOAD",severity="error"}', values: _x12 1x8 stale}
+      - {series: 'kafka_server_brokertopicmetrics_remotedeleteerrors_total{instance="1",topic="kept"}', values: 2+2x15 32x15}
+      - {series: 'shelfmark_upload_pending_seconds{instance="1",topic="hanging",partition="0"}', values: 30+60x15 stale}
+      - {series: 'shelfmark_upload_pending_seconds{instance="1",topic="slow",partition="0"}', values: 30+60x6 30+60x6}
+    promql_expr_test:
+      - eval_time: 7m
+        expr: *now
+        exp_samples:
+          - {labels: '{alertname="ShelfmarkTopicNotUploaded",topic="refused"}', value: 1}
+          - {labels: '{alertname="ShelfmarkTopicDeletionsFail",topic="kept"}', value: 1}
+      - eval_time: 25m
+        expr: *ever
+        exp_samples:
+          - {labels: '{alertname="ShelfmarkTopicNotUploaded",topic="refused"}', value: 1}
+          - {labels: '{alertname="ShelfmarkTopicDeletionsFail",topic="kept"}', value: 1}
+          - {labels: '{alertname="ShelfmarkTopicNotUploaded",topic="hanging"}', value: 1}
+      - eval_time: 25m
+        expr: *now
+        exp_samples: []
+  - name: each outcome fires one alert
+    interval: 1m
+    input_series:
+      - {series: 'shelfmark_findings{cluster="c",topic="a",kind="UNREADABLE_TOPIC",severity="loss"}', values: 1x20}
+      - {series: 'shelfmark_findings{cluster="c",topic="b",kind="READ_TIMEOUT",severity="error"}', values: 1x20}
+      - {series: 'shelfmark_findings{cluster="c",topic="c",kind="STALLED_UPLOAD",severity="error"}', values: 1x20}
+      - {series: 'shelfmark_findings{cluster="c",topic="d",kind="STALLED_DELETION",severity="error"}', values: 1x20}
+      - {series: 'shelfmark_findings{cluster="c",topic="e",kind="EXPIRED_TOO_EARLY",severity="loss"}', values: 1x20}
+      - {series: 'shelfmark_findings{cluster="c",topic="f",kind="UPLOADS_BEHIND",severity="warning"}', values: 1x20}
+      - {series: 'shelfmark_findings{cluster="c",topic="g",kind="OVERDUE_RETENTION",severity="warning"}', values: 1x20}
+    promql_expr_test:
+      - eval_time: 1m
+        expr: *now
+        exp_samples:
+          - {labels: '{alertname="ShelfmarkTopicUnreadable",topic="a"}', value: 1}
+          - {labels: '{alertname="ShelfmarkTopicUnreadable",topic="b"}', value: 1}
+          - {labels: '{alertname="ShelfmarkTopicNotUploaded",topic="c"}', value: 1}
+          - {labels: '{alertname="ShelfmarkTopicDeletionsFail",topic="d"}', value: 1}
+          - {labels: '{alertname="ShelfmarkCheckFoundLoss",topic="e"}', value: 1}
+          - {labels: '{alertname="ShelfmarkTopicBehind",topic="f"}', value: 1}
+          - {labels: '{alertname="ShelfmarkTopicBehind",topic="g"}', value: 1}
+      - eval_time: 20m
+        expr: *ever
+        exp_samples:
+          - {labels: '{alertname="ShelfmarkTopicUnreadable",topic="a"}', value: 1}
+          - {labels: '{alertname="ShelfmarkTopicUnreadable",topic="b"}', value: 1}
+          - {labels: '{alertname="ShelfmarkTopicNotUploaded",topic="c"}', value: 1}
+          - {labels: '{alertname="ShelfmarkTopicDeletionsFail",topic="d"}', value: 1}
+          - {labels: '{alertname="ShelfmarkCheckFoundLoss",topic="e"}', value: 1}
+          - {labels: '{alertname="ShelfmarkTopicBehind",topic="f"}', value: 1}
+          - {labels: '{alertname="ShelfmarkTopicBehind",topic="g"}', value: 1}
   - name: losses and errors of any kind, beside findings that can wait and an error that only one round sees
     interval: 1m
     input_series:
@@ -374,12 +384,12 @@ tests:
               description: "You pay for these objects. 'shelfmark check --only ORPHAN' with the bucket names them, and the next step."
               runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#orphan"
       - eval_time: 15m
-        alertname: ShelfmarkPurgeBehind
+        alertname: ShelfmarkCheckFoundRisk
         exp_alerts:
           - exp_labels: {severity: warning, cluster: c, kind: PURGE_BACKLOG}
             exp_annotations:
-              summary: "Cluster c: rows of deleted segments are not purged"
-              description: "Do brokers run, and do their logs tell of failed purges? On DynamoDB: is the table's time to live on?"
+              summary: "Cluster c: rows of deleted segments are not purged (PURGE_BACKLOG)"
+              description: "The monitor's log has an example. 'shelfmark check --only PURGE_BACKLOG' with the same brokers and bucket names the cause and the next step."
               runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#purge_backlog"
   - name: rounds that stop, a monitor that keeps crashing, and one that was replaced
     interval: 1m

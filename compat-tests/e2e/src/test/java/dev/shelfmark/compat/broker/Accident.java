@@ -29,6 +29,8 @@ record Accident(String name, Reach reach, String alert, String words, Set<String
         BUCKET,
         /** Both checks, which report it for the whole cluster. */
         CLUSTER,
+        /** None, and not the monitor either. Only Kafka counts the fetches of a consumer. */
+        CONSUMER,
         /** None, because the commands need the database. */
         NONE
     }
@@ -49,7 +51,10 @@ record Accident(String name, Reach reach, String alert, String words, Set<String
 
     /** Returns the alert that must fire. */
     Prometheus.Signal signal() {
-        return new Prometheus.Signal(alert.replaceFirst(" .*", ""), kind(), befallsCluster() ? "" : name);
+        String alertName = alert.replaceFirst(" .*", "");
+        boolean hasKind = alertName.startsWith("ShelfmarkCheck") || alertName.equals("ShelfmarkTopicBehind");
+        boolean hasTopic = !befallsCluster() && !alertName.equals("ShelfmarkRemoteFetchesExpire");
+        return new Prometheus.Signal(alertName, hasKind ? kind() : "", hasTopic ? name : "");
     }
 
     boolean befallsCluster() {

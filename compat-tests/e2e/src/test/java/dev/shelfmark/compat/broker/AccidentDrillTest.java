@@ -8,6 +8,7 @@ import dev.shelfmark.compat.broker.WatchedCluster.Checks;
 import dev.shelfmark.compat.broker.WatchedCluster.Manager;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
 import dev.shelfmark.servers.PgBouncer;
+import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +18,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.common.TopicPartition;
 import org.assertj.core.api.SoftAssertions;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
@@ -61,9 +66,30 @@ final class AccidentDrillTest {
                     Stream.concat(Accidents.OF_TOPICS.stream(), Stream.of(bySize))
                             .toList());
             drill(watched, List.of(Accidents.COPY_QUOTA));
+            if (manager == Manager.KAFKA) {
+                outliveALoginAndTheStartOfTheMetadata(watched);
+            }
             load.assertQuiet(softly);
         }
         softly.assertAll();
+    }
+
+    /** A monitor that follows the metadata topic must see what a new process would see. Nothing cures the loss. */
+    private void outliveALoginAndTheStartOfTheMetadata(WatchedCluster watched) {
+        watched.renewLogin();
+        String newRound = "shelfmark_monitor_last_success_timestamp_seconds{scope='round'} > "
+                + Instant.now().getEpochSecond();
+        eventually(
+                watched, () -> assertThat(watched.prometheus().query(newRound)).hasSize(1));
+
+        Map<TopicPartition, RecordsToDelete> all = IntStream.range(0, 3)
+                .mapToObj(number -> new TopicPartition(MetadataTopic.NAME, number))
+                .collect(Collectors.toMap(partition -> partition, unused -> RecordsToDelete.beforeOffset(-1)));
+        Kafka.answer(watched.cluster().admin().deleteRecords(all).all(), "deleting the metadata");
+        eventually(
+                watched,
+                () -> assertThat(watched.prometheus().firing())
+                        .contains(new Prometheus.Signal("ShelfmarkCheckFoundLoss", "GAP", "untouched")));
     }
 
     @Test
@@ -141,6 +167,14 @@ final class AccidentDrillTest {
         assertThat(prometheus.firing())
                 .containsAll(accidents.stream().map(Accident::signal).toList());
         for (Accident accident : accidents) {
+            if (accident.reach() == Reach.CONSUMER) {
+                continue;
+            }
+            if (!accident.befallsCluster() && accident.consequences().isEmpty()) {
+                assertThat(prometheus.firing())
+                        .filteredOn(alert -> alert.topic().equals(accident.name()))
+                        .containsExactly(accident.signal());
+            }
             String event = accident.reach() == Reach.NONE
                     ? "failed: "
                     : "found " + accident.kind() + " in " + accident.signal().topic();
@@ -161,7 +195,7 @@ final class AccidentDrillTest {
         for (Accident accident : accidents) {
             if (accident.reach() == Reach.NONE) {
                 assertThat(checks.failure()).as(accident.name()).contains(accident.words());
-            } else if (accident.reach() != Reach.MONITOR) {
+            } else if (accident.reach() != Reach.MONITOR && accident.reach() != Reach.CONSUMER) {
                 assertThat(checks.full())
                         .as("%s in the full check", accident.name())
                         .anyMatch(accident::isReportedBy);
@@ -204,7 +238,7 @@ final class AccidentDrillTest {
         List<Boolean> bucketChoices = switch (accident.reach()) {
             case ALL, NOT_QUICK, PROBE -> List.of(false, true);
             case BUCKET -> List.of(true);
-            case MONITOR, CLUSTER, CLUSTERS_BUCKET, NONE -> List.of();
+            case MONITOR, CONSUMER, CLUSTER, CLUSTERS_BUCKET, NONE -> List.of();
         };
         for (boolean withBucket : bucketChoices) {
             assertThat(watched.explain(accident.name(), withBucket))

@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -50,6 +51,11 @@ final class Accidents {
     private static final String RISK = "ShelfmarkCheckFoundRisk SAFEGUARD_OFF";
     private static final String QUARANTINE = "ShelfmarkCheckFoundError QUARANTINED";
 
+    private static final int MIDDLE = 4;
+
+    /** A segment of a topic's second dozen. */
+    private static final int LATER = 16;
+
     /** What any topic may suffer while its broker cannot use the catalogue. */
     private static final Set<String> OF_AN_OUTAGE = Set.of("UNREADABLE_TOPIC", "STALLED_UPLOAD", "NOT_EXAMINED");
 
@@ -60,8 +66,9 @@ final class Accidents {
             Reach.BUCKET,
             "ShelfmarkCheckFoundLoss MISSING_OBJECT",
             "missing",
-            (watched, topic) -> Files.move(middleLog(topic), copyOfObject(topic)),
-            (watched, topic) -> Files.move(copyOfObject(topic), middleLog(topic)));
+            Set.of("UNREADABLE_TOPIC"),
+            (watched, topic) -> Files.move(log(topic, MIDDLE), copyOfObject(topic)),
+            (watched, topic) -> Files.move(copyOfObject(topic), log(topic, MIDDLE)));
 
     /** These can happen with either manager, and side by side. */
     static final List<Accident> OF_TOPICS = List.of(
@@ -83,9 +90,40 @@ final class Accidents {
                     (watched, topic) -> storage(topic).failAt(StoragePoint.BEFORE_READ),
                     (watched, topic) -> storage(topic).release(StoragePoint.BEFORE_READ)),
             new Accident(
+                    "refused-reads-behind-a-cache",
+                    Reach.MONITOR,
+                    "ShelfmarkTopicUnreadable UNREADABLE_TOPIC",
+                    "fails to read",
+                    Accidents::refuseReadsBehindACache,
+                    (watched, topic) -> storage(topic).release(StoragePoint.BEFORE_READ)),
+            new Accident(
+                    "stuck-consumer",
+                    Reach.CONSUMER,
+                    "ShelfmarkTopicUnreadable",
+                    "",
+                    Set.of("MISSING_OBJECT"),
+                    Accidents::loseAnObjectThatNoProbeFinds,
+                    (watched, topic) -> {
+                        Files.move(copyOfObject(topic), log(topic, LATER));
+                        watched.consume(topic).awaitEnd();
+                    }),
+            new Accident(
+                    "slow-bucket",
+                    Reach.CONSUMER,
+                    "ShelfmarkRemoteFetchesExpire",
+                    "",
+                    (watched, topic) -> {
+                        storage(topic).slowAt(StoragePoint.BEFORE_READ, Duration.ofMillis(700));
+                        watched.consume(topic);
+                    },
+                    (watched, topic) -> {
+                        setOnBrokers(watched, "remote.fetch.max.wait.ms", 3_000);
+                        watched.consume(topic).awaitEnd();
+                    }),
+            new Accident(
                     "record-from-the-future",
                     Reach.ALL,
-                    "ShelfmarkTopicRetentionOverdue OVERDUE_RETENTION",
+                    "ShelfmarkTopicBehind OVERDUE_RETENTION",
                     "is dated",
                     Accidents::holdBackRetention,
                     (watched, topic) ->
@@ -124,7 +162,7 @@ final class Accidents {
     static final Accident LOSS_BY_SIZE = new Accident(
             "refused-deletions-by-size",
             Reach.ALL,
-            "ShelfmarkTopicLosesRecords EXPIRED_TOO_EARLY",
+            "ShelfmarkCheckFoundLoss EXPIRED_TOO_EARLY",
             "that retention.bytes should keep",
             Set.of("STALLED_DELETION"),
             REFUSED_DELETIONS_BY_SIZE.cause(),
@@ -134,7 +172,7 @@ final class Accidents {
     static final Accident COPY_QUOTA = new Accident(
             "copy-quota",
             Reach.MONITOR,
-            "ShelfmarkTopicUploadsBehind UPLOADS_BEHIND",
+            "ShelfmarkTopicBehind UPLOADS_BEHIND",
             "not catching up",
             Set.of("STALLED_UPLOAD"),
             (watched, topic) -> {
@@ -303,17 +341,41 @@ final class Accidents {
         topic.configure("retention.ms", "1000");
     }
 
+    private static void refuseReadsBehindACache(WatchedCluster watched, TieredTopic topic) {
+        storage(topic).cacheReads(Duration.ofMinutes(10));
+        Kafka.answer(
+                watched.cluster()
+                        .admin()
+                        .listOffsets(Map.of(topic.partition(0), OffsetSpec.forTimestamp(0)))
+                        .all(),
+                "reading the first record");
+        storage(topic).failAt(StoragePoint.BEFORE_READ);
+    }
+
+    /** No timestamp leads to records that are older than those before them. */
+    private static void loseAnObjectThatNoProbeFinds(WatchedCluster watched, TieredTopic topic) throws IOException {
+        try (Ledger ledger = new Ledger(topic, 0)) {
+            ledger.write(450, System.currentTimeMillis() - Duration.ofHours(1).toMillis());
+        }
+        topic.awaitTiered(0);
+        Files.move(log(topic, LATER), copyOfObject(topic));
+        watched.consume(topic);
+    }
+
     private static void setCopyQuota(WatchedCluster watched, long bytesPerSecond) {
-        ConfigEntry quota =
-                new ConfigEntry("remote.log.manager.copy.max.bytes.per.second", Long.toString(bytesPerSecond));
+        setOnBrokers(watched, "remote.log.manager.copy.max.bytes.per.second", bytesPerSecond);
+    }
+
+    private static void setOnBrokers(WatchedCluster watched, String key, long value) {
+        ConfigEntry setting = new ConfigEntry(key, Long.toString(value));
         Kafka.answer(
                 watched.cluster()
                         .admin()
                         .incrementalAlterConfigs(Map.of(
                                 new ConfigResource(ConfigResource.Type.BROKER, ""),
-                                List.of(new AlterConfigOp(quota, AlterConfigOp.OpType.SET))))
+                                List.of(new AlterConfigOp(setting, AlterConfigOp.OpType.SET))))
                         .all(),
-                "setting the copy quota");
+                "setting " + key);
     }
 
     /** Broker 1 goes on uploading to the right place, which shows that the bucket is not an old copy. */
@@ -447,26 +509,26 @@ final class Accidents {
         return topic.cluster().remoteTier().resolve(topic.name() + "-" + topic.id() + "/0");
     }
 
-    /** Returns the key of the fifth segment's objects, without their suffix. */
-    private static String middleSegment(TieredTopic topic) {
+    /** Returns the key of a segment's objects, without their suffix. */
+    private static String segment(TieredTopic topic, int index) {
         return FileTrees.names(objectsOf(topic)).stream()
                 .filter(name -> name.endsWith(".indexes"))
                 .toList()
-                .get(4)
+                .get(index)
                 .replace(".indexes", "");
     }
 
-    private static Path middleLog(TieredTopic topic) {
-        return objectsOf(topic).resolve(middleSegment(topic) + ".log");
+    private static Path log(TieredTopic topic, int index) {
+        return objectsOf(topic).resolve(segment(topic, index) + ".log");
     }
 
     private static Path copyOfObject(TieredTopic topic) {
-        return topic.cluster().directory().resolve("copy-of-object");
+        return topic.cluster().directory().resolve("copy-of-" + topic.name());
     }
 
     /** Deletes a segment behind the leader's back, as a stale leader would. */
     private static void loseMiddleSegment(WatchedCluster watched, TieredTopic topic) throws IOException {
-        String segment = middleSegment(topic);
+        String segment = segment(topic, MIDDLE);
         TopicIdPartition partition = new TopicIdPartition(topic.id(), topic.partition(0));
         Uuid id = Uuid.fromString(segment.substring(segment.indexOf('-') + 1));
         if (watched.hasCatalogue()) {

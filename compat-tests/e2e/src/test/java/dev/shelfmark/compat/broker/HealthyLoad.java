@@ -1,8 +1,11 @@
 package dev.shelfmark.compat.broker;
 
+import dev.shelfmark.compat.remote.StorageControl;
+import dev.shelfmark.compat.remote.StoragePoint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
@@ -10,12 +13,16 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.assertj.core.api.SoftAssertions;
+import org.awaitility.Awaitility;
 
 /**
  * Keeps a cluster busy with all that resembles an accident: uploads, retention, open transactions, uploads that are delayed
- * for longer than {@code --stalled-after}, a mirror's old timestamps, deleted records, a retention that is lowered, and
- * topics that come and go.
+ * for longer than {@code --stalled-after}, a mirror's old timestamps, deleted records, a retention that is lowered,
+ * topics that come and go, records without timestamps, and a bucket that hangs until a probe has timed out.
  */
 final class HealthyLoad implements AutoCloseable {
 
@@ -44,11 +51,44 @@ final class HealthyLoad implements AutoCloseable {
         repeat(this::write, 1);
         repeat(this::createAndDelete, 15);
         repeat(this::mirrorAndTrim, 20);
-        repeat(() -> checks.add(watched.checkAll()), 20);
+        repeat(this::check, 20);
     }
 
     private void repeat(Runnable step, long pauseSeconds) {
         loops.add(threads.scheduleWithFixedDelay(step, 0, pauseSeconds, TimeUnit.SECONDS));
+    }
+
+    private void check() {
+        // A single check cannot confirm a timeout, so the checks begin after the bucket has recovered.
+        if (checks.isEmpty()) {
+            writeWithoutTimestamps();
+            StorageControl storage = watched.broker().storage();
+            storage.pauseAt(StoragePoint.BEFORE_READ);
+            Awaitility.await("a probe's timeout")
+                    .atMost(Duration.ofMinutes(2))
+                    .until(() -> watched.monitor().log().contains("did not answer a probe"));
+            storage.release(StoragePoint.BEFORE_READ);
+        }
+        checks.add(watched.checkAll());
+    }
+
+    private void writeWithoutTimestamps() {
+        TieredTopic topic = watched.cluster().create(TopicSpec.named("undated", 1));
+        Map<String, Object> config =
+                Map.of("bootstrap.servers", watched.cluster().bootstrapServers());
+        // The constructor refuses this timestamp, which other clients do send.
+        ProducerRecord<String, String> record = new ProducerRecord<>(topic.name(), "x".repeat(3_000)) {
+            @Override
+            public Long timestamp() {
+                return -1L;
+            }
+        };
+        try (KafkaProducer<String, String> producer =
+                new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
+            for (int i = 0; i < 4; i++) {
+                Kafka.answer(producer.send(record), "writing to " + topic);
+            }
+        }
     }
 
     private void write() {
@@ -88,6 +128,10 @@ final class HealthyLoad implements AutoCloseable {
                         "that the monitor has looked at the healthy cluster:%n%s",
                         watched.monitor().log())
                 .hasSize(1);
+        softly.assertThat(watched.monitor().log().lines().filter(line -> line.contains("no timestamps")))
+                .singleElement()
+                .asString()
+                .contains("undated");
         softly.assertThat(watched.prometheus().fired())
                 .as("the alerts of the healthy cluster")
                 .isEmpty();

@@ -8,6 +8,8 @@ import com.sun.tools.attach.VirtualMachine;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
+import dev.shelfmark.compat.remote.StorageControl;
+import dev.shelfmark.compat.remote.StoragePoint;
 import dev.shelfmark.servers.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,11 +21,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
@@ -45,9 +47,6 @@ final class ObservabilityBrokerTest {
     private static final Pattern ALERT = Pattern.compile("- alert: (\\w+)");
     /** Counted only after a deadlock within the store, which a test cannot provoke. */
     private static final String AFTER_A_DEADLOCK = "shelfmark_store_retries_total";
-
-    /** The dashboard's row that shows the monitor's metrics. */
-    private static final String OF_MONITOR = "Topics";
 
     @TempDir
     private Path directory;
@@ -75,12 +74,16 @@ final class ObservabilityBrokerTest {
             eventually(
                     "a broker without the exporter, and no monitor",
                     () -> assertThat(prometheus.fired())
-                            .containsExactlyInAnyOrder("ShelfmarkBrokerMetricsAbsent", "ShelfmarkMonitorAbsent"));
+                            .containsExactlyInAnyOrder(
+                                    "ShelfmarkBrokerMetricsAbsent",
+                                    "ShelfmarkKafkaMetricsAbsent",
+                                    "ShelfmarkMonitorAbsent"));
             attach(single.broker(), exporter);
             eventually(
                     "a broker that is not registered",
                     () -> assertThat(prometheus.fired()).contains("ShelfmarkNotReady"));
             catalogue.register(single.cluster().clusterId());
+            assertAlertsOnKafkasCounters(single.cluster(), KafkaDistribution.locate(), prometheus);
             damageAPartition(single, catalogue);
             eventually(
                     "the quarantine", () -> assertThat(prometheus.fired()).contains("ShelfmarkPartitionsQuarantined"));
@@ -89,7 +92,7 @@ final class ObservabilityBrokerTest {
             breakJournal(single.broker());
             provoke(single, prometheus);
             eventually("every alert", () -> assertThat(prometheus.fired()).containsAll(alerts));
-            for (String query : queries(row -> !row.equals(OF_MONITOR))) {
+            for (String query : queries(true)) {
                 assertThat(prometheus.query(query.replace("$__rate_interval", "1m")))
                         .as(query)
                         .hasSizeGreaterThanOrEqualTo(query.contains(AFTER_A_DEADLOCK) ? 0 : 1);
@@ -97,17 +100,61 @@ final class ObservabilityBrokerTest {
         }
     }
 
-    /** Returns the dashboard's queries in the rows with a matching title. */
-    private static List<String> queries(Predicate<String> ofRow) throws IOException {
+    @Test
+    void theCountersOfKafka39FireAlertsWithoutThePluginOrTheMonitor() throws Exception {
+        Prometheus.abortIfMissing();
+        KafkaDistribution kafka = KafkaDistribution.release("3.9.2");
+        int exporter = Ports.free();
+        try (TestCluster cluster = TestCluster.builder().kafka(kafka).start();
+                Prometheus prometheus = Prometheus.start(directory, RULES, List.of(exporter))) {
+            attach(cluster.broker(1), exporter);
+            assertAlertsOnKafkasCounters(cluster, kafka, prometheus);
+        }
+    }
+
+    private static void assertAlertsOnKafkasCounters(
+            TestCluster cluster, KafkaDistribution kafka, Prometheus prometheus) {
+        List<TieredTopic> topics = Stream.of("denied", "slow", "kept")
+                .map(name -> cluster.create(kafka.suiting(TopicSpec.named(name, 1))))
+                .toList();
+        topics.forEach(Accidents::write);
+        topics.forEach(topic -> topic.awaitTiered(0));
+        StorageControl storage = cluster.broker(1).storage();
+        storage.of("denied").failAt(StoragePoint.BEFORE_READ);
+        storage.of("denied").failAt(StoragePoint.BEFORE_COPY);
+        storage.of("slow").slowAt(StoragePoint.BEFORE_READ, Duration.ofMillis(700));
+        storage.of("kept").failAt(StoragePoint.BEFORE_DELETE);
+        Accidents.write(topics.get(0));
+        Accidents.deleteRecordsBefore(topics.get(2), 200);
+        List<PatientConsumer> consumers =
+                topics.stream().limit(2).map(PatientConsumer::new).toList();
+        try {
+            eventually("the alerts on Kafka's counters", () -> {
+                assertThat(prometheus.query("shelfmark:keeps_failing").findValuesAsText("operation"))
+                        .containsExactlyInAnyOrder("fetch", "copy", "delete");
+                assertThat(prometheus.firing())
+                        .contains(
+                                new Prometheus.Signal("ShelfmarkTopicUnreadable", "", "denied"),
+                                new Prometheus.Signal("ShelfmarkTopicNotUploaded", "", "denied"),
+                                new Prometheus.Signal("ShelfmarkTopicDeletionsFail", "", "kept"),
+                                new Prometheus.Signal("ShelfmarkRemoteFetchesExpire", "", ""));
+            });
+            assertThat(prometheus.query("last_over_time(process_start_time_seconds[1m])"))
+                    .hasSize(1);
+        } finally {
+            consumers.forEach(PatientConsumer::close);
+        }
+        storage.of("kept").release(StoragePoint.BEFORE_DELETE);
+    }
+
+    /** Returns the dashboard's queries in the plugin's collapsed row, or else the others. */
+    private static List<String> queries(boolean ofPlugin) throws IOException {
         List<String> queries = new ArrayList<>();
-        String row = "";
         for (JsonNode panel : new ObjectMapper()
                 .readTree(FOLDER.resolve("grafana-dashboard.json").toFile())
                 .path("panels")) {
-            if (panel.path("type").asText().equals("row")) {
-                row = panel.path("title").asText();
-            } else if (ofRow.test(row)) {
-                queries.addAll(panel.findValuesAsText("expr"));
+            if (panel.path("collapsed").asBoolean() == ofPlugin) {
+                panel.findValuesAsText("expr").forEach(query -> queries.add(query.replace("$cluster", ".+")));
             }
         }
         assertThat(queries).isNotEmpty();
@@ -125,7 +172,7 @@ final class ObservabilityBrokerTest {
                 port,
                 " --config " + config + " --bootstrap-server "
                         + single.cluster().bootstrapServers())) {
-            for (String query : queries(OF_MONITOR::equals)) {
+            for (String query : queries(false)) {
                 eventually(
                         query,
                         () -> assertThat(prometheus.query(query))

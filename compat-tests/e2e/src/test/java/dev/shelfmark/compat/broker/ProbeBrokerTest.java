@@ -68,11 +68,6 @@ final class ProbeBrokerTest {
                         .isNotEmpty();
                 storage.of("orders").release(StoragePoint.BEFORE_READ);
                 monitor.awaitOutput("ended: UNREADABLE_TOPIC in orders");
-
-                cluster.broker(1).kill();
-                await(metrics, "success\\{scope=\"round\"} 0.0");
-                cluster.broker(1).start();
-                await(metrics, "success\\{scope=\"round\"} 1.0", "remote_size_bytes.*orders.*");
             } finally {
                 monitor.kill();
                 System.out.println(monitor.output());

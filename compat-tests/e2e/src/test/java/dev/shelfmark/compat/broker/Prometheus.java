@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Assumptions;
 
 /** A real Prometheus from the PATH. Minutes and hours in its alert rules are shortened to seconds. */
@@ -62,7 +63,7 @@ final class Prometheus implements AutoCloseable {
         try {
             Files.writeString(
                     directory.resolve("rules.yml"),
-                    Files.readString(rules)
+                    shortenKafkasCounters(Files.readString(rules))
                             // Failures of writes are a write's timeout apart, which is not shortened as much.
                             .replace("[3m]", "[30s]")
                             .replaceAll("(\\[|for: |offset )([0-9]+)[mh]\\b", "$1$2s")
@@ -92,6 +93,15 @@ final class Prometheus implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** A minute of these rules becomes three seconds, because a busy machine misses scrapes. */
+    private static String shortenKafkasCounters(String rules) {
+        int end = rules.indexOf("- alert: ShelfmarkTopicBehind");
+        return Pattern.compile("(\\d+)m\\b")
+                        .matcher(rules.substring(0, end).replace(":15s]", ":1s]"))
+                        .replaceAll(minutes -> 3 * Integer.parseInt(minutes.group(1)) + "s")
+                + rules.substring(end);
     }
 
     /** The alerts that have fired so far. */

@@ -36,10 +36,12 @@ final class WatchedCluster implements AutoCloseable {
     private static final Path OBSERVABILITY = Checkout.root().resolve("observability");
     private static final Path EXPORTER =
             Path.of("target/observability/jmx_prometheus_javaagent.jar").toAbsolutePath();
+    private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required ";
     private static final String STALLED_AFTER = RunningMonitor.STALLED_AFTER;
 
     private final Path directory;
     private final Deque<Runnable> closeActions = new ArrayDeque<>();
+    private final Map<TieredTopic, PatientConsumer> consumers = new HashMap<>();
     private final @Nullable JdbcCatalogue catalogue;
     private final ChangedKafka kafka;
     private final TestCluster cluster;
@@ -61,11 +63,14 @@ final class WatchedCluster implements AutoCloseable {
                     // Once shortened, these rules would fire before the first scrape of a busy machine.
                     .replaceAll("(expr: absent.*\\n +for:) \\w+", "$1 60m");
             TestCluster.Builder builder = TestCluster.builder().brokers(brokers);
-            if (manager == Manager.SHELFMARK && brokers == 1) {
+            if (brokers == 1) {
                 targets.add(Ports.free());
                 builder.jvmOption("-javaagent:" + EXPORTER + "=127.0.0.1:" + targets.get(1) + ":"
                         + OBSERVABILITY.resolve("jmx-exporter.yml"));
             } else {
+                rules = rules.replaceAll("expr: absent\\(kafka_.*", "expr: absent(up)");
+            }
+            if (manager == Manager.KAFKA || brokers > 1) {
                 // The guide tells such clusters to remove this group.
                 rules = rules.substring(0, rules.indexOf("  - name: shelfmark\n"));
             }
@@ -75,13 +80,17 @@ final class WatchedCluster implements AutoCloseable {
                 cluster = startWithPlugin(builder, catalogue);
             } else {
                 catalogue = null;
-                cluster = builder.start();
+                cluster = builder.users(Map.of("monitor", "first")).start();
             }
             closeActions.push(cluster::close);
             TieredTopic untouched = cluster.create(TopicSpec.named("untouched", 1));
             Accidents.write(untouched);
             untouched.awaitTiered(0);
-            monitor = new RunningMonitor(targets.get(0), config() + brokersAndBucket());
+            String access = hasCatalogue()
+                    ? config() + brokers()
+                    : " --bootstrap-server " + cluster.securedBootstrapServers() + " --command-config "
+                            + writeLogin("first");
+            monitor = new RunningMonitor(targets.get(0), access + bucket());
             closeActions.push(monitor::close);
             prometheus =
                     Prometheus.start(directory, Files.writeString(directory.resolve("shipped.yml"), rules), targets);
@@ -100,6 +109,26 @@ final class WatchedCluster implements AutoCloseable {
                 .brokerConfig("rlmm.config.cache.outage.max.staleness.ms", "20000")
                 .brokerConfig("rlmm.config.write.timeout.ms", "15000")
                 .startAfter(store::register);
+    }
+
+    private Path writeLogin(String password) {
+        Path file = directory.resolve("login.properties");
+        String jaas = PLAIN + "username=monitor password=" + password + ";";
+        FileTrees.writeProperties(
+                file,
+                Map.of("security.protocol", "SASL_PLAINTEXT", "sasl.mechanism", "PLAIN", "sasl.jaas.config", jaas));
+        return file;
+    }
+
+    /** Gives a monitor without a database a new login, and restarts the broker, which then refuses the old one. */
+    void renewLogin() {
+        writeLogin("second");
+        restartWith("listener.name.login.plain.sasl.jaas.config", PLAIN + "user_monitor=second;");
+    }
+
+    /** Returns the topic's consumer, which the first call starts. */
+    PatientConsumer consume(TieredTopic topic) {
+        return consumers.computeIfAbsent(topic, PatientConsumer::new);
     }
 
     TestCluster cluster() {
@@ -241,6 +270,7 @@ final class WatchedCluster implements AutoCloseable {
 
     @Override
     public void close() {
+        consumers.values().forEach(PatientConsumer::close);
         closeActions.forEach(Runnable::run);
     }
 }
