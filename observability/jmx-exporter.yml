@@ -5,7 +5,8 @@ lowercaseOutputName: true
 includeObjectNames:
   - "dev.shelfmark:type=catalogue,*"
   - "dev.shelfmark:type=partitions,*"
-  - "kafka.server:type=BrokerTopicMetrics,name=Remote*PerSec,*"
+  - "kafka.server:type=BrokerTopicMetrics,name=Remote*ErrorsPerSec,*"
+  - "kafka.server:type=BrokerTopicMetrics,name=RemoteFetch*PerSec,*"
   - "kafka.server:type=DelayedRemoteFetchMetrics,*"
 rules:
   # Kafka's own counters, with the same names as in the examples of Strimzi

@@ -3,10 +3,11 @@ groups:
   # These work with or without the plugin. They need 'shelfmark monitor', and Kafka's own counters from the JMX exporter.
   - name: shelfmark-monitor
     rules:
+      # Looking back keeps a counter from seeming new after a failed scrape.
       - record: shelfmark:remote_errors
         expr: >-
           label_replace(
-            {__name__=~"kafka_server_brokertopicmetrics_remote(fetch|copy|delete)errors_total",topic!=""},
+            last_over_time({__name__=~"kafka_server_brokertopicmetrics_remote(fetch|copy|delete)errors_total",topic!=""}[10m]),
             "operation", "$1", "__name__", ".*remote(.+)errors_total")
       # An operation on a topic keeps failing if a broker has run for seven minutes, and in that time
       # - it has never been free of errors for three minutes, or

@@ -222,6 +222,8 @@ tests:
     input_series:
       # Errors from before the first scrape, and two bad minutes that each span two scrapes.
       - {series: 'kafka_server_brokertopicmetrics_remotefetcherrors_total{instance="1",topic="orders"}', values: 70x9 500 900x3 1400 1800x20}
+      # One old error, and most scrapes fail.
+      - {series: 'kafka_server_brokertopicmetrics_remotecopyerrors_total{instance="6",topic="orders"}', values: 1 stale _x5 1 stale _x5 1}
       # Three restarts in quick succession, each with errors until the metadata is loaded.
       - {series: 'kafka_server_brokertopicmetrics_remotefetcherrors_total{instance="2",topic="orders"}', values: _x10 40x2 90x2 60x20}
       - {series: 'process_start_time_seconds{instance="2"}', values: 0x9 590x2 770x2 950x20}

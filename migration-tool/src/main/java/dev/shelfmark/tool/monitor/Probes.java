@@ -42,7 +42,7 @@ final class Probes implements Job, AutoCloseable {
     /** Kafka 4 answers from its disk if a timestamp overshoots, so that trying another one costs no remote read. */
     private static final int TIMESTAMPS_PER_PROBE = 6;
 
-    /** The leader downloads a whole segment before it finds out that the records have no timestamps. */
+    /** The leader may download a whole segment before it finds out that the records have no timestamps. */
     private static final Duration SKIP_WITHOUT_TIMESTAMPS = Duration.ofDays(1);
 
     private static final Duration SPARE_AT_FIRST = Duration.ofMinutes(5);

@@ -12,7 +12,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 final class PatientConsumer implements AutoCloseable {
 
     /** Without a pause, a failing fetch would be repeated as fast as the broker can log it. */
-    private static final Duration PAUSE = Duration.ofMillis(100);
+    private static final Duration PAUSE = Duration.ofMillis(300);
 
     private final CompletableFuture<Void> reading;
     private volatile boolean closed;

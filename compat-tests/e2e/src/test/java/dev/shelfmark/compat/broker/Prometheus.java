@@ -57,7 +57,7 @@ final class Prometheus implements AutoCloseable {
      *
      * @param directory holds its files
      * @param rules the alert rules
-     * @param ports the local ports that it scrapes once a second
+     * @param ports the local ports that it scrapes every two seconds
      */
     static Prometheus start(Path directory, Path rules, List<Integer> ports) {
         try {
@@ -72,7 +72,7 @@ final class Prometheus implements AutoCloseable {
                             // A busy machine cannot lose ten commits in fifteen seconds.
                             .replace("conflicts_total[15s]) > 10", "conflicts_total[30s]) > 1"));
             Path config = Files.writeString(directory.resolve("prometheus.yml"), """
-                    global: {scrape_interval: 1s, evaluation_interval: 1s}
+                    global: {scrape_interval: 2s, evaluation_interval: 1s}
                     rule_files: [rules.yml]
                     scrape_configs:
                       - job_name: shelfmark

@@ -65,6 +65,9 @@ final class ReadProber implements AutoCloseable {
         if (localStart <= 0 || !startsBefore(partition, localStart)) {
             return ReadProbe.of(partition, sinceMs, leader, Result.NOTHING_TO_READ);
         }
+        if (lacksTimestamps(partition)) {
+            return ReadProbe.of(partition, sinceMs, leader, Result.NOT_FOUND);
+        }
         long began = System.nanoTime();
         try {
             ListOffsetsResultInfo found = readRecord(partition, sinceMs);
@@ -83,6 +86,16 @@ final class ReadProber implements AutoCloseable {
             Result result = waited ? afterTimeout(partition, leader) : afterError(partition, leader, e);
             return ReadProbe.of(partition, sinceMs, leader, result);
         }
+    }
+
+    /**
+     * Whether the leader's disk has records, but none with a timestamp. The leader would then download a whole segment,
+     * and search on in its local log. If it times out meanwhile, Kafka's interrupt can close a local segment's file.
+     */
+    private boolean lacksTimestamps(TopicPartition partition) {
+        return lookUp(kafka.admin(), partition, OffsetSpec.maxTimestamp())
+                .filter(newest -> newest.offset() >= 0 && newest.timestamp() < 0)
+                .isPresent();
     }
 
     private boolean startsBefore(TopicPartition partition, long offset) {
@@ -134,12 +147,15 @@ final class ReadProber implements AutoCloseable {
 
     /** Returns an offset that the leader knows without a remote read, or empty if the leader does not return one. */
     private Optional<Long> offset(Admin admin, TopicPartition partition, OffsetSpec which) {
+        return lookUp(admin, partition, which).map(ListOffsetsResultInfo::offset);
+    }
+
+    private Optional<ListOffsetsResultInfo> lookUp(Admin admin, TopicPartition partition, OffsetSpec which) {
         ListOffsetsOptions options = new ListOffsetsOptions().timeoutMs(ORDINARY_TIMEOUT_MS);
         try {
             return Optional.of(kafka.get(
                             "list the offsets of " + partition,
-                            admin.listOffsets(Map.of(partition, which), options).partitionResult(partition))
-                    .offset());
+                            admin.listOffsets(Map.of(partition, which), options).partitionResult(partition)));
         } catch (CommandException e) {
             if (e.getCause() instanceof RetriableException || e.getCause() instanceof UnsupportedVersionException) {
                 return Optional.empty();
