@@ -3,9 +3,8 @@ package dev.shelfmark.compat;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.tool.check.CheckOptions;
-import dev.shelfmark.tool.check.ConsistencyChecker;
+import dev.shelfmark.tool.check.Checkers;
 import dev.shelfmark.tool.check.Finding;
-import dev.shelfmark.tool.check.Sources;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
@@ -33,9 +32,10 @@ final class Surveys {
                 false,
                 () -> false);
         ProgressDisplay silent = new ProgressDisplay(new PrintWriter(Writer.nullWriter()), false, System::nanoTime);
-        Sources sources = new Sources(clusterId, PartitionFilter.ALL, listing, administration, null);
         List<Finding> findings = new ArrayList<>();
-        new ConsistencyChecker(sources, new CheckOptions(), context, silent).checkPartitions(findings::addAll);
+        new Checkers(PartitionFilter.ALL, null, new CheckOptions(), context, silent)
+                .ofCatalogue(clusterId, listing, administration)
+                .checkPartitions(findings::addAll);
         return findings;
     }
 }

@@ -33,9 +33,6 @@ import org.jspecify.annotations.Nullable;
  */
 record CatalogueStatus(List<Statement> statements, boolean stopsAll, Set<Integer> stoppedBrokers) {
 
-    /** Nothing keeps a leader from its work. Kafka's own manager reports nothing else. */
-    static final CatalogueStatus UNHINDERED = new CatalogueStatus(List.of(), false, Set.of());
-
     private static final Set<Problem.Kind> STOP_ALL =
             EnumSet.of(Problem.Kind.REFUSED, Problem.Kind.DRAINING, Problem.Kind.READ_ONLY);
 

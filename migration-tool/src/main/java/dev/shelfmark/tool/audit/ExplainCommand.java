@@ -6,12 +6,11 @@ import dev.shelfmark.tool.audit.Statement.Subject;
 import dev.shelfmark.tool.audit.TopicExplanation.Preview;
 import dev.shelfmark.tool.check.BucketComparison;
 import dev.shelfmark.tool.check.CheckOptions;
+import dev.shelfmark.tool.check.Checkers;
 import dev.shelfmark.tool.check.ConsistencyChecker;
 import dev.shelfmark.tool.check.ProbeOption;
-import dev.shelfmark.tool.check.Sources;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
-import dev.shelfmark.tool.support.cli.SelectionOptions;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.cli.TopicCopy;
 import dev.shelfmark.tool.support.cluster.UploadProgress;
@@ -130,12 +129,12 @@ public final class ExplainCommand extends ToolCommand {
 
     private TopicExplanation explain(RetentionCycle.Overrides overrides) {
         useMetadataTopicIfNoStore(brokerOptions);
-        CatalogueListing listing = SelectionOptions.paced(target().listing());
+        CatalogueListing listing = target().pacedListing();
         listing.verify();
         target().warnOfRefusals();
         try (Brokers brokers = brokerOptions.connect(context(), cluster)) {
             // This comes first, because it may take minutes, after which the leaders' answers would be old.
-            Optional<List<String>> problemsOfCopy = TopicCopy.of(listing).map(TopicCopy::problems);
+            Optional<List<String>> problemsOfCopy = target().copy().map(TopicCopy::problems);
             TopicLookup lookup = new TopicLookup(listing, brokers, cluster);
             if (brokers != null && probe.isLeftToUs() && !probe.isOn(brokers)) {
                 err().note(ProbeOption.OFF_BEFORE_4);
@@ -156,36 +155,31 @@ public final class ExplainCommand extends ToolCommand {
                     bucket.listFor(checker);
                 }
                 // Listing may have taken minutes, so we ask the leaders again.
-                return explainer(checker, lookup.find(topic, context().now()))
+                return explainer(lookup, checker, lookup.find(topic, context().now()))
                         .explain(checker, overrides, () -> bucket.doubtAboutTopic(checker));
             }
         } catch (CommandException e) {
             omissions.add(BucketComparison.whyNotExamined(e));
         }
         ConsistencyChecker checker = newChecker(lookup, found);
-        return explainer(checker, found)
+        return explainer(lookup, checker, found)
                 .explain(checker, overrides, Optional::empty)
                 .withOmissions(omissions);
     }
 
     private ConsistencyChecker newChecker(TopicLookup lookup, TopicLookup.Topic found) {
         CheckOptions options = CheckOptions.stalledAfter(stalledAfter).probing(probe);
-        options.expect(target().retention());
         options.listSelectedTopicsOnly();
         PartitionFilter filter = new PartitionFilter(
                 found.clusterId(), TextualId.of(found.keys().get(0).topicId()), Set.of());
-        Sources sources =
-                new Sources(found.clusterId(), filter, lookup.listing(), target().administration(), lookup.brokers());
-        return new ConsistencyChecker(sources, options, context(), progress());
+        return new Checkers(filter, lookup.brokers(), options, context(), progress())
+                .of(found.clusterId(), target(), lookup.listing());
     }
 
-    private TopicExplainer explainer(ConsistencyChecker checker, TopicLookup.Topic found) {
+    private TopicExplainer explainer(TopicLookup lookup, ConsistencyChecker checker, TopicLookup.Topic found) {
         Instant now = context().now();
-        CatalogueListing listing = checker.sources().listing();
-        CatalogueStatus status = listing instanceof TopicCopy
-                ? CatalogueStatus.UNHINDERED
-                : CatalogueStatus.of(checker.topics().status(), listing, found, now);
-        return new TopicExplainer(found, status, checker.sources().brokers(), now, stalledAfter);
+        CatalogueStatus status = CatalogueStatus.of(checker.topics().status(), lookup.listing(), found, now);
+        return new TopicExplainer(found, status, lookup.brokers(), now, stalledAfter);
     }
 
     private void printPreview(TopicExplanation explanation) {

@@ -3,7 +3,7 @@ package dev.shelfmark.tool.audit;
 import dev.shelfmark.audit.Filter;
 import dev.shelfmark.audit.Segment;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
-import dev.shelfmark.tool.support.cli.TopicCopy;
+import dev.shelfmark.tool.support.cli.StoreHandle;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.time.Instant;
 import java.util.EnumSet;
@@ -51,8 +51,9 @@ final class SegmentOptions {
     }
 
     /** Returns the filter that selects these segments of some partitions. */
-    Filter filter(CatalogueReader reader, PartitionFilter partitions) {
-        if (states.contains(Segment.State.DELETE_SEGMENT_FINISHED) && reader.listing() instanceof TopicCopy) {
+    Filter filter(StoreHandle store, CatalogueReader reader, PartitionFilter partitions) {
+        if (states.contains(Segment.State.DELETE_SEGMENT_FINISHED)
+                && store.copy().isPresent()) {
             throw CommandException.usage(
                     "--state DELETE_SEGMENT_FINISHED needs a store, because only Shelfmark's catalogue keeps"
                             + " deleted segments");

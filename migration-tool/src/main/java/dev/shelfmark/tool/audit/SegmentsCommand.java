@@ -170,7 +170,9 @@ public final class SegmentsCommand extends InspectCommand {
     }
 
     private void printSegments(CatalogueReader reader, Table<Row> rows) {
-        catalogue(reader).segments(segments.filter(reader, filter())).forEach(segment -> rows.add(row(segment, null)));
+        catalogue(reader)
+                .segments(segments.filter(target(), reader, filter()))
+                .forEach(segment -> rows.add(row(segment, null)));
         complete(reader, rows);
     }
 

@@ -4,7 +4,6 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.audit.Statement.Situation;
 import dev.shelfmark.tool.audit.TopicExplanation.Preview;
-import dev.shelfmark.tool.check.Advice;
 import dev.shelfmark.tool.check.CheckSummary;
 import dev.shelfmark.tool.check.ConsistencyChecker;
 import dev.shelfmark.tool.check.Finding;
@@ -46,8 +45,7 @@ record TopicExplainer(
             RetentionCycle.Overrides overrides,
             Supplier<Optional<String>> doubtAboutBucket) {
         TopicSizes sizes = new TopicSizes(now);
-        FindingExplainer explainer =
-                new FindingExplainer(Advice.of(checker.sources().listing()));
+        FindingExplainer explainer = new FindingExplainer(checker.advice());
         List<PartitionNote> notes = new ArrayList<>();
         List<RetentionCycle> cycles = new ArrayList<>();
         List<Finding> later = new ArrayList<>();

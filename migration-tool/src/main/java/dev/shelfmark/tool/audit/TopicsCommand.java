@@ -132,7 +132,7 @@ public final class TopicsCommand extends InspectCommand {
         output.require(COLUMNS);
         try (Brokers cluster = brokers.connect(context(), null)) {
             noteIfUnregistered(cluster);
-            Filter selected = segments.filter(reader, filter());
+            Filter selected = segments.filter(target(), reader, filter());
             if (bucket.given() || storedSize == SizeSource.BUCKET) {
                 printWithBucket(reader, selected, cluster);
             } else if (storedSize == SizeSource.METADATA) {

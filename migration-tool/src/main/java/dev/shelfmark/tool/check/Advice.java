@@ -1,8 +1,5 @@
 package dev.shelfmark.tool.check;
 
-import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.tool.support.cli.TopicCopy;
-
 /**
  * Chooses the advice for a finding, depending on whether the cluster has a catalogue. On a cluster that runs Kafka's
  * own manager, {@code repair} and {@code clean} cannot help, because they need a catalogue, so the advice says what can
@@ -14,14 +11,6 @@ public enum Advice {
 
     private static final String LIST =
             " Run 'shelfmark segments --layout aiven --prefix PREFIX' with your key.prefix to see the object keys.";
-
-    /**
-     * Returns the advice that fits the source of the listing, which is either a real catalogue or a copy of Kafka's
-     * metadata topic.
-     */
-    public static Advice of(CatalogueListing listing) {
-        return listing instanceof TopicCopy ? WITHOUT_CATALOGUE : WITH_CATALOGUE;
-    }
 
     /** Describes the problem and its consequences, in whole sentences. */
     public String meaning(FindingType kind) {

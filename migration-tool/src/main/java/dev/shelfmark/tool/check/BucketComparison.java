@@ -47,11 +47,11 @@ public final class BucketComparison implements AutoCloseable {
      * topics, because a topic that has lost its newest objects would look the same.
      */
     public void listFor(ConsistencyChecker checker) {
-        BucketIndex listed = new BucketIndex(
-                bucket, checker.sources().clusterId(), requests, BucketIndex.Depth.AS_NEEDED, workDirectory);
+        BucketIndex listed =
+                new BucketIndex(bucket, checker.clusterId(), requests, BucketIndex.Depth.AS_NEEDED, workDirectory);
         index = listed;
         checker.listBucket(listed);
-        if (checker.sources().filter().topic() == null) {
+        if (checker.selectsAllTopics()) {
             checker.distrustBucket(CatalogueMode.IN_USE);
         }
     }

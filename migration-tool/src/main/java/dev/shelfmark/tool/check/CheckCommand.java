@@ -82,14 +82,14 @@ public final class CheckCommand extends ToolCommand {
             limitToQuickCheck();
         }
         useMetadataTopicIfNoStore(options.brokers);
-        try (CheckSession session = new CheckSession(options, target(), context(), out(), progress());
-                DataCheck data = readData.start(plugin, context(), progress())) {
+        try (DataCheck data = readData.start(plugin, context(), progress());
+                CheckSession session = new CheckSession(options, target(), context(), out(), progress())) {
             List<ConsistencyChecker> checkers = session.openClusters();
             List<CheckSummary> summaries = new ArrayList<>();
-            FindingsTable table = session.newTable();
+            FindingsTable table = session.newTable(checkers.get(0).advice());
             try (table) {
                 for (ConsistencyChecker checker : checkers) {
-                    summaries.add(check(checker, data, findings -> show(findings, table)));
+                    summaries.add(check(session, checker, data, findings -> show(findings, table)));
                 }
                 table.complete(summaries);
             }
@@ -112,16 +112,17 @@ public final class CheckCommand extends ToolCommand {
         probe.offByDefault();
     }
 
-    private CheckSummary check(ConsistencyChecker checker, @Nullable DataCheck data, Consumer<List<Finding>> found) {
-        boolean rowsAreCurrent = !checker.isCopyOfMetadataTopic();
+    private CheckSummary check(
+            CheckSession session, ConsistencyChecker checker, @Nullable DataCheck data, Consumer<List<Finding>> found) {
+        boolean rowsAreCurrent = !checker.isTopicSourceOfTruth();
         if (rowsAreCurrent && !options.trustBucket) {
             checker.distrustBucket(modeOf(checker.topics().status().state()));
         }
         CheckSummary summary = checker.check(found);
         if (rowsAreCurrent && data != null) {
-            DataFindings.check(data, checker.sources(), found);
+            DataFindings.check(data, session, checker.clusterId(), found);
         }
-        found.accept(summary.omissionsAsFindings(checker.sources().clusterId()));
+        found.accept(summary.omissionsAsFindings(checker.clusterId()));
         return summary;
     }
 
@@ -147,7 +148,7 @@ public final class CheckCommand extends ToolCommand {
      */
     private void printNotes(List<ConsistencyChecker> checkers) {
         for (ConsistencyChecker checker : checkers) {
-            checker.notes().forEach(note -> err().note(checker.sources().clusterId() + ": " + note));
+            checker.notes().forEach(note -> err().note(checker.clusterId() + ": " + note));
         }
         if (quick) {
             err().note(

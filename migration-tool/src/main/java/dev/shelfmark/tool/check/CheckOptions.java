@@ -43,11 +43,14 @@ public final class CheckOptions {
     /** Whether to list only the partitions of the selected topics, rather than the whole catalogue. */
     boolean selectedTopicsOnly;
 
+    /** Whether the bucket's unknown topics belong to this cluster, as {@code repair --unknown-topics} confirms. */
+    boolean ownsAllTopics;
+
     /** The row of a deleted segment is reported as overdue if it has not been purged after this time. */
     Duration purgeAfter = Duration.ofDays(7).plus(PURGE_DELAY);
 
     /** Tells the checks how long brokers keep the rows of deleted segments. */
-    public void expect(Retention retention) {
+    void expect(Retention retention) {
         // Never go below the default, because rows that were deleted before the setting was lowered may be kept that
         // long.
         purgeAfter =

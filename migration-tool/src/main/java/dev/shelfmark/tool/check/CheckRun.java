@@ -5,7 +5,6 @@ import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.tool.check.CheckSummary.Unexamined;
-import dev.shelfmark.tool.support.cli.TopicCopy;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
@@ -84,14 +83,14 @@ public final class CheckRun {
     /**
      * @param outcomes null to look at neither outcomes nor abandoned epochs, for example because a repair cannot fix them
      */
-    CheckRun(ConsistencyChecker checker, CheckScope scope, @Nullable OutcomeCheck outcomes) {
-        this.sources = checker.sources();
+    CheckRun(ConsistencyChecker checker, Sources sources, CheckScope scope, @Nullable OutcomeCheck outcomes) {
+        this.sources = sources;
         this.topics = checker.topics();
         this.scope = scope;
         this.began = checker.now();
         checker.whyBucketIsUnlisted()
                 .ifPresent(why -> omit(Unexamined.OBJECTS, "did not look for missing or orphaned objects: " + why));
-        this.reader = new SnapshotReader(checker, scope, outcomes, checker.options().quick);
+        this.reader = new SnapshotReader(checker, sources, scope, outcomes, checker.options().quick);
         this.outcomes = outcomes;
         this.unanswered = outcomes == null ? Map.of() : outcomes.unanswered();
         Brokers brokers = sources.brokers();
@@ -185,8 +184,8 @@ public final class CheckRun {
             partitions++;
         }
         // A copy of the metadata topic keeps only a few of the deleted segments, so we count just its live segments.
-        boolean isCopy = sources.listing() instanceof TopicCopy;
-        segments += (isCopy ? snapshot.rows().live() : snapshot.rows().all()).size();
+        segments +=
+                (sources.hasDatabase() ? snapshot.rows().all() : snapshot.rows().live()).size();
         List<Finding> findings = evaluation.findings();
         // These findings already cover a damaged summary, so unreadableSummaries() must not report it a second time.
         if (!snapshot.rows().unreadable().isEmpty() || findings.stream().anyMatch(Finding::needsRecovery)) {

@@ -35,9 +35,11 @@ public final class CheckSession implements AutoCloseable {
     private final ToolContext context;
     private final PrintWriter out;
     private final ProgressDisplay progress;
+    private final CatalogueListing listing;
+    private final @Nullable Brokers brokers;
     private final Deque<Runnable> closeActions = new ArrayDeque<>();
 
-    /** Creates a session, without connecting to the brokers or the bucket yet. */
+    /** Connects to the store and the brokers, but not to the bucket yet. */
     public CheckSession(
             SessionOptions options, StoreHandle store, ToolContext context, PrintWriter out, ProgressDisplay progress) {
         this.options = options;
@@ -45,6 +47,26 @@ public final class CheckSession implements AutoCloseable {
         this.context = context;
         this.out = out;
         this.progress = progress;
+        this.listing = options.selection.openListing(store);
+        this.brokers = options.brokers.connect(context, filter().cluster());
+        if (brokers != null) {
+            closeActions.push(brokers::close);
+        }
+    }
+
+    /** The partitions that the operator has selected. */
+    public PartitionFilter filter() {
+        return options.selection.filter();
+    }
+
+    /** The store's listings, at the chosen read rate. */
+    public CatalogueListing listing() {
+        return listing;
+    }
+
+    /** Null if no brokers are configured. */
+    public @Nullable Brokers brokers() {
+        return brokers;
     }
 
     public StoreHandle store() {
@@ -65,8 +87,8 @@ public final class CheckSession implements AutoCloseable {
     }
 
     /** Returns an empty table in the format that the options ask for. */
-    public FindingsTable newTable() {
-        return new FindingsTable(options, Advice.of(store.listing()), out, progress);
+    public FindingsTable newTable(Advice advice) {
+        return new FindingsTable(options, advice, out, progress);
     }
 
     /**
@@ -75,16 +97,16 @@ public final class CheckSession implements AutoCloseable {
      */
     List<ConsistencyChecker> openClusters() {
         if (options.bucket.given()) {
-            ConsistencyChecker checker = connectToCluster(BucketOwnership.KNOWN_TOPICS);
-            checker.listBucket(openBucket(checker.sources().clusterId(), options.depth()));
+            ConsistencyChecker checker = connectToCluster();
+            checker.listBucket(openBucket(checker.clusterId(), options.depth()));
             return List.of(checker);
         }
-        return connect(BucketOwnership.KNOWN_TOPICS);
+        return connect();
     }
 
     /** Returns a checker without listing the bucket. Fails if more than one cluster is selected. */
-    public ConsistencyChecker connectToCluster(BucketOwnership ownership) {
-        List<ConsistencyChecker> checkers = connect(ownership);
+    public ConsistencyChecker connectToCluster() {
+        List<ConsistencyChecker> checkers = connect();
         if (checkers.size() > 1) {
             throw CommandException.usage(
                     "the catalogue has several clusters: choose one with --bootstrap-server or --cluster");
@@ -98,61 +120,49 @@ public final class CheckSession implements AutoCloseable {
      */
     public void listBucket(ConsistencyChecker checker, BucketIndex.Depth depth) {
         if (options.bucket.given()) {
-            checker.listBucket(openBucket(checker.sources().clusterId(), depth));
+            checker.listBucket(openBucket(checker.clusterId(), depth));
             checker.whyBucketIsUnlisted().ifPresent(why -> {
                 throw CommandException.refused(why + ". Nothing was changed");
             });
         }
     }
 
-    private List<ConsistencyChecker> connect(BucketOwnership ownership) {
-        PartitionFilter filter = options.selection.filter();
-        CatalogueListing listing = options.selection.openListing(store);
-        options.thresholds.expect(store.retention());
-        Brokers brokers = options.brokers.connect(context, filter.cluster());
-        if (brokers != null) {
-            closeActions.push(brokers::close);
-        }
-        List<String> clusterIds = clusterIds(filter, listing, brokers, ownership);
+    private List<ConsistencyChecker> connect() {
+        List<String> clusterIds = clusterIds();
         for (String id : clusterIds) {
             SourceOfTruthNotice.of(id, store.administration().cluster(id), context.now())
                     .ifPresent(notice -> progress.note(notice));
         }
-        List<ConsistencyChecker> checkers = clusterIds.stream()
-                .map(id -> new Sources(id, filter, listing, store.administration(), brokers, ownership))
-                .map(sources -> new ConsistencyChecker(sources, options.thresholds, context, progress))
-                .toList();
-        requireMatch(filter, listing, checkers);
+        Checkers builder = new Checkers(filter(), brokers, options.thresholds, context, progress);
+        List<ConsistencyChecker> checkers =
+                clusterIds.stream().map(id -> builder.of(id, store, listing)).toList();
+        requireMatch(checkers);
         return checkers;
     }
 
     /**
      * Returns the clusters to check. They need not be registered, because a lost catalogue no longer knows its cluster.
      */
-    private static List<String> clusterIds(
-            PartitionFilter filter, CatalogueListing listing, @Nullable Brokers brokers, BucketOwnership ownership) {
+    private List<String> clusterIds() {
         if (brokers != null) {
             return List.of(brokers.clusterId());
         }
-        if (filter.cluster() != null && ownership == BucketOwnership.ALL_TOPICS) {
-            return List.of(filter.cluster());
-        }
-        return filter.clusters(listing);
+        String named = filter().cluster();
+        return named != null && options.thresholds.ownsAllTopics ? List.of(named) : filter().clusters(listing);
     }
 
-    private static void requireMatch(
-            PartitionFilter filter, CatalogueListing listing, List<ConsistencyChecker> checkers) {
-        if (filter.isPartial()
+    private void requireMatch(List<ConsistencyChecker> checkers) {
+        if (filter().isPartial()
                 && checkers.stream()
                         .allMatch(checker -> checker.topics().selected().isEmpty())) {
             Set<String> names = new TreeSet<>();
             for (ConsistencyChecker checker : checkers) {
                 // The checker may have listed only the selected topics, which is not enough to suggest a name.
-                listing.partitions(checker.sources().clusterId())
+                listing.partitions(checker.clusterId())
                         .onUnreadable(hasNoName -> {})
                         .forEach(partition -> names.add(partition.topicName()));
             }
-            throw filter.noMatch(names);
+            throw filter().noMatch(names);
         }
     }
 

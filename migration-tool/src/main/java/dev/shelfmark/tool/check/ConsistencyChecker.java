@@ -8,7 +8,6 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.check.outcome.Observations;
 import dev.shelfmark.tool.support.cli.ToolContext;
-import dev.shelfmark.tool.support.cli.TopicCopy;
 import dev.shelfmark.tool.support.cluster.MarkerStatus;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
@@ -46,7 +45,7 @@ public final class ConsistencyChecker {
     private List<Finding> ofBucket = List.of();
 
     /** Creates a checker, which immediately reads the cluster's topics from the catalogue and the brokers. */
-    public ConsistencyChecker(Sources sources, CheckOptions options, ToolContext context, ProgressDisplay progress) {
+    ConsistencyChecker(Sources sources, CheckOptions options, ToolContext context, ProgressDisplay progress) {
         this.sources = sources;
         this.options = options;
         this.context = context;
@@ -54,8 +53,22 @@ public final class ConsistencyChecker {
         this.topics = Topics.read(sources, options, Set.of(), context.now());
     }
 
-    public Sources sources() {
-        return sources;
+    public String clusterId() {
+        return sources.clusterId();
+    }
+
+    /** Returns the advice that fits this checker's findings. */
+    public Advice advice() {
+        return sources.hasDatabase() ? Advice.WITH_CATALOGUE : Advice.WITHOUT_CATALOGUE;
+    }
+
+    boolean selectsAllTopics() {
+        return sources.filter().topic() == null;
+    }
+
+    /** Returns a reader of all selected partitions, for a pass that applies no rules. */
+    SnapshotReader newReader(CatalogueMode mode, boolean endsOnly) {
+        return new SnapshotReader(this, sources, CheckScope.all(mode), null, endsOnly);
     }
 
     /** The topics as they were last read; see {@link #reloadTopics}. */
@@ -153,7 +166,7 @@ public final class ConsistencyChecker {
      * Whether Kafka's metadata topic is the source of truth, judging by the cluster's state, or by the brokers' topics
      * if the cluster is not registered.
      */
-    boolean isCopyOfMetadataTopic() {
+    boolean isTopicSourceOfTruth() {
         ClusterStatus status = topics.status();
         boolean topicIsSource = status.record()
                 .map(cluster -> cluster.state().sourceOfTruth() == ClusterState.SourceOfTruth.TOPIC)
@@ -210,7 +223,7 @@ public final class ConsistencyChecker {
     }
 
     private List<Finding> clusterFindings(ClusterStatus status) {
-        return TopicCopy.of(sources.listing())
+        return Optional.ofNullable(sources.copy())
                 .map(copy -> ClusterRules.evaluateWithoutCatalogue(sources, topics, copy))
                 .orElseGet(() -> ClusterRules.evaluate(sources, status, topics, notes::add));
     }
@@ -233,7 +246,7 @@ public final class ConsistencyChecker {
     public CheckSummary check(Observations observations, Consumer<List<Finding>> reported) {
         Consumer<List<Finding>> found = reporting(reported);
         List<Finding> ofCluster = clusterFindings(topics.status());
-        if (isCopyOfMetadataTopic()) {
+        if (isTopicSourceOfTruth()) {
             // Brokers are not meant to use the catalogue in this state, and it lacks their changes since the import.
             found.accept(ofCluster.stream()
                     .filter(finding -> finding.cause() != FindingCause.CLOSED)
@@ -253,8 +266,8 @@ public final class ConsistencyChecker {
             // Brokers that do not use the catalogue upload nothing, and do not answer timestamp lookups.
             return checkPartitions(found);
         }
-        OutcomeCheck outcomes = new OutcomeCheck(this, observations, notes::add);
-        return run(new CheckRun(this, CheckScope.all(CatalogueMode.IN_USE), outcomes), found);
+        OutcomeCheck outcomes = new OutcomeCheck(this, sources, observations, notes::add);
+        return run(new CheckRun(this, sources, CheckScope.all(CatalogueMode.IN_USE), outcomes), found);
     }
 
     /** Checks all selected partitions of a catalogue that is in use, without looking at outcomes or for abandoned epochs. */
@@ -264,12 +277,12 @@ public final class ConsistencyChecker {
 
     /** Checks the partitions in a scope, without looking at outcomes or for abandoned epochs. */
     public CheckSummary checkPartitions(CheckScope scope, Consumer<List<Finding>> found) {
-        return run(new CheckRun(this, scope, null), found);
+        return run(new CheckRun(this, sources, scope, null), found);
     }
 
     /** Passes the result for each partition of a scope to the consumer, even if the partition has no findings. */
     public void checkEach(CheckScope scope, Consumer<CheckedPartition> checked) {
-        new CheckRun(this, scope, null).forEachPartition((partition, rows) -> checked.accept(partition));
+        new CheckRun(this, sources, scope, null).forEachPartition((partition, rows) -> checked.accept(partition));
         progress.end();
     }
 
@@ -288,8 +301,10 @@ public final class ConsistencyChecker {
             BiConsumer<CheckedPartition, PartitionRows> each,
             Consumer<List<Finding>> later) {
         later.accept(ClusterRules.ofTopicSettings(sources, topics));
-        OutcomeCheck outcomes = new OutcomeCheck(this, Observations.ofSingleRun(), notes::add).except(stoppedLeaders);
-        CheckSummary summary = new CheckRun(this, new CheckScope(CatalogueMode.IN_USE, keys::contains, keys), outcomes)
+        OutcomeCheck outcomes =
+                new OutcomeCheck(this, sources, Observations.ofSingleRun(), notes::add).except(stoppedLeaders);
+        CheckSummary summary = new CheckRun(
+                        this, sources, new CheckScope(CatalogueMode.IN_USE, keys::contains, keys), outcomes)
                 .run(
                         (partition, rows) ->
                                 each.accept(partition.withFindings(reportable(partition.findings())), rows),
@@ -323,7 +338,7 @@ public final class ConsistencyChecker {
      * bucket shows that their objects are gone. A quick check does not list the bucket, so it always ignores them.
      */
     private boolean isWorthReporting(Finding finding) {
-        if (TopicCopy.of(sources.listing()).isEmpty()) {
+        if (sources.hasDatabase()) {
             return true;
         }
         return switch (finding.kind()) {

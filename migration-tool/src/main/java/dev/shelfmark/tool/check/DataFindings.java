@@ -10,11 +10,11 @@ final class DataFindings {
     private DataFindings() {}
 
     /** Reads the selected segments of a cluster, and passes each partition's findings to the consumer. */
-    static void check(DataCheck data, Sources sources, Consumer<List<Finding>> found) {
+    static void check(DataCheck data, CheckSession session, String clusterId, Consumer<List<Finding>> found) {
         data.run(
-                sources.listing(),
-                sources.clusterId(),
-                sources.filter(),
+                session.listing(),
+                clusterId,
+                session.filter(),
                 problems -> found.accept(problems.stream().map(DataFindings::of).toList()));
     }
 

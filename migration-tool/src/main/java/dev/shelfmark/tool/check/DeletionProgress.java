@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * @param log null if the brokers were not asked
  */
 record DeletionProgress(
-        CatalogueListing listing,
+        Sources sources,
         PartitionKey key,
         Collection<SegmentRecord> rows,
         @Nullable PartitionLog log) {
@@ -91,7 +91,8 @@ record DeletionProgress(
 
     /** Whether Kafka's own manager has had to repeat a deletion that is still unfinished, however recently. */
     boolean isFailingOnKafkasManager() {
-        return listing instanceof TopicCopy copy
+        TopicCopy copy = sources.copy();
+        return copy != null
                 && rows.stream()
                         .filter(row -> row.state() == DELETE_SEGMENT_STARTED)
                         .anyMatch(row -> copy.firstDeletionAttemptsMs().getOrDefault(row.segmentId(), Long.MAX_VALUE)
@@ -124,7 +125,7 @@ record DeletionProgress(
 
     private boolean isStillInDeletion(SegmentRecord row) {
         List<SegmentRecord> current = new ArrayList<>();
-        listing.read(key, new Selection.ById(Set.of(row.segmentId())), current::add);
+        sources.listing().read(key, new Selection.ById(Set.of(row.segmentId())), current::add);
         return current.stream().anyMatch(again -> again.state() == DELETE_SEGMENT_STARTED);
     }
 
@@ -137,10 +138,12 @@ record DeletionProgress(
         if (wanted.isEmpty()) {
             return Map.of();
         }
-        if (listing instanceof TopicCopy copy) {
+        TopicCopy copy = sources.copy();
+        if (copy != null) {
             return copy.firstDeletionAttemptsMs();
         }
         Map<UUID, Long> first = new HashMap<>();
+        CatalogueListing listing = sources.listing();
         String start = listing.historyPosition(lastDeletionVersion);
         Pages<RecordedChange> history =
                 Pages.of(after -> listing.history(key, after == null ? start : after, CatalogueListing.MAX_PAGE));
@@ -172,7 +175,7 @@ record DeletionProgress(
                 : ". That holds up the deletion of " + Formats.count(expired.size(), "segment")
                         + " below the log start offset " + log.start();
         boolean deletesTooMuch =
-                listing instanceof TopicCopy && log.topic().retentionBytes() >= 0 && row.eventTimestampMs() > dueMs;
+                !sources.hasDatabase() && log.topic().retentionBytes() >= 0 && row.eventTimestampMs() > dueMs;
         String danger = deletesTooMuch
                 ? ". DANGER: whenever the partition is above its retention.bytes, Kafka now advances the log start offset in every cycle, until no tiered record is left"
                 : "";

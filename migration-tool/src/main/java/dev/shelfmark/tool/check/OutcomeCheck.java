@@ -37,19 +37,19 @@ final class OutcomeCheck {
     private final Set<PartitionKey> skipped = new HashSet<>();
 
     /** Creates a check after asking the brokers, if any are configured, about the logs of the selected topics. */
-    OutcomeCheck(ConsistencyChecker checker, Observations observations, Consumer<String> notes) {
-        Brokers brokers = checker.sources().brokers();
+    OutcomeCheck(ConsistencyChecker checker, Sources sources, Observations observations, Consumer<String> notes) {
+        Brokers brokers = sources.brokers();
         CheckOptions options = checker.options();
         this.topics = checker.topics();
         this.logs = brokers == null ? Map.of() : brokers.logs(topics.selectedNames());
-        this.listing = checker.sources().listing();
+        this.listing = sources.listing();
         this.observations = observations;
         this.notes = notes;
         // A time before the rows are read. With a later time, a slow check would mistake its own delay for a stall.
         Instant now = checker.now();
         KnownCauses causes = new KnownCauses(topics.status(), brokers);
         this.uploads = new UploadCheck(brokers, causes, options, now);
-        this.retention = new RetentionCheck(listing, causes, options, now);
+        this.retention = new RetentionCheck(sources, causes, options, now);
         this.reads = brokers != null && probes(brokers, options.probe)
                 ? new ReadCheck(brokers, checker::requireRunning)
                 : null;

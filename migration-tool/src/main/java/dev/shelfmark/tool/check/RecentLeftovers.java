@@ -13,8 +13,7 @@ public record RecentLeftovers(long segments, long bytes) {
     /** Counts the recent leftovers in all partitions that a checker selects. */
     public static RecentLeftovers of(ConsistencyChecker checker) {
         LongSummaryStatistics sizes = new LongSummaryStatistics();
-        new SnapshotReader(checker, CheckScope.all(CatalogueMode.IN_USE), null, false)
-                .forEach(key -> null, snapshot -> count(snapshot, sizes));
+        checker.newReader(CatalogueMode.IN_USE, false).forEach(key -> null, snapshot -> count(snapshot, sizes));
         return new RecentLeftovers(sizes.getCount(), sizes.getSum());
     }
 

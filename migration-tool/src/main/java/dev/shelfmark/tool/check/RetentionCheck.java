@@ -1,7 +1,6 @@
 package dev.shelfmark.tool.check;
 
 import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.Excerpt;
 import dev.shelfmark.tool.check.outcome.Backlog;
 import dev.shelfmark.tool.check.outcome.PartitionOutcome;
@@ -27,7 +26,7 @@ final class RetentionCheck {
     /** An overdue partition that may only be waiting while its leader deletes a backlog. */
     private record Queued(int leader, Finding finding) {}
 
-    private final CatalogueListing listing;
+    private final Sources sources;
     private final KnownCauses causes;
     private final CheckOptions options;
     private final Instant now;
@@ -36,8 +35,8 @@ final class RetentionCheck {
     private final Set<Integer> leadersCatchingUp = new HashSet<>();
     private final List<String> dueForUnknownTime = new ArrayList<>();
 
-    RetentionCheck(CatalogueListing listing, KnownCauses causes, CheckOptions options, Instant now) {
-        this.listing = listing;
+    RetentionCheck(Sources sources, KnownCauses causes, CheckOptions options, Instant now) {
+        this.sources = sources;
         this.causes = causes;
         this.options = options;
         this.now = now;
@@ -59,7 +58,7 @@ final class RetentionCheck {
     }
 
     private DeletionProgress deletions(PartitionSnapshot snapshot, @Nullable PartitionLog log) {
-        return new DeletionProgress(listing, snapshot.key(), snapshot.rows().all(), log);
+        return new DeletionProgress(sources, snapshot.key(), snapshot.rows().all(), log);
     }
 
     /**

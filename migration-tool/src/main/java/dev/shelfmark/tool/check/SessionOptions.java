@@ -50,6 +50,11 @@ public final class SessionOptions {
             description = "Send up to N requests to the bucket at once. The default is ${DEFAULT-VALUE}.")
     public int requests = 32;
 
+    /** Treats every topic in the bucket as this cluster's, unless the catalogue lists it under another cluster. */
+    public void claimUnknownTopics() {
+        thresholds.ownsAllTopics = true;
+    }
+
     /** Rejects invalid values. Call this before the command does any work. */
     public void validate() {
         if (requests < 1 || requests > S3Bucket.MOST_CONNECTIONS) {

@@ -44,6 +44,7 @@ final class SnapshotReader {
     private static final int FEW_LOCAL_SEGMENTS = 24;
 
     private final ConsistencyChecker checker;
+    private final Sources sources;
     private final Topics topics;
     private final @Nullable BucketIndex index;
     private final CheckScope scope;
@@ -59,13 +60,19 @@ final class SnapshotReader {
      * @param outcomes null unless the run has already asked the leaders about their logs
      * @param endsOnly whether an excerpt of each partition is enough
      */
-    SnapshotReader(ConsistencyChecker checker, CheckScope scope, @Nullable OutcomeCheck outcomes, boolean endsOnly) {
+    SnapshotReader(
+            ConsistencyChecker checker,
+            Sources sources,
+            CheckScope scope,
+            @Nullable OutcomeCheck outcomes,
+            boolean endsOnly) {
         this.outcomes = outcomes;
         this.known = outcomes == null
                 ? new KnownExcerpts(0)
                 : outcomes.observations().excerpts();
         this.endsOnly = endsOnly;
         this.checker = checker;
+        this.sources = sources;
         this.topics = checker.topics();
         this.index = checker.bucketIndex();
         this.scope = scope;
@@ -96,7 +103,7 @@ final class SnapshotReader {
         if (endsOnly) {
             unread = readExcerpts(unread, logs, tiered, withRows);
         }
-        new PartitionScan(checker.sources().listing(), checker::requireRunning)
+        new PartitionScan(sources.listing(), checker::requireRunning)
                 .readAll(unread, partition -> withRows.accept(partition.key(), readRows(partition)));
     }
 
@@ -137,7 +144,7 @@ final class SnapshotReader {
             pageCounter.run();
             List<Excerpt.Request> page =
                     requests.subList(next, Math.min(requests.size(), next + CatalogueListing.MAX_PAGE));
-            for (Optional<Excerpt> excerpt : checker.sources().listing().excerpts(page)) {
+            for (Optional<Excerpt> excerpt : sources.listing().excerpts(page)) {
                 Excerpt.Request request = requests.get(next++);
                 PartitionKey key = request.key();
                 if (excerpt.isPresent()) {
@@ -213,8 +220,7 @@ final class SnapshotReader {
     PartitionRows readAgain(PartitionSnapshot snapshot) {
         PartitionKey key = snapshot.key();
         Optional<Excerpt> excerpt = snapshot.rows().isExcerpt()
-                ? checker.sources()
-                        .listing()
+                ? sources.listing()
                         .excerpts(List.of(excerptRequest(key, snapshot.log(), snapshot.tiered())))
                         .get(0)
                 : Optional.empty();
@@ -223,7 +229,7 @@ final class SnapshotReader {
 
     /** Reads all rows of one partition. */
     PartitionRows readRows(PartitionKey key) {
-        return readRows(PartitionScan.Partition.of(checker.sources().listing(), key));
+        return readRows(PartitionScan.Partition.of(sources.listing(), key));
     }
 
     private PartitionRows readRows(PartitionScan.Partition partition) {
@@ -272,7 +278,7 @@ final class SnapshotReader {
     }
 
     private @Nullable PartitionLog readLocalLog(PartitionSnapshot snapshot) {
-        Brokers brokers = checker.sources().brokers();
+        Brokers brokers = sources.brokers();
         TopicInfo topic = snapshot.topic().info();
         if (brokers == null || topic == null || topic.retentionBytes() < 0) {
             return null;

@@ -11,30 +11,26 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is checked, and where the facts come from.
+ * The catalogue and the brokers that a checker reads, for the selected partitions of one cluster.
  *
- * @param brokers null if no brokers were given, or if they belong to a different cluster
+ * @param brokers null if none are configured for this cluster
+ * @param copy the copy of Kafka's metadata topic that stands in for the catalogue; null if the command has a database
  */
-public record Sources(
+record Sources(
         String clusterId,
         PartitionFilter filter,
         CatalogueListing listing,
         StoreAdministration administration,
         @Nullable Brokers brokers,
-        BucketOwnership bucketOwnership) {
+        @Nullable TopicCopy copy) {
 
-    /** Reads the cluster's current status. A copy of the metadata topic has no heartbeats to compare with Kafka's brokers. */
-    public ClusterStatus readStatus(Instant now) {
-        return Statuses.read(administration, clusterId, listing instanceof TopicCopy ? null : brokers, now);
+    boolean hasDatabase() {
+        return copy == null;
     }
 
-    /** Assumes that the cluster owns only the topics that its brokers or its catalogue know about. */
-    public Sources(
-            String clusterId,
-            PartitionFilter filter,
-            CatalogueListing listing,
-            StoreAdministration administration,
-            @Nullable Brokers brokers) {
-        this(clusterId, filter, listing, administration, brokers, BucketOwnership.KNOWN_TOPICS);
+    /** Reads the cluster's current status. */
+    ClusterStatus readStatus(Instant now) {
+        // Kafka's own manager writes no heartbeats, so every broker that Kafka lists would seem to be silent.
+        return Statuses.read(administration, clusterId, hasDatabase() ? brokers : null, now);
     }
 }

@@ -65,8 +65,8 @@ public final class Topics {
     private final Map<UUID, Boolean> deletedSince = new HashMap<>();
     private final List<Finding> unreadable = new ArrayList<>();
 
-    private Topics(Sources sources, ClusterStatus status) {
-        this.ownsAllTopics = sources.bucketOwnership() == BucketOwnership.ALL_TOPICS;
+    private Topics(Sources sources, ClusterStatus status, boolean ownsAllTopics) {
+        this.ownsAllTopics = ownsAllTopics;
         this.sources = sources;
         this.brokers = sources.brokers();
         this.status = status;
@@ -80,7 +80,7 @@ public final class Topics {
      * @param inBucket the partitions that have objects; empty if no bucket is configured
      */
     static Topics read(Sources sources, CheckOptions options, Set<PartitionKey> inBucket, Instant now) {
-        Topics read = new Topics(sources, sources.readStatus(now));
+        Topics read = new Topics(sources, sources.readStatus(now), options.ownsAllTopics);
         read.listPartitions(options.selectedTopicsOnly ? sources.filter().topic() : null);
         Brokers brokers = sources.brokers();
         if (brokers != null) {

@@ -115,7 +115,7 @@ final class WrongBucketCheck {
         List<Finding> findings = new ArrayList<>();
         missingSinceMs.forEach((broker, time) -> findings.add(Finding.of(
                         FindingCause.UPLOADS_NOT_IN_BUCKET,
-                        new Finding.Place(checker.sources().clusterId(), "", "", null),
+                        new Finding.Place(checker.clusterId(), "", "", null),
                         bucket.bucket() + " lacks the newest segments that broker " + broker + " has uploaded")
                 .withSince(Instant.ofEpochMilli(time))));
         return new Verdict(
@@ -130,8 +130,7 @@ final class WrongBucketCheck {
     private Optional<String> whyEmpty() {
         return mayBeUnused()
                 ? Optional.empty()
-                : Optional.of("does not contain any segments of cluster "
-                        + checker.sources().clusterId());
+                : Optional.of("does not contain any segments of cluster " + checker.clusterId());
     }
 
     /**
@@ -151,7 +150,7 @@ final class WrongBucketCheck {
         if (topics.listed().isEmpty()) {
             return uploads;
         }
-        SnapshotReader reader = new SnapshotReader(checker, CheckScope.all(mode), null, endsOnly);
+        SnapshotReader reader = checker.newReader(mode, endsOnly);
         reader.forEach(key -> null, snapshot -> {
             bucket.searchLostObjects(snapshot);
             for (SegmentRecord row : rowsWithObjects(snapshot)) {

@@ -8,11 +8,11 @@ import dev.shelfmark.tool.check.BucketComparison;
 import dev.shelfmark.tool.check.CheckOptions;
 import dev.shelfmark.tool.check.CheckScope;
 import dev.shelfmark.tool.check.CheckSummary;
+import dev.shelfmark.tool.check.Checkers;
 import dev.shelfmark.tool.check.ConsistencyChecker;
 import dev.shelfmark.tool.check.Finding;
 import dev.shelfmark.tool.check.FindingCause;
 import dev.shelfmark.tool.check.FindingType;
-import dev.shelfmark.tool.check.Sources;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -100,9 +100,9 @@ final class MissingRecords {
 
     /** Asks the rules of {@code check} what a recovery would find. Returns what they could not examine, or null. */
     private @Nullable String search(BucketComparison bucket) {
-        Sources sources =
-                new Sources(run.clusterId, PartitionFilter.ALL, run.store.listing(), run.administration, run.kafka);
-        ConsistencyChecker checker = new ConsistencyChecker(sources, new CheckOptions(), run.context, run.progress);
+        ConsistencyChecker checker = new Checkers(
+                        PartitionFilter.ALL, run.kafka, new CheckOptions(), run.context, run.progress)
+                .ofCatalogue(run.clusterId, run.store.listing(), run.administration);
         bucket.listFor(checker);
         List<PartitionKey> keys =
                 gaps.stream().map(gap -> run.key(gap.partition())).toList();

@@ -1,8 +1,8 @@
 package dev.shelfmark.tool.monitor;
 
 import dev.shelfmark.tool.check.CheckOptions;
+import dev.shelfmark.tool.check.Checkers;
 import dev.shelfmark.tool.check.ConsistencyChecker;
-import dev.shelfmark.tool.check.Sources;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.SelectionOptions;
@@ -76,18 +76,13 @@ final class Connections implements AutoCloseable {
     <T> T withChecker(PartitionFilter filter, CheckOptions options, Function<ConsistencyChecker, T> check) {
         try (Brokers brokers = brokers()) {
             String clusterId = brokers.clusterId();
+            Checkers checkers = new Checkers(filter, brokers, options, context, quietProgress());
             if (stores == null) {
-                TopicCopy topic = currentCopy(brokers.hasMetadataTopic());
-                Sources sources =
-                        new Sources(clusterId, filter, topic, topic.store().administration(), brokers);
-                return check.apply(new ConsistencyChecker(sources, options, context, quietProgress()));
+                return check.apply(checkers.ofCopy(clusterId, currentCopy(brokers.hasMetadataTopic())));
             }
             StoreHandle store = stores.get();
             try {
-                options.expect(store.retention());
-                Sources sources =
-                        new Sources(clusterId, filter, selection.openListing(store), store.administration(), brokers);
-                return check.apply(new ConsistencyChecker(sources, options, context, quietProgress()));
+                return check.apply(checkers.of(clusterId, store, selection.openListing(store)));
             } finally {
                 store.close();
             }

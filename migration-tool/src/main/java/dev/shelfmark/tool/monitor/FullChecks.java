@@ -262,7 +262,7 @@ final class FullChecks implements Job {
     }
 
     private Run check(ConsistencyChecker checker) {
-        Advice advice = Advice.of(checker.sources().listing());
+        Advice advice = checker.advice();
         Map<String, Open> found = new HashMap<>();
         boolean sawBucket = checker.bucketIndex() != null;
         Consumer<Finding> add = finding -> {
@@ -280,7 +280,7 @@ final class FullChecks implements Job {
                 .filter(omission -> omission.what() == Unexamined.OBJECTS || omission.what() == Unexamined.SIZES)
                 .collect(Collectors.toSet());
         new CheckSummary(0, 0, ofBucket)
-                .omissionsAsFindings(checker.sources().clusterId())
+                .omissionsAsFindings(checker.clusterId())
                 .forEach(add);
         return new Run(summary, found, sawBucket);
     }

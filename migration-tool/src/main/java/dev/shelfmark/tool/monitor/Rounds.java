@@ -117,10 +117,10 @@ final class Rounds implements Job {
             copies = connections.copies();
             observations.forgetRows();
         }
-        Advice advice = Advice.of(checker.sources().listing());
+        Advice advice = checker.advice();
         CheckSummary summary =
                 checker.check(observations, found -> found.forEach(finding -> findings.add(finding, advice)));
-        summary.omissionsAsFindings(checker.sources().clusterId()).forEach(finding -> findings.add(finding, advice));
+        summary.omissionsAsFindings(checker.clusterId()).forEach(finding -> findings.add(finding, advice));
         checker.notes().forEach(log::note);
         return summary;
     }

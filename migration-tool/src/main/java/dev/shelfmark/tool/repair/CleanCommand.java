@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.repair;
 
-import dev.shelfmark.tool.check.BucketOwnership;
 import dev.shelfmark.tool.check.CheckSession;
 import dev.shelfmark.tool.check.ConsistencyChecker;
 import dev.shelfmark.tool.check.Finding;
@@ -11,10 +10,12 @@ import dev.shelfmark.tool.support.cli.Confirmation;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.ExitCode;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -68,24 +69,24 @@ public final class CleanCommand extends ToolCommand {
     @Override
     protected void run() {
         validate();
-        try (CheckSession session = new CheckSession(options, target(), context(), out(), progress())) {
-            // Deal with the plan file first, so that a wrong name fails before the bucket is listed.
-            if (confirmation.isGiven()) {
-                Predicate<Finding> approved = CleanPlan.approvedBy(planFile);
-                exitWith(openCleanup(session).delete(approved, options.requests).code());
-            } else {
-                ResultFile file = new ResultFile("--plan", planFile);
-                exitWith(openCleanup(session).plan(include, file).code());
-                err().println("the plan is in " + planFile + "; add --yes to apply it");
-            }
+        // Deal with the plan file first, so that a wrong name fails before the bucket is listed.
+        if (confirmation.isGiven()) {
+            Predicate<Finding> approved = CleanPlan.approvedBy(planFile);
+            withCleanup(cleanup -> cleanup.delete(approved, options.requests));
+        } else {
+            ResultFile file = new ResultFile("--plan", planFile);
+            withCleanup(cleanup -> cleanup.plan(include, file));
+            err().println("the plan is in " + planFile + "; add --yes to apply it");
         }
     }
 
-    private Cleanup openCleanup(CheckSession session) {
-        ConsistencyChecker checker = session.connectToCluster(BucketOwnership.KNOWN_TOPICS);
-        Objects.requireNonNull(checker.sources().brokers()).requireReleaseFor("'shelfmark clean'");
-        session.listBucket(checker, options.depth());
-        return new Cleanup(session, checker);
+    private void withCleanup(Function<Cleanup, ExitCode> work) {
+        try (CheckSession session = new CheckSession(options, target(), context(), out(), progress())) {
+            ConsistencyChecker checker = session.connectToCluster();
+            Objects.requireNonNull(session.brokers()).requireReleaseFor("'shelfmark clean'");
+            session.listBucket(checker, options.depth());
+            exitWith(work.apply(new Cleanup(session, checker)).code());
+        }
     }
 
     private void validate() {

@@ -84,7 +84,7 @@ final class Cleanup {
         CheckSummary summary;
         try (Workers requests = new Workers(
                 parallelRequests, parallelRequests, session.context().stopped())) {
-            ObjectDeleter deleter = new ObjectDeleter(checker, bucket, requests);
+            ObjectDeleter deleter = new ObjectDeleter(session, bucket, requests);
             summary = forEachPartition(approved, Outcome.DELETED, deleter::delete);
         } catch (RuntimeException e) {
             // "At least", because requests that were in flight are not counted.
@@ -102,7 +102,7 @@ final class Cleanup {
     }
 
     private CheckSummary forEachPartition(Predicate<Finding> wanted, Outcome outcome, Handler handler) {
-        try (FindingsTable table = session.newTable()) {
+        try (FindingsTable table = session.newTable(checker.advice())) {
             CheckSummary summary = checker.checkPartitions(findings -> {
                 if (isQuarantined(findings)) {
                     quarantinedPartitions++;
@@ -146,7 +146,7 @@ final class Cleanup {
 
     private void requireTrustedCatalogue() {
         requireNoSignOfLostRows(checker.clusterFindings());
-        ObjectDeleter.requireReadyClusters(checker);
+        ObjectDeleter.requireReadyClusters(session);
         // This covers other clusters too, because an unreadable summary may hide that a topic belongs to one of them.
         requireNoSignOfLostRows(checker.topics().unreadable());
         session.requireRightBucket(checker, CatalogueMode.IN_USE);

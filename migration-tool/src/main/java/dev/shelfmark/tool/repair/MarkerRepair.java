@@ -37,8 +37,7 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
         if (record().filter(ClusterRecord::preparingRollback).isPresent()) {
             return true;
         }
-        MarkerStatus status = MarkerStatus.readInAnyState(
-                administration(), clusterId(), checker.sources().brokers());
+        MarkerStatus status = MarkerStatus.readInAnyState(administration(), checker.clusterId(), session.brokers());
         print(status);
         if (status.kind() == MarkerStatus.Kind.MISSING) {
             session.print("would put the cutover marker back; add --yes to do it");
@@ -52,11 +51,10 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
         if (cluster == null) {
             return true;
         }
-        MarkerStatus status =
-                MarkerStatus.read(administration(), cluster, checker.sources().brokers());
+        MarkerStatus status = MarkerStatus.read(administration(), cluster, session.brokers());
         print(status);
         if (status.kind() == MarkerStatus.Kind.MISSING) {
-            putBack(cluster, Objects.requireNonNull(checker.sources().brokers()));
+            putBack(cluster, Objects.requireNonNull(session.brokers()));
         }
         return status.kind() != MarkerStatus.Kind.UNREADABLE;
     }
@@ -97,9 +95,9 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
         if (cluster.registeredAsNew()
                 && checker.topics().listed().isEmpty()
                 && CutoverMarker.topicMayBeInUse(brokers)) {
-            throw CommandException.refused(
-                    "the cutover marker was not written, because cluster " + clusterId() + " was registered as new and "
-                            + MetadataTopic.NAME + " was never imported. Run 'shelfmark migrate'");
+            throw CommandException.refused("the cutover marker was not written, because cluster " + checker.clusterId()
+                    + " was registered as new and " + MetadataTopic.NAME
+                    + " was never imported. Run 'shelfmark migrate'");
         }
     }
 
@@ -109,7 +107,7 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
      * quicker answer, but would also make such a copy look up to date.
      */
     private void requireAllBrokersOnCatalogue(ClusterRecord cluster, Brokers brokers) {
-        Set<BrokerHeartbeat> earlier = Set.copyOf(administration().heartbeats(clusterId()));
+        Set<BrokerHeartbeat> earlier = Set.copyOf(administration().heartbeats(checker.clusterId()));
         session.print("waiting for the next heartbeat of each broker, which can take a minute or two");
         BrokerWait forHeartbeats =
                 new BrokerWait(brokerWait.limit().multipliedBy(HEARTBEAT_WAITS), brokerWait.checkCancelled());
@@ -125,7 +123,8 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
     private Set<Integer> brokersOffCatalogue(ClusterRecord cluster, Brokers brokers, Set<BrokerHeartbeat> earlier) {
         return Statuses.brokersWithout(
                 brokers.registeredBrokers(),
-                ClusterStatus.read(administration(), clusterId(), checker.now()).runningBrokers(),
+                ClusterStatus.read(administration(), checker.clusterId(), checker.now())
+                        .runningBrokers(),
                 beat -> !earlier.contains(beat)
                         && beat.acknowledged() == ClusterState.READY
                         && beat.acknowledgedRevision() == cluster.revision());
@@ -156,18 +155,14 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
      * each.
      */
     private int importedPartitions() {
-        return Collections.max(administration().checkpoints(clusterId()).keySet()) + 1;
+        return Collections.max(administration().checkpoints(checker.clusterId()).keySet()) + 1;
     }
 
     private Optional<ClusterRecord> record() {
-        return administration().cluster(clusterId());
+        return administration().cluster(checker.clusterId());
     }
 
     private StoreAdministration administration() {
-        return checker.sources().administration();
-    }
-
-    private String clusterId() {
-        return checker.sources().clusterId();
+        return session.store().administration();
     }
 }

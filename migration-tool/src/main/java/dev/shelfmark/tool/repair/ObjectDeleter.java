@@ -11,7 +11,7 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.tool.check.ConsistencyChecker;
+import dev.shelfmark.tool.check.CheckSession;
 import dev.shelfmark.tool.check.Finding;
 import dev.shelfmark.tool.storage.bucket.Bucket;
 import dev.shelfmark.tool.storage.bucket.SegmentName;
@@ -33,7 +33,7 @@ import java.util.function.Consumer;
  * quarantines. For each segment, we then check that no cluster has a live row for it or had quarantined its partition
  * when the batch began, and finally that its objects have not changed.
  */
-record ObjectDeleter(ConsistencyChecker checker, Bucket bucket, Workers requests) {
+record ObjectDeleter(CheckSession session, Bucket bucket, Workers requests) {
 
     /** The number of segments between two checks that all clusters are ready. */
     private static final int BATCH = 200;
@@ -42,12 +42,13 @@ record ObjectDeleter(ConsistencyChecker checker, Bucket bucket, Workers requests
      * Returns the quarantines of every cluster in the catalogue, by cluster id. Fails if a cluster is not ready, or if
      * its brokers refuse the catalogue.
      */
-    static Map<String, QuarantineStatus> requireReadyClusters(ConsistencyChecker checker) {
-        StoreAdministration administration = checker.sources().administration();
+    static Map<String, QuarantineStatus> requireReadyClusters(CheckSession session) {
+        StoreAdministration administration = session.store().administration();
         Map<String, QuarantineStatus> statuses = new HashMap<>();
-        for (ClusterRecord cluster : checker.sources().listing().clusters()) {
+        for (ClusterRecord cluster : session.listing().clusters()) {
             String id = cluster.clusterId();
-            ClusterStatus status = ClusterStatus.read(administration, id, checker.now());
+            ClusterStatus status =
+                    ClusterStatus.read(administration, id, session.context().now());
             if (status.state() != ClusterState.READY) {
                 throw untrusted(id, "is " + StateMeaning.name(status.state()));
             } else if (status.refusals().isCatalogueRefused()) {
@@ -71,7 +72,7 @@ record ObjectDeleter(ConsistencyChecker checker, Bucket bucket, Workers requests
      */
     void delete(List<Finding> findings, Consumer<Finding> deleted) {
         for (List<Finding> batch : Lists.partition(findings, BATCH)) {
-            Map<String, QuarantineStatus> clusters = requireReadyClusters(checker);
+            Map<String, QuarantineStatus> clusters = requireReadyClusters(session);
             for (Finding finding : batch) {
                 SegmentName name = finding.objects().name();
                 if (clusters.entrySet().stream()
@@ -85,7 +86,7 @@ record ObjectDeleter(ConsistencyChecker checker, Bucket bucket, Workers requests
 
     /** Whether a cluster has a live row for a segment, or may have lost that row, as a quarantine would suggest. */
     private boolean mayNeed(String cluster, QuarantineStatus quarantineStatus, SegmentName name) {
-        CatalogueListing listing = checker.sources().listing();
+        CatalogueListing listing = session.listing();
         PartitionKey key = new PartitionKey(cluster, name.topicId(), name.partition());
         AtomicBoolean live = new AtomicBoolean();
         PartitionSummary summary = listing.read(

@@ -63,7 +63,7 @@ record OfflineRepair(
 
     @Override
     public ExitCode apply() {
-        Brokers brokers = checker.sources().brokers();
+        Brokers brokers = session.brokers();
         if (brokers == null) {
             recoverAndStayPaused();
             return ExitCode.OK;
@@ -87,9 +87,9 @@ record OfflineRepair(
             recovery.resume(
                     checker.refusals(),
                     unproved,
-                    new PartitionLocker(checker.sources().administration(), brokers, brokerWait));
+                    new PartitionLocker(session.store().administration(), brokers, brokerWait));
         }
-        session.print("cluster " + clusterId() + " is ready: tiered storage will resume within seconds");
+        session.print("cluster " + checker.clusterId() + " is ready: tiered storage will resume within seconds");
         return report(plan, unproved);
     }
 
@@ -126,7 +126,7 @@ record OfflineRepair(
     }
 
     private boolean hasGapOutsideSelection(Brokers brokers, Set<PartitionKey> leaderless) {
-        PartitionFilter filter = checker.sources().filter();
+        PartitionFilter filter = session.filter();
         return filter.isPartial()
                 && gaps(brokers, leaderless).stream()
                         .map(Coverage.Gap::partition)
@@ -138,7 +138,7 @@ record OfflineRepair(
      * giving the catalogue a new id affects all partitions.
      */
     private Set<PartitionKey> leaderlessPartitions() {
-        Brokers brokers = checker.sources().brokers();
+        Brokers brokers = session.brokers();
         if (brokers == null) {
             return Set.of();
         }
@@ -166,13 +166,13 @@ record OfflineRepair(
     private Recovery pauseTiering() {
         ClusterRecords clusters = session.store().clusters();
         Recovery recovery = new Recovery(
-                checker.sources().administration(),
+                session.store().administration(),
                 clusters,
-                clusterId(),
+                checker.clusterId(),
                 () -> clusters.claim(
-                        clusterId(), ClusterState.RESTORING, session::print, session.context()::requireRunning),
+                        checker.clusterId(), ClusterState.RESTORING, session::print, session.context()::requireRunning),
                 RenewedClaim.RENEWAL);
-        session.print("tiered storage is paused in cluster " + clusterId());
+        session.print("tiered storage is paused in cluster " + checker.clusterId());
         return recovery;
     }
 
@@ -199,7 +199,7 @@ record OfflineRepair(
     }
 
     private boolean havePaused(Map<Integer, Boolean> brokers, Recovery recovery) {
-        var heartbeats = checker.sources().administration().heartbeats(clusterId());
+        var heartbeats = session.store().administration().heartbeats(checker.clusterId());
         return Statuses.brokersWithout(brokers, heartbeats, recovery::isAcknowledgedBy)
                 .isEmpty();
     }
@@ -216,7 +216,7 @@ record OfflineRepair(
     }
 
     private Optional<String> reasonToStayPaused(RepairPlan plan, Set<PartitionKey> leaderless) {
-        PartitionFilter filter = checker.sources().filter();
+        PartitionFilter filter = session.filter();
         // If tiered storage was already paused before this run, the cause may be in any topic.
         if (filter.isPartial() && modeBefore == CatalogueMode.PAUSED) {
             return Optional.of("only " + filter + " was checked, so run this again for all topics");
@@ -226,7 +226,7 @@ record OfflineRepair(
                     + Formats.count(QuarantineNotice.MAX_NAMED)
                     + " can stay quarantined. Start their replicas, or delete their topics, and run this again");
         }
-        return plan.reasonToStayPaused(clusterId());
+        return plan.reasonToStayPaused(checker.clusterId());
     }
 
     /** Verifies the repaired rows by reading the store as a broker would, instead of trusting the findings. */
@@ -244,15 +244,11 @@ record OfflineRepair(
     private List<Coverage.Gap> gaps(Brokers brokers, Set<PartitionKey> leaderless) {
         List<Coverage.Gap> gaps =
                 Coverage.gaps(brokers, session.store().store(), id -> !leaderless.contains(keyOf(id)));
-        return Expiry.leaveOut(gaps, brokers, checker.sources().listing(), checker.now());
+        return Expiry.leaveOut(gaps, brokers, session.listing(), checker.now());
     }
 
     private PartitionKey keyOf(TopicIdPartition id) {
-        return KafkaMapping.key(clusterId(), id);
-    }
-
-    private String clusterId() {
-        return checker.sources().clusterId();
+        return KafkaMapping.key(checker.clusterId(), id);
     }
 
     private static CommandException staysPaused(String why) {

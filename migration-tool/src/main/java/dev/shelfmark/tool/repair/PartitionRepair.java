@@ -78,9 +78,7 @@ final class PartitionRepair implements Repair {
         this.damaged = damaged;
         this.atStart = checker.topics().quarantineStatus();
         this.locker = new PartitionLocker(
-                checker.sources().administration(),
-                Objects.requireNonNull(checker.sources().brokers()),
-                brokerWait);
+                session.store().administration(), Objects.requireNonNull(session.brokers()), brokerWait);
     }
 
     @Override
@@ -127,7 +125,7 @@ final class PartitionRepair implements Repair {
     }
 
     private RenewedClaim claim() {
-        String clusterId = checker.sources().clusterId();
+        String clusterId = checker.clusterId();
         return new RenewedClaim(
                 clusterId,
                 session.store()
@@ -143,8 +141,7 @@ final class PartitionRepair implements Repair {
         QuarantineStatus status = readStatus();
         locker.remove(locker.partitions().stream()
                 .map(QuarantinedPartition::key)
-                .filter(key ->
-                        status.readQuarantines(checker.sources().listing(), key).isEmpty())
+                .filter(key -> status.readQuarantines(session.listing(), key).isEmpty())
                 .collect(Collectors.toSet()));
     }
 
@@ -157,7 +154,7 @@ final class PartitionRepair implements Repair {
             QuarantineStatus status = readStatus();
             return status.omitted() == 0 || !pending(status).isEmpty();
         });
-        if (!areAllNamed && !checker.sources().filter().isPartial()) {
+        if (!areAllNamed && !session.filter().isPartial()) {
             failures.add("brokers have quarantined more partitions than they have listed so far; run this again");
         }
         Set<PartitionKey> locked =
@@ -181,8 +178,7 @@ final class PartitionRepair implements Repair {
         Stream<PartitionKey> quarantined = status.namedPartitions().stream()
                 .filter(key -> !attempted.contains(key) && !damaged.contains(key))
                 .filter(checker.topics()::isSelected)
-                .filter(key -> !status.readQuarantines(checker.sources().listing(), key)
-                        .isEmpty());
+                .filter(key -> !status.readQuarantines(session.listing(), key).isEmpty());
         return Stream.concat(damaged.stream().filter(key -> !attempted.contains(key)), quarantined)
                 .toList();
     }
@@ -316,7 +312,7 @@ final class PartitionRepair implements Repair {
 
     private Optional<PartitionSummary> readSummary(PartitionKey key) {
         try {
-            return Optional.of(checker.sources().listing().summary(key));
+            return Optional.of(session.listing().summary(key));
         } catch (StoreException.Corrupt | StoreException.PartialCommit e) {
             // The verification will find the same damage, and report it.
             return Optional.empty();

@@ -2,7 +2,6 @@ package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.check.BucketIndex;
-import dev.shelfmark.tool.check.BucketOwnership;
 import dev.shelfmark.tool.check.CheckSession;
 import dev.shelfmark.tool.check.ConsistencyChecker;
 import dev.shelfmark.tool.check.SessionOptions;
@@ -96,16 +95,15 @@ public final class RepairCommand extends ToolCommand {
     @Override
     protected void run() {
         validate();
-        BucketOwnership ownership = unknownTopics ? BucketOwnership.ALL_TOPICS : BucketOwnership.KNOWN_TOPICS;
         BucketIndex.Depth depth = rewrite ? BucketIndex.Depth.EVERY_SEGMENT : options.depth();
         try (CheckSession session = new CheckSession(options, target(), context(), out(), progress())) {
-            ConsistencyChecker checker = session.connectToCluster(ownership);
-            RepairPolicy policy = policy(checker.sources().clusterId());
+            ConsistencyChecker checker = session.connectToCluster();
+            RepairPolicy policy = policy(checker.clusterId());
             BrokerWait brokerWait = new BrokerWait(wait, context()::requireRunning);
             awaitIdentityOfRefusingProcess(session, checker, brokerWait);
             session.listBucket(checker, depth);
             warnIfObjectsMayBeForeign(session, checker);
-            Repair repair = new RepairPlanner(session, checker, policy, brokerWait).choose();
+            Repair repair = new RepairPlanner(session, checker, policy, brokerWait, unknownTopics).choose();
             MarkerRepair marker = new MarkerRepair(session, checker, brokerWait);
             exitWith((confirmation.isGiven() ? repair.apply() : repair.preview()).code());
             boolean hasExaminedMarker = confirmation.isGiven() ? marker.apply() : marker.preview();
@@ -138,7 +136,7 @@ public final class RepairCommand extends ToolCommand {
                 && checker.topics().listed().isEmpty()) {
             session.progress()
                     .warning("the catalogue has no rows of cluster "
-                            + checker.sources().clusterId() + ", so the command cannot tell who owns the objects in "
+                            + checker.clusterId() + ", so the command cannot tell who owns the objects in "
                             + index.bucket()
                             + ". If this cluster is a copy of one that is still running, they belong to the original,"
                             + " and this cluster's retention and topic deletions would delete them. A copy needs a"
@@ -151,6 +149,7 @@ public final class RepairCommand extends ToolCommand {
         // bucket.
         if (unknownTopics) {
             options.brokers.ignoreFile();
+            options.claimUnknownTopics();
         }
         if (unknownTopics || noBucketCheck) {
             options.bucket.ignoreFile();

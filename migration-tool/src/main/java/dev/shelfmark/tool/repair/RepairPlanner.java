@@ -2,14 +2,12 @@ package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.tool.check.BucketOwnership;
 import dev.shelfmark.tool.check.CatalogueMode;
 import dev.shelfmark.tool.check.CheckSession;
 import dev.shelfmark.tool.check.CheckSummary;
 import dev.shelfmark.tool.check.ConsistencyChecker;
 import dev.shelfmark.tool.check.Finding;
 import dev.shelfmark.tool.check.FindingCause;
-import dev.shelfmark.tool.check.Sources;
 import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import dev.shelfmark.tool.support.cluster.SharedTopics;
 import dev.shelfmark.tool.support.kafka.Brokers;
@@ -23,8 +21,14 @@ import java.util.Set;
  * changes nothing.
  *
  * @param brokerWait waits for the brokers to acknowledge a repair lock, or that tiered storage is paused
+ * @param unknownTopics whether {@code --unknown-topics} was given
  */
-record RepairPlanner(CheckSession session, ConsistencyChecker checker, RepairPolicy policy, BrokerWait brokerWait) {
+record RepairPlanner(
+        CheckSession session,
+        ConsistencyChecker checker,
+        RepairPolicy policy,
+        BrokerWait brokerWait,
+        boolean unknownTopics) {
 
     Repair choose() {
         List<Finding> ofCluster = checker.clusterFindings();
@@ -52,8 +56,7 @@ record RepairPlanner(CheckSession session, ConsistencyChecker checker, RepairPol
             return new OnlineRepair(session, checker, policy);
         }
         // A repair lock needs a catalogue id and brokers. With --unknown-topics there are no brokers.
-        if (checker.topics().quarantineStatus().hasCatalogueId()
-                && checker.sources().bucketOwnership() == BucketOwnership.KNOWN_TOPICS) {
+        if (checker.topics().quarantineStatus().hasCatalogueId() && !unknownTopics) {
             requireRecoverable(plan.reasonToRecover(), CatalogueMode.IN_USE);
             return new PartitionRepair(session, checker, policy, brokerWait, damaged);
         }
@@ -75,11 +78,9 @@ record RepairPlanner(CheckSession session, ConsistencyChecker checker, RepairPol
 
     private void requireRecoverable(Finding reason, CatalogueMode ofCatalogue) {
         session.requireRightBucket(checker, ofCatalogue);
-        Sources sources = checker.sources();
-        Brokers brokers = sources.brokers();
+        Brokers brokers = session.brokers();
         // Without brokers we cannot verify the catalogue, so only go ahead if the operator expects it to stay paused.
-        boolean mayStayPaused =
-                sources.bucketOwnership() == BucketOwnership.ALL_TOPICS || checker.state() == ClusterState.RESTORING;
+        boolean mayStayPaused = unknownTopics || checker.state() == ClusterState.RESTORING;
         boolean lacksBrokers = brokers == null && !mayStayPaused;
         boolean lacksBucket = checker.bucketIndex() == null && !policy.permits(Permission.SKIP_BUCKET);
         if (lacksBrokers || lacksBucket) {
@@ -88,7 +89,7 @@ record RepairPlanner(CheckSession session, ConsistencyChecker checker, RepairPol
         }
         if (brokers != null) {
             SharedTopics.requireNone(
-                    sources.listing(), sources.clusterId(), brokers.topics().keySet());
+                    session.listing(), checker.clusterId(), brokers.topics().keySet());
         }
     }
 }

@@ -61,7 +61,7 @@ final class RepairRun implements AutoCloseable {
         this.checker = checker;
         this.policy = policy;
         this.executor = executor;
-        this.table = session.newTable();
+        this.table = session.newTable(checker.advice());
     }
 
     /** Returns a run that prints what it would do. */

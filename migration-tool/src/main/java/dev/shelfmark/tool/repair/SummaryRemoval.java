@@ -49,7 +49,7 @@ record SummaryRemoval(CheckSession session, ConsistencyChecker checker) {
     }
 
     void apply() {
-        StoreAdministration administration = checker.sources().administration();
+        StoreAdministration administration = session.store().administration();
         for (List<ListedPartition> topic : removableTopics()) {
             checker.requireReady();
             int removed = 0;
@@ -90,7 +90,7 @@ record SummaryRemoval(CheckSession session, ConsistencyChecker checker) {
     /** Whether a partition has any rows or history entries. Unreadable rows count too. */
     private boolean hasRecords(PartitionKey key) {
         checker.requireRunning();
-        CatalogueListing listing = checker.sources().listing();
+        CatalogueListing listing = session.listing();
         return hasItem(after -> listing.segments(key, CatalogueListing.Kept.DELETED, after, PAGE))
                 || hasItem(after -> listing.history(key, after, PAGE))
                 || hasItem(after -> listing.segments(key, CatalogueListing.Kept.LIVE, after, PAGE));

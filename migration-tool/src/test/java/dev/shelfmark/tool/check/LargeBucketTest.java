@@ -90,13 +90,20 @@ final class LargeBucketTest extends TieredCluster implements ObjectStorage {
     }
 
     private long missingRows(PartitionFilter filter) {
-        ConsistencyChecker checker = new ConsistencyChecker(
-                new Sources(
-                        Shell.CLUSTER, filter, shell.store().listing(), shell.provider.administration(), shell.brokers),
-                new CheckOptions(),
-                new ToolContext(
-                        List.of(), connection -> shell.brokers, Clock.systemUTC(), Map.of(), "ada", false, () -> false),
-                new ProgressDisplay(new PrintWriter(Writer.nullWriter()), false, System::nanoTime));
+        ConsistencyChecker checker = new Checkers(
+                        filter,
+                        shell.brokers,
+                        new CheckOptions(),
+                        new ToolContext(
+                                List.of(),
+                                connection -> shell.brokers,
+                                Clock.systemUTC(),
+                                Map.of(),
+                                "ada",
+                                false,
+                                () -> false),
+                        new ProgressDisplay(new PrintWriter(Writer.nullWriter()), false, System::nanoTime))
+                .ofCatalogue(Shell.CLUSTER, shell.store().listing(), shell.provider.administration());
         AtomicLong missing = new AtomicLong();
         try (Workers requests = new Workers(32, 100, () -> false);
                 BucketIndex index = new BucketIndex(

@@ -20,8 +20,7 @@ import dev.shelfmark.store.admin.PartitionScan;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.tool.check.CheckOptions;
 import dev.shelfmark.tool.check.CheckSummary;
-import dev.shelfmark.tool.check.ConsistencyChecker;
-import dev.shelfmark.tool.check.Sources;
+import dev.shelfmark.tool.check.Checkers;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.console.Formats;
@@ -235,8 +234,8 @@ final class AuditAtScaleTest {
         CheckOptions options = new CheckOptions();
         options.listSelectedTopicsOnly();
         return requestsOf(of, store -> {
-            Sources sources = new Sources("c", filter, store.listing(), store.administration(), null);
-            assertThat(new ConsistencyChecker(sources, options, context(), noProgress())
+            assertThat(new Checkers(filter, null, options, context(), noProgress())
+                            .ofCatalogue("c", store.listing(), store.administration())
                             .check(findings -> assertThat(findings).isEmpty()))
                     .isEqualTo(new CheckSummary(partitions, partitions, Set.of()));
         });

@@ -7,10 +7,10 @@ import dev.shelfmark.tool.check.Advice;
 import dev.shelfmark.tool.check.BucketComparison;
 import dev.shelfmark.tool.check.CheckOptions;
 import dev.shelfmark.tool.check.CheckSummary;
+import dev.shelfmark.tool.check.Checkers;
 import dev.shelfmark.tool.check.ConsistencyChecker;
 import dev.shelfmark.tool.check.Finding;
 import dev.shelfmark.tool.check.FindingType;
-import dev.shelfmark.tool.check.Sources;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cluster.SourceOfTruthNotice;
@@ -62,7 +62,6 @@ public final class ReportCommand extends InspectCommand {
     @Override
     protected void run(CatalogueReader reader) {
         ResultFile result = new ResultFile("--file", file);
-        options.expect(target().retention());
         options.listSelectedTopicsOnly();
         try (Brokers brokers = brokerOptions.connect(context(), null)) {
             ReportPage page = readPage(reader, brokers);
@@ -81,11 +80,12 @@ public final class ReportCommand extends InspectCommand {
         noteIfUnregistered(brokers).ifPresent(report::warn);
 
         List<String> clusters = filter().clusters(listing);
+        Checkers checkers = new Checkers(filter(), brokers, options, context(), progress());
         for (String cluster : clusters) {
             // Among several clusters, we assume that the file's bucket belongs to the cluster of the brokers.
             boolean ownsBucket = clusters.size() == 1
                     || (brokers != null && brokers.clusterId().equals(cluster));
-            CheckSummary summary = check(() -> checker(cluster, listing, brokers), ownsBucket, report);
+            CheckSummary summary = check(() -> checkers.of(cluster, target(), listing), ownsBucket, report);
             summary.warnings().forEach(warning -> warn(report, warning));
             if (!summary.isComplete()) {
                 exitWith(ExitCode.REFUSED.code());
@@ -125,15 +125,6 @@ public final class ReportCommand extends InspectCommand {
     private void warn(Report report, String reason) {
         err().warning(reason);
         report.warn("Not everything was examined: " + reason + ".");
-    }
-
-    private ConsistencyChecker checker(String cluster, CatalogueListing listing, @Nullable Brokers brokers) {
-        Brokers own = brokers != null && brokers.clusterId().equals(cluster) ? brokers : null;
-        return new ConsistencyChecker(
-                new Sources(cluster, filter(), listing, target().administration(), own),
-                options,
-                context(),
-                progress());
     }
 
     private String scope(List<String> clusters) {

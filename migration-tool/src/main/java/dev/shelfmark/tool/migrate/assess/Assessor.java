@@ -6,9 +6,9 @@ import dev.shelfmark.tool.audit.CatalogueReader;
 import dev.shelfmark.tool.audit.report.Report;
 import dev.shelfmark.tool.check.BucketComparison;
 import dev.shelfmark.tool.check.CheckOptions;
+import dev.shelfmark.tool.check.Checkers;
 import dev.shelfmark.tool.check.ConsistencyChecker;
 import dev.shelfmark.tool.check.RecentLeftovers;
-import dev.shelfmark.tool.check.Sources;
 import dev.shelfmark.tool.migrate.Obstacle;
 import dev.shelfmark.tool.migrate.TrialImport;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
@@ -119,9 +119,8 @@ final class Assessor {
 
     private ConsistencyChecker checker(CheckOptions options, @Nullable BucketComparison bucket) {
         progress.line("checking the segments");
-        Sources sources = new Sources(
-                kafka.clusterId(), PartitionFilter.ALL, copy, copy.store().administration(), kafka);
-        ConsistencyChecker checker = new ConsistencyChecker(sources, options, context, progress);
+        ConsistencyChecker checker =
+                new Checkers(PartitionFilter.ALL, kafka, options, context, progress).ofCopy(kafka.clusterId(), copy);
         if (bucket != null) {
             bucket.listFor(checker);
         }

@@ -59,16 +59,11 @@ public final class SelectionOptions {
         CatalogueListing listing = store.listing();
         listing.verify();
         store.warnOfRefusals();
-        if (rowsPerSecond != null && !(listing instanceof TopicCopy)) {
+        if (rowsPerSecond != null && store.copy().isEmpty()) {
             return PacedListing.of(listing, rowsPerSecond);
         }
         // If every cluster is paused, read at full speed: no broker is using the store, and all are waiting for us.
         boolean closed = listing.clusters().stream().allMatch(cluster -> cluster.state() == ClusterState.RESTORING);
-        return closed ? listing : paced(listing);
-    }
-
-    /** Throttles a listing, to leave capacity for the brokers. An in-memory copy does not need throttling. */
-    public static CatalogueListing paced(CatalogueListing listing) {
-        return listing instanceof TopicCopy ? listing : PacedListing.of(listing);
+        return closed ? listing : store.pacedListing();
     }
 }

@@ -9,6 +9,7 @@ import dev.shelfmark.store.StoreContext.Role;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.PacedListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
 import dev.shelfmark.tool.support.cluster.OldBrokers;
@@ -155,9 +156,19 @@ public final class StoreHandle {
         return copy == null ? store().listing() : copy;
     }
 
+    /** Returns the listings, throttled to leave capacity for the brokers if they come from a database. */
+    public CatalogueListing pacedListing() {
+        return copy == null ? PacedListing.of(listing()) : copy;
+    }
+
+    /** Returns the copy of Kafka's metadata topic if the command works without a database. */
+    public Optional<TopicCopy> copy() {
+        return Optional.ofNullable(copy);
+    }
+
     /** Closes the store. Only the code that created the handle should call this. */
     public void close() {
-        Optional.ofNullable(copy).ifPresent(TopicCopy::close);
+        copy().ifPresent(TopicCopy::close);
         Optional.ofNullable(store).ifPresent(CatalogueStore::close);
     }
 }

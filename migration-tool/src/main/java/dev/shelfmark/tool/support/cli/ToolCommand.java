@@ -38,7 +38,6 @@ public abstract class ToolCommand implements Callable<Integer> {
     private final Set<String> saidOfTheStore = ConcurrentHashMap.newKeySet();
 
     private @Nullable Brokers brokersOfCopy;
-    private @Nullable TopicCopy copy;
     private @Nullable ProgressDisplay progress;
 
     /** Does the work. The store is closed afterwards. */
@@ -98,8 +97,7 @@ public abstract class ToolCommand implements Callable<Integer> {
                             + " --bootstrap-server HOST:PORT. To read Shelfmark's catalogue, use --config FILE (or "
                             + ConfigOption.VARIABLE + ") with a file that sets 'store'");
         }
-        copy = topicCopyOpener().copyMetadataTopic(brokersOfCopy, progress());
-        target = new StoreHandle(copy, context(), err());
+        target = new StoreHandle(topicCopyOpener().copyMetadataTopic(brokersOfCopy, progress()), context(), err());
     }
 
     /** Whether the operator intends to use a store, rather than Kafka's metadata topic. */
@@ -113,7 +111,8 @@ public abstract class ToolCommand implements Callable<Integer> {
 
     /** If the command has read a copy of the metadata topic that may be incomplete, says why and sets the exit code. */
     protected final void warnIfCopyIsIncomplete() {
-        for (String problem : copy == null ? List.<String>of() : copy.problemsSoFar()) {
+        Optional<TopicCopy> copy = Optional.ofNullable(target).flatMap(StoreHandle::copy);
+        for (String problem : copy.map(TopicCopy::problemsSoFar).orElse(List.of())) {
             progress().warning("the result may be incomplete, because " + problem);
             exitWith(ExitCode.REFUSED.code());
         }

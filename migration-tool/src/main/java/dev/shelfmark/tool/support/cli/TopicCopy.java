@@ -7,7 +7,6 @@ import dev.shelfmark.tool.support.kafka.Brokers;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
 
 /**
@@ -16,11 +15,6 @@ import java.util.UUID;
  * treat both alike. However, it has no history, and only keeps those deleted segments that the checks need.
  */
 public interface TopicCopy extends CatalogueListing {
-
-    /** Returns the listing as a {@code TopicCopy}, or empty if it belongs to a real catalogue. */
-    static Optional<TopicCopy> of(CatalogueListing listing) {
-        return listing instanceof TopicCopy copy ? Optional.of(copy) : Optional.empty();
-    }
 
     /** Returns the in-memory store that holds the copy. Unlike this listing, the store does not look for new events. */
     CatalogueStore store();
