@@ -219,7 +219,7 @@ abstract class RepairContract extends StoreContract {
         key = new PartitionKey(key.clusterId(), UUID.randomUUID(), 0);
         upload(segment(0));
         assertThat(run(1, "check CONFIG --output csv --cluster=" + key.clusterId()))
-                .contains("HEAD_MISMATCH", TextualId.of(torn.topicId()));
+                .contains("OUTDATED_ROWS", TextualId.of(torn.topicId()));
         close();
 
         assertThat(repair(0)).contains("3 x OUTDATED_ROWS");

@@ -6,9 +6,9 @@ import dev.shelfmark.audit.status.Problem;
 import dev.shelfmark.audit.status.QuarantineStatus;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.tool.audit.Statement.Situation;
+import dev.shelfmark.tool.audit.Statement.Subject;
 import dev.shelfmark.tool.check.ClusterRules;
 import dev.shelfmark.tool.check.FindingType;
 import dev.shelfmark.tool.support.cluster.SourceOfTruthNotice;
@@ -30,8 +30,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param stopsAll whether no broker writes to the catalogue
  * @param stoppedBrokers the individual brokers that tier nothing
+ * @param mayLackAnyRow whether brokers refuse the catalogue, or have more quarantines than they can list
  */
-record CatalogueStatus(List<Statement> statements, boolean stopsAll, Set<Integer> stoppedBrokers) {
+record CatalogueStatus(
+        List<Statement> statements, boolean stopsAll, Set<Integer> stoppedBrokers, boolean mayLackAnyRow) {
 
     private static final Set<Problem.Kind> STOP_ALL =
             EnumSet.of(Problem.Kind.REFUSED, Problem.Kind.DRAINING, Problem.Kind.READ_ONLY);
@@ -41,7 +43,7 @@ record CatalogueStatus(List<Statement> statements, boolean stopsAll, Set<Integer
                 .filter(problem -> problem.kind() != Problem.Kind.NOTE)
                 .toList();
         List<Statement> statements = new ArrayList<>();
-        problems.forEach(problem -> statements.add(explain(problem, status.state())));
+        problems.forEach(problem -> statements.add(explain(problem)));
         Optional<String> notice = SourceOfTruthNotice.of(status.clusterId(), status.record(), now);
         notice.ifPresent(text -> statements.add(Statement.of(
                 Situation.NOT_SOURCE_OF_TRUTH,
@@ -50,8 +52,10 @@ record CatalogueStatus(List<Statement> statements, boolean stopsAll, Set<Integer
                 "Run 'shelfmark state'.")));
         boolean stopsAll =
                 notice.isPresent() || problems.stream().map(Problem::kind).anyMatch(STOP_ALL::contains);
+        Optional<Problem> unlisted = ClusterRules.unlistedQuarantines(status);
         if (!stopsAll) {
             statements.addAll(explainQuarantines(status, listing, topic));
+            unlisted.map(CatalogueStatus::explain).ifPresent(statements::add);
         }
         return new CatalogueStatus(
                 statements,
@@ -59,26 +63,15 @@ record CatalogueStatus(List<Statement> statements, boolean stopsAll, Set<Integer
                 problems.stream()
                         .map(Problem::brokerId)
                         .filter(Objects::nonNull)
-                        .collect(Collectors.toSet()));
+                        .collect(Collectors.toSet()),
+                unlisted.isPresent() || problems.stream().anyMatch(problem -> problem.kind() == Problem.Kind.REFUSED));
     }
 
-    private static Statement explain(Problem problem, ClusterState state) {
-        FindingType kind = ClusterRules.causeOf(problem.kind()).orElseThrow().kind();
-        Situation situation = switch (problem.kind()) {
-            case REFUSED -> Situation.REFUSED;
-            case DRAINING -> state == ClusterState.DRAINING_TO_READY ? Situation.CUTTING_OVER : Situation.ROLLING_BACK;
-            case PAUSED_BROKER, SILENT_BROKER -> Situation.LEADER_UNAVAILABLE;
-            default -> Situation.CLUSTER_PROBLEM;
-        };
-        String label = switch (problem.kind()) {
-            case REFUSED, DRAINING, PAUSED_BROKER, READ_ONLY -> "PAUSED";
-            case SILENT_BROKER -> "SILENT";
-            default -> kind.name();
-        };
-        String text =
-                label + ": " + problem.text() + "." + (problem.kind().mayLackRows() ? " Rows may be missing." : "");
-        return new Statement(
-                situation, text, problem.next().isEmpty() ? kind.advice() : problem.advice(), List.of(), kind);
+    private static Statement explain(Problem problem) {
+        FindingType kind = ClusterRules.kindOf(problem).orElseThrow();
+        String text = problem.text() + "." + (problem.kind().mayLackRows() ? " Rows may be missing." : "");
+        String next = problem.next().isEmpty() ? kind.advice() : problem.advice();
+        return Statement.ofFinding(Subject.CATALOGUE, kind, text, next);
     }
 
     private static List<Statement> explainQuarantines(
@@ -94,17 +87,13 @@ record CatalogueStatus(List<Statement> statements, boolean stopsAll, Set<Integer
         }
         String next = NextSteps.asSentence(NextSteps.forQuarantine(status.clusterId()));
         List<Statement> statements = new ArrayList<>();
-        byCause.forEach((cause, partitions) -> statements.add(new Statement(
-                Situation.QUARANTINED,
-                "QUARANTINED: " + name(partitions) + ", because " + cause
-                        + ". Uploads, remote deletions and reads of tiered data are paused there. Rows may be"
-                        + " missing, so the remote figures below may be too low.",
-                next,
-                partitions)));
-        quarantines
-                .unlisted()
-                .ifPresent(problem -> statements.add(
-                        Statement.of(Situation.QUARANTINED, "QUARANTINED: " + problem.text() + ".", next)));
+        byCause.forEach((cause, partitions) -> {
+            String text = name(partitions) + ", because " + cause
+                    + ". Uploads, remote deletions and reads of tiered data are paused there. Rows may be"
+                    + " missing, so the remote figures below may be too low.";
+            Statement statement = Statement.ofFinding(Subject.CATALOGUE, FindingType.QUARANTINED, text, next);
+            statements.add(statement.about(partitions, statement.text()));
+        });
         return statements;
     }
 
@@ -115,26 +104,22 @@ record CatalogueStatus(List<Statement> statements, boolean stopsAll, Set<Integer
 
     /** Returns whether the catalogue's rows are current, so that conclusions may be drawn from them. */
     boolean isSourceOfTruth() {
-        return !has(Situation.NOT_SOURCE_OF_TRUTH);
+        return statements.stream().noneMatch(why -> why.situation() == Situation.NOT_SOURCE_OF_TRUTH);
     }
 
     /** Returns whether this status already explains why the leader of a log uploads nothing. */
     boolean blocksUploads(@Nullable PartitionLog log) {
-        return stopsAll || (log != null && (stoppedBrokers.contains(log.leader()) || isQuarantined(log)));
+        return stopsAll || (log != null && (stoppedBrokers.contains(log.leader()) || mayLackRows(log)));
     }
 
     /** Returns whether a gap between a partition's rows says nothing about its records. */
     boolean mayLackRows(PartitionLog log) {
-        return isQuarantined(log) || has(Situation.REFUSED);
-    }
-
-    private boolean has(Situation situation) {
-        return statements.stream().anyMatch(why -> why.situation() == situation);
+        return isQuarantined(log) || mayLackAnyRow;
     }
 
     private boolean isQuarantined(PartitionLog log) {
         return statements.stream()
-                .anyMatch(why -> why.situation() == Situation.QUARANTINED
+                .anyMatch(why -> why.kind() == FindingType.QUARANTINED
                         && why.warnsAbout(log.partition().partition()));
     }
 }

@@ -83,10 +83,11 @@ record DiskExplainer(PartitionFacts partition, PartitionLog log, Instant now) {
         String next = "If the difference persists, broker " + broker
                 + " is not finding out what has been tiered. Search its log for 'RLMFollowerTask' and for"
                 + " errors from its metadata manager.";
-        return new PartitionNote(partition.number(), Situation.LARGER_REPLICA, 0, text, next, Integer.toString(broker));
+        return new PartitionNote(
+                partition.number(), Statement.of(Situation.LARGER_REPLICA, text, next), 0, Integer.toString(broker));
     }
 
     private PartitionNote note(Situation situation, long sinceMs, String text, String next) {
-        return new PartitionNote(partition.number(), situation, sinceMs, text, next, "");
+        return new PartitionNote(partition.number(), Statement.of(situation, text, next), sinceMs, "");
     }
 }

@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.audit;
 
-import dev.shelfmark.tool.audit.Statement.Situation;
+import dev.shelfmark.tool.audit.Statement.Subject;
 import dev.shelfmark.tool.check.Advice;
 import dev.shelfmark.tool.check.Finding;
 import dev.shelfmark.tool.check.FindingType;
@@ -31,8 +31,7 @@ record FindingExplainer(Advice advice) {
     List<Statement> ofTopic(List<Finding> findings) {
         return findings.stream()
                 .filter(finding -> finding.place().partition() == null)
-                .map(finding -> new Statement(
-                        situationOf(finding.kind()), text(finding, 1), next(finding), List.of(), finding.kind()))
+                .map(finding -> statement(finding, 1))
                 .toList();
     }
 
@@ -41,35 +40,24 @@ record FindingExplainer(Advice advice) {
         Instant since = first.since();
         return new PartitionNote(
                 first.place().key().partition(),
-                situationOf(first.kind()),
+                statement(first, same.size()),
                 since == null ? 0 : since.toEpochMilli(),
-                text(first, same.size()),
-                next(first),
-                first.kind().name(),
-                first.kind());
+                "");
     }
 
-    private String text(Finding finding, int count) {
-        String more = count == 1 ? "" : " (and " + Formats.count(count - 1L) + " more)";
-        return finding.kind() + more + ": " + finding.detail() + ". " + advice.meaning(finding.kind());
-    }
-
-    private String next(Finding finding) {
-        return advice.nextStep(finding)
+    private Statement statement(Finding finding, int count) {
+        FindingType kind = finding.kind();
+        String more = count == 1 ? "" : "; and " + Formats.count(count - 1L) + " more like it";
+        String next = advice.nextStep(finding)
                 + (advice.command(finding.cause()).isEmpty() ? "" : " 'shelfmark check' shows the command.");
+        return Statement.ofFinding(subjectOf(kind), kind, finding.detail() + more + ". " + advice.meaning(kind), next);
     }
 
-    /** Scripts know these codes from the time before statements had a kind. */
-    private static Situation situationOf(FindingType kind) {
+    private static Subject subjectOf(FindingType kind) {
         return switch (kind) {
-            case DAMAGED_ROW, OUTDATED_ROWS -> Situation.DAMAGED;
-            case ONLY_LOCAL -> Situation.ONLY_LOCAL;
-            case GAP -> Situation.NOT_COVERED;
-            case STALLED_DELETION -> Situation.DELETION_UNFINISHED;
-            // A single run finds overdue retention only behind such a timestamp.
-            case OVERDUE_RETENTION -> Situation.REMOTE_FUTURE_TIMESTAMP;
-            case LEFTOVER_SEGMENT -> Situation.LEFT_BEHIND;
-            default -> Situation.FINDING;
+            case DAMAGED_ROW, OUTDATED_ROWS -> Subject.CATALOGUE;
+            case STALLED_DELETION, OVERDUE_RETENTION, LEFTOVER_SEGMENT -> Subject.RETENTION;
+            default -> Subject.TIERING;
         };
     }
 }

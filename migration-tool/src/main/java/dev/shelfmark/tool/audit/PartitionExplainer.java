@@ -3,6 +3,8 @@ package dev.shelfmark.tool.audit;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.audit.Statement.Situation;
+import dev.shelfmark.tool.audit.Statement.Subject;
+import dev.shelfmark.tool.check.FindingType;
 import dev.shelfmark.tool.support.cluster.UploadProgress;
 import dev.shelfmark.tool.support.cluster.UploadProgress.Stall;
 import dev.shelfmark.tool.support.console.Formats;
@@ -43,13 +45,11 @@ record PartitionExplainer(PartitionFacts partition, Instant now, Duration stalle
     }
 
     private PartitionNote stalled(Stall stall) {
-        String text = "STALLED since " + Formats.time(stall.since()) + ": " + stall.detail() + ".";
+        String text = "since " + Formats.time(stall.since()) + ", " + stall.detail() + ".";
         return new PartitionNote(
                 partition.number(),
-                Situation.STALLED,
+                Statement.ofFinding(Subject.TIERING, FindingType.STALLED_UPLOAD, text, stall.advice()),
                 stall.since().toEpochMilli(),
-                text,
-                stall.advice(),
                 stall.cause() + " " + stall.broker());
     }
 
@@ -185,7 +185,7 @@ record PartitionExplainer(PartitionFacts partition, Instant now, Duration stalle
     }
 
     private Optional<PartitionNote> note(Situation situation, long sinceMs, String text, String next) {
-        return Optional.of(new PartitionNote(partition.number(), situation, sinceMs, text, next, ""));
+        return Optional.of(new PartitionNote(partition.number(), Statement.of(situation, text, next), sinceMs, ""));
     }
 
     private static String offsets(SegmentRecord segment) {

@@ -8,31 +8,35 @@ import org.jspecify.annotations.Nullable;
 /**
  * One answer of {@code explain}.
  *
+ * @param situation null if the statement reports a finding
+ * @param kind the kind of that finding; null otherwise
  * @param next the next step; empty if there is none
  * @param partitions the partitions that it is about; empty if it is about the whole topic
- * @param kind what {@code check} reports for it; null if it is not a finding
  */
 record Statement(
-        Situation situation,
+        Subject subject,
+        @Nullable Situation situation,
+        @Nullable FindingType kind,
         String text,
         String next,
-        List<Integer> partitions,
-        @Nullable FindingType kind) {
-
-    Statement(Situation situation, String text, String next, List<Integer> partitions) {
-        this(situation, text, next, partitions, situation.kind);
-    }
+        List<Integer> partitions) {
 
     static Statement of(Situation situation, String text) {
         return of(situation, text, "");
     }
 
     static Statement of(Situation situation, String text, String next) {
-        return new Statement(situation, text, next, List.of());
+        return new Statement(situation.subject, situation, null, text, next, List.of());
     }
 
-    Subject subject() {
-        return situation.subject;
+    /** Reports a fault under the name that {@code check} gives it. */
+    static Statement ofFinding(Subject subject, FindingType kind, String text, String next) {
+        return new Statement(subject, null, kind, kind + ": " + text, next, List.of());
+    }
+
+    /** Returns this statement for some partitions, with a text that names them. */
+    Statement about(List<Integer> numbers, String newText) {
+        return new Statement(subject, situation, kind, newText, next, numbers);
     }
 
     /** Returns whether it names something to act on, in this partition or in the whole topic. */
@@ -58,29 +62,17 @@ record Statement(
         }
     }
 
-    /** What a statement says, as a code for scripts. */
+    /** What a statement says if it is not a finding, as a code for scripts. */
     enum Situation {
         NOT_SOURCE_OF_TRUTH(Subject.SOURCE),
         METADATA_TOPIC(Subject.SOURCE),
-        METADATA_TOPIC_FAULTY(Subject.SOURCE),
         IDENTITY(Subject.TOPIC),
         DELETED(Subject.TOPIC),
-        REFUSED(Subject.CATALOGUE, FindingType.CLOSED),
-        CUTTING_OVER(Subject.CATALOGUE),
-        ROLLING_BACK(Subject.CATALOGUE),
-        LEADER_UNAVAILABLE(Subject.CATALOGUE, FindingType.BROKER_NOT_TIERING),
 
-        QUARANTINED(Subject.CATALOGUE, FindingType.QUARANTINED),
-        CLUSTER_PROBLEM(Subject.CATALOGUE),
-        DAMAGED(Subject.CATALOGUE),
         ENABLED(Subject.TIERING),
         DISABLED(Subject.TIERING),
         PAUSED(Subject.TIERING),
         UNCLEAN_ELECTION_ENABLED(Subject.TIERING),
-        ONLY_LOCAL(Subject.TIERING),
-        NOT_COVERED(Subject.TIERING),
-        STALLED(Subject.TIERING, FindingType.STALLED_UPLOAD),
-        FINDING(Subject.TIERING),
         NO_LEADER(Subject.TIERING),
         UPLOADING(Subject.TIERING),
         UPLOAD_FAILED(Subject.TIERING),
@@ -96,26 +88,16 @@ record Statement(
         LOCAL_DELETION_DUE(Subject.LOCAL),
         LARGER_REPLICA(Subject.LOCAL),
         RETENTION_SETTINGS(Subject.RETENTION),
-        DELETION_UNFINISHED(Subject.RETENTION),
-        LEFT_BEHIND(Subject.RETENTION),
         DELETION_DUE(Subject.RETENTION),
         NEXT_DELETION(Subject.RETENTION),
         REMOTE_FUTURE_TIMESTAMP(Subject.RETENTION),
         PREVIEW(Subject.PREVIEW),
-        BROKERS_NOT_ASKED(Subject.UNKNOWN),
-        NOT_EXAMINED(Subject.UNKNOWN, FindingType.NOT_EXAMINED);
+        BROKERS_NOT_ASKED(Subject.UNKNOWN);
 
         private final Subject subject;
 
-        final @Nullable FindingType kind;
-
         Situation(Subject subject) {
-            this(subject, null);
-        }
-
-        Situation(Subject subject, @Nullable FindingType kind) {
             this.subject = subject;
-            this.kind = kind;
         }
     }
 }

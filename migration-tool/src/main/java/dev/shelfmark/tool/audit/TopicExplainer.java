@@ -75,7 +75,7 @@ record TopicExplainer(
         statements.addAll(PartitionNote.merge(notes));
         List<String> omissions =
                 new ArrayList<>(summary.isComplete() || !catalogue.isSourceOfTruth() ? List.of() : summary.warnings());
-        if (notes.stream().anyMatch(note -> note.kind() == FindingType.MISSING_OBJECT)) {
+        if (notes.stream().anyMatch(note -> note.statement().kind() == FindingType.MISSING_OBJECT)) {
             doubtAboutBucket.get().ifPresent(omissions::add);
         }
         return new TopicExplanation(
@@ -86,7 +86,7 @@ record TopicExplainer(
 
     /** Whether a note names a cause that a finding names too, together with its outcome. */
     private static boolean isRepeatedBy(PartitionNote note, List<Finding> findings) {
-        return note.situation() == Situation.REMOTE_FUTURE_TIMESTAMP
+        return note.statement().situation() == Situation.REMOTE_FUTURE_TIMESTAMP
                 && findings.stream()
                         .anyMatch(finding -> finding.kind() == FindingType.OVERDUE_RETENTION
                                 && finding.place().key().partition() == note.partition());

@@ -1,6 +1,8 @@
 package dev.shelfmark.tool.audit;
 
 import dev.shelfmark.tool.audit.Statement.Situation;
+import dev.shelfmark.tool.audit.Statement.Subject;
+import dev.shelfmark.tool.check.FindingType;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.util.ArrayList;
@@ -34,15 +36,15 @@ record TopicExplanation(List<Statement> statements, List<Preview> preview) {
         all.add(Statement.of(
                 Situation.METADATA_TOPIC, "Read from " + MetadataTopic.NAME + ", because no store is configured."));
         problems.forEach(
-                problem -> all.add(Statement.of(Situation.METADATA_TOPIC_FAULTY, "WARNING: " + problem + ".")));
+                problem -> all.add(Statement.ofFinding(Subject.SOURCE, FindingType.NOT_EXAMINED, problem + ".", "")));
         return new TopicExplanation(all, preview);
     }
 
     /** Returns this explanation with a statement for each of these clauses, which say what could not be examined. */
     TopicExplanation withOmissions(List<String> reasons) {
         List<Statement> all = new ArrayList<>(statements);
-        reasons.forEach(reason ->
-                all.add(Statement.of(Situation.NOT_EXAMINED, "Not everything was examined: " + reason + ".")));
+        reasons.forEach(
+                reason -> all.add(Statement.ofFinding(Subject.UNKNOWN, FindingType.NOT_EXAMINED, reason + ".", "")));
         return new TopicExplanation(all, preview);
     }
 

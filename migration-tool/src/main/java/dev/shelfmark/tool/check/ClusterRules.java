@@ -33,7 +33,7 @@ public final class ClusterRules {
                 .flatMap(cluster ->
                         MarkerStatus.read(store, cluster, sources.brokers()).problem())
                 .ifPresent(problems::add);
-        status.quarantines().unlisted().ifPresent(problems::add);
+        unlistedQuarantines(status).ifPresent(problems::add);
         Finding.Place place = new Finding.Place(sources.clusterId(), "", "", null);
         List<Finding> findings = new ArrayList<>();
         for (Problem problem : problems) {
@@ -61,6 +61,13 @@ public final class ClusterRules {
         return findings;
     }
 
+    /** Each partition reports its own quarantine. If brokers cannot list them all, the rest were not examined. */
+    public static Optional<Problem> unlistedQuarantines(ClusterStatus status) {
+        return status.quarantines()
+                .unlisted()
+                .map(problem -> Problem.of(Problem.Kind.NOT_EXAMINED, problem.text(), problem.next()));
+    }
+
     private static void checkPurging(
             StoreAdministration store, BiConsumer<FindingCause, String> found, Consumer<String> notes) {
         try {
@@ -71,21 +78,25 @@ public final class ClusterRules {
         }
     }
 
+    /** Returns the name under which every command reports a problem; empty if it is only a note. */
+    public static Optional<FindingType> kindOf(Problem problem) {
+        return causeOf(problem.kind()).map(FindingCause::kind);
+    }
+
     /** Returns the cause, and with it the severity, of a problem of the whole cluster; empty if it is only a note. */
-    public static Optional<FindingCause> causeOf(Problem.Kind kind) {
+    private static Optional<FindingCause> causeOf(Problem.Kind kind) {
         return Optional.ofNullable(
                 switch (kind) {
-                    case REFUSED -> FindingCause.REFUSED_BY_BROKER;
-                    case UNREGISTERED, RESTORING -> FindingCause.CLOSED;
+                    case REFUSED, UNREGISTERED, RESTORING -> FindingCause.CLOSED;
                     case PREPARING_ROLLBACK -> FindingCause.UNFINISHED_ROLLBACK;
-                    case DRAINING, READ_ONLY, PAUSED_BROKER -> FindingCause.CLOSED_BROKER;
+                    case DRAINING, READ_ONLY, PAUSED_BROKER -> FindingCause.PAUSED_BROKER;
                     case SILENT_BROKER -> FindingCause.SILENT_BROKER;
                     case FOREIGN_BROKER -> FindingCause.FOREIGN_BROKER;
                     case UNPROTECTED_BROKER -> FindingCause.UNPROTECTED_BROKER;
                     case DEGRADED_BROKER -> FindingCause.DEGRADED_BROKER;
                     case MISSING_MARKER -> FindingCause.MISSING_CUTOVER_MARKER;
-                    // Each partition reports its own quarantine, so this is about those that brokers cannot list.
-                    case QUARANTINED, NOT_EXAMINED -> FindingCause.NOT_EXAMINED;
+                    case QUARANTINED -> FindingCause.QUARANTINED;
+                    case NOT_EXAMINED -> FindingCause.NOT_EXAMINED;
                     case NOTE -> null;
                 });
     }

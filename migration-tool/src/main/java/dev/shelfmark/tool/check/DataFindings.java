@@ -24,7 +24,7 @@ final class DataFindings {
             case DAMAGED_INDEX -> FindingCause.DAMAGED_INDEX;
             case NOT_FOUND -> FindingCause.SEGMENT_NOT_FOUND;
             case NOT_DECRYPTED -> FindingCause.SEGMENT_NOT_DECRYPTED;
-            case ARCHIVED, NOT_READ -> FindingCause.SEGMENT_NOT_READ;
+            case ARCHIVED, NOT_READ -> FindingCause.NOT_EXAMINED;
         };
         Finding.Place place =
                 Finding.Place.of(problem.partition().key(), problem.partition().topicName());

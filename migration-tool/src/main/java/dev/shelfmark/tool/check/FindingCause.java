@@ -5,22 +5,17 @@ package dev.shelfmark.tool.check;
  * do. A partition's findings are repaired in the order of these constants.
  *
  * <p>Operators only see a finding's {@link FindingType} and its detail, so each detail must make sense without the
- * cause. However, scripts see these names in the JSON and CSV field {@code cause}, so they must not change.
+ * cause.
  */
 public enum FindingCause {
-    /**
-     * A broker has refused the catalogue, for example because the catalogue lacks changes that the broker has seen, or
-     * because the broker cannot read another broker's coordination state.
-     */
-    REFUSED_BY_BROKER(FindingType.CLOSED, Severity.ERROR, Remedy.RECOVER),
-    /** The cluster is restoring, or is not registered. */
+    /** The cluster is restoring or not registered, or a broker has refused the catalogue. */
     CLOSED(FindingType.CLOSED, Severity.ERROR, Remedy.RECOVER),
     FOREIGN_BROKER(FindingType.FOREIGN_BROKER, Severity.ERROR, Remedy.BY_HAND),
     /**
      * A broker, or another process with its id, has paused tiered storage, or the cluster's state or a read-only database keeps it paused. A
      * process that was refused is still reported for up to five minutes after it has stopped.
      */
-    CLOSED_BROKER(FindingType.BROKER_NOT_TIERING, Severity.ERROR, Remedy.BY_HAND),
+    PAUSED_BROKER(FindingType.BROKER_NOT_TIERING, Severity.ERROR, Remedy.BY_HAND),
     /** A broker has stopped writing heartbeats, although it has not shut down. */
     SILENT_BROKER(FindingType.BROKER_NOT_TIERING, Severity.ERROR, Remedy.BY_HAND),
     /**
@@ -72,10 +67,7 @@ public enum FindingCause {
     ABANDONED_ROW(FindingType.OUTSIDE_LOG, Severity.WARNING, Remedy.RETIRE),
     /** Like {@link #ABANDONED_ROW}, but the segment has no live row, so only its objects remain. */
     ABANDONED_OBJECTS(FindingType.OUTSIDE_LOG, Severity.WARNING, Remedy.CLEAN_IF_NAMED),
-    /** The first or the last tiered offsets are missing. At the next leader change Kafka may drop them permanently. */
-    NOT_COVERED(FindingType.GAP, Severity.LOSS, Remedy.BY_HAND),
     ONLY_LOCAL(FindingType.ONLY_LOCAL, Severity.LOSS, Remedy.BY_HAND),
-    /** Offsets between two segments are missing. Consumers skip ahead there, or keep starting over. */
     GAP(FindingType.GAP, Severity.LOSS, Remedy.BY_HAND),
     /** The records fail their CRC, or do not match the size, offsets or leader epochs in their row. */
     DAMAGED_RECORDS(FindingType.DAMAGED_SEGMENT, Severity.LOSS, Remedy.BY_HAND),
@@ -86,11 +78,6 @@ public enum FindingCause {
     SEGMENT_NOT_DECRYPTED(FindingType.SEGMENT_NOT_DECRYPTED, Severity.LOSS, Remedy.BY_HAND),
     /** An index does not match the records. Consumers may skip records, or see aborted ones. */
     DAMAGED_INDEX(FindingType.DAMAGED_SEGMENT, Severity.ERROR, Remedy.BY_HAND),
-    /**
-     * Reading a segment failed, for example because of a timeout, an archived object or an unknown key. The segment may
-     * be intact.
-     */
-    SEGMENT_NOT_READ(FindingType.NOT_EXAMINED, Severity.WARNING, Remedy.BY_HAND),
     /**
      * The segment is unreadable during a recovery that runs without brokers, so a restored cluster would lack its
      * records.
@@ -131,7 +118,7 @@ public enum FindingCause {
     UNDELETED_SEGMENT(FindingType.UNDELETED_SEGMENT, Severity.WARNING, Remedy.CLEAN_IF_NAMED),
     OBJECT_OF_UNKNOWN_TOPIC(FindingType.OBJECT_OF_UNKNOWN_TOPIC, Severity.WARNING, Remedy.CLEAN_IF_NAMED),
     PURGE_BACKLOG(FindingType.PURGE_BACKLOG, Severity.WARNING, Remedy.BY_HAND),
-    /** A partition, a topic, the cutover marker or the sizes of objects could not be examined. */
+    /** A segment, a partition, a topic, the cutover marker or the sizes of objects could not be examined. */
     NOT_EXAMINED(FindingType.NOT_EXAMINED, Severity.WARNING, Remedy.BY_HAND);
 
     /** How bad a finding is. */

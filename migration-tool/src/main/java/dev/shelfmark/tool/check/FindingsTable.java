@@ -46,8 +46,7 @@ public final class FindingsTable implements AutoCloseable {
             Column.of("result", Row::result),
             Column.of("since", row -> row.first.since(), Form.NOTE),
             Column.of("detail", Row::detail, Form.NOTE),
-            Column.of("command", Row::command, Form.WIDE),
-            Column.of("cause", row -> row.first.cause(), Form.FOR_SCRIPTS));
+            Column.of("command", Row::command, Form.WIDE));
 
     /**
      * A group of findings with the same cause. To save memory while the table buffers its rows, we keep only the first
@@ -113,7 +112,7 @@ public final class FindingsTable implements AutoCloseable {
         Instant since = known(same, Finding::since).min(Instant::compareTo).orElse(null);
         Finding widened =
                 same.get(0).withOffsets(start, end, same.get(0).epoch()).withSince(since);
-        rows.add(new Row(widened, same.size(), text ? result.label() : result.releasedLabel(), command(widened)));
+        rows.add(new Row(widened, same.size(), result.label(), command(widened)));
     }
 
     private static <T> Stream<T> known(List<Finding> findings, Function<Finding, @Nullable T> value) {

@@ -108,8 +108,7 @@ final class GapRules {
                 : Long.MAX_VALUE;
         List<Finding> findings = new ArrayList<>();
         for (Coverage.Gap gap : Coverage.splitAt(localStart, snapshot.partition(), start, end)) {
-            FindingCause cause = gap.position() == Coverage.Position.LOCAL ? FindingCause.ONLY_LOCAL : FindingCause.GAP;
-            findings.add(finding(cause, snapshot, gap, epoch));
+            findings.add(finding(snapshot, gap, epoch));
         }
         return findings;
     }
@@ -122,16 +121,8 @@ final class GapRules {
         TieredOffsets tiered = Coverage.expectedBy(
                 Objects.requireNonNull(snapshot.tiered()), snapshot.rows().summary(), snapshot.log());
         return Coverage.gaps(snapshot.partition(), snapshot.log(), tiered, coverage.segments()).stream()
-                .map(gap -> finding(causeAt(gap.position()), snapshot, gap, null))
+                .map(gap -> finding(snapshot, gap, null))
                 .toList();
-    }
-
-    private static FindingCause causeAt(Coverage.Position position) {
-        return switch (position) {
-            case AT_AN_END -> FindingCause.NOT_COVERED;
-            case BETWEEN_SEGMENTS -> FindingCause.GAP;
-            case LOCAL -> FindingCause.ONLY_LOCAL;
-        };
     }
 
     /**
@@ -158,8 +149,8 @@ final class GapRules {
                 && Objects.requireNonNull(gap.startOffset()) <= segment.endOffset();
     }
 
-    private static Finding finding(
-            FindingCause cause, PartitionSnapshot snapshot, Coverage.Gap gap, @Nullable Integer epoch) {
+    private static Finding finding(PartitionSnapshot snapshot, Coverage.Gap gap, @Nullable Integer epoch) {
+        FindingCause cause = gap.position() == Coverage.Position.LOCAL ? FindingCause.ONLY_LOCAL : FindingCause.GAP;
         return Finding.of(
                         cause,
                         snapshot.place(),

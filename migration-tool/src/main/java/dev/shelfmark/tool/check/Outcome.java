@@ -17,18 +17,8 @@ public enum Outcome {
         this.label = label;
     }
 
-    /** The text shown in a table. */
     public String label() {
         return label;
-    }
-
-    /** The value in JSON and CSV. It keeps the wording of earlier releases, because scripts depend on it. */
-    String releasedLabel() {
-        return switch (this) {
-            case WOULD_REPAIR -> "would mend";
-            case REPAIRED -> "mended";
-            default -> label;
-        };
     }
 
     /** Whether the finding is gone, so that it needs no advice. */

@@ -36,7 +36,7 @@ final class Cleanup {
     private static final Set<Remedy> DELETING_REMEDIES = Set.of(Remedy.CLEAN, Remedy.CLEAN_IF_NAMED);
     /** Causes that suggest that the catalogue may be missing rows, in addition to the findings that need a recovery. */
     private static final Set<FindingCause> UNTRUSTED =
-            Set.of(FindingCause.FOREIGN_BROKER, FindingCause.CLOSED_BROKER, FindingCause.UNREADABLE_ROW);
+            Set.of(FindingCause.FOREIGN_BROKER, FindingCause.PAUSED_BROKER, FindingCause.UNREADABLE_ROW);
 
     /** Plans or deletes the objects of some findings, and passes each handled finding to {@code handled}. */
     private interface Handler {

@@ -9,6 +9,7 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.audit.Statement.Situation;
+import dev.shelfmark.tool.check.FindingType;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
@@ -73,7 +74,7 @@ final class ExplainCommandTest {
         shell.brokers.timestamps.put(new TopicPartition("orders", 1), recent);
 
         assertThat(explain("")).contains("partly in closed segments", "a transaction is open at offset 300");
-        assertThat(situations()).doesNotContain(Situation.ACTIVE_SEGMENT);
+        assertThat(values("situation")).doesNotContain(Situation.ACTIVE_SEGMENT.name());
     }
 
     @Test
@@ -97,20 +98,20 @@ final class ExplainCommandTest {
         heartbeat(Shell.NOW.minusSeconds(600));
         assertThat(explain(""))
                 .contains(
-                        "SILENT: broker 1 has sent no heartbeat since",
+                        "BROKER_NOT_TIERING: broker 1 has sent no heartbeat since",
                         "restart it with the plugin",
                         "are due for deletion");
-        assertThat(situations()).doesNotContain(Situation.ACTIVE_SEGMENT);
+        assertThat(values("situation")).doesNotContain(Situation.ACTIVE_SEGMENT.name());
     }
 
     @Test
     void aPartitionThatLostRowsDoesNotLookHealthy() {
         partition(0, 20);
-        assertThat(situations()).doesNotContain(Situation.DAMAGED);
+        assertThat(values("kind")).doesNotContain(FindingType.DAMAGED_ROW.name(), FindingType.OUTDATED_ROWS.name());
 
         AuditFixture.of(shell.store(), "orders", 0).summaryOf(4, 99, Map.of());
         assertThat(explain("")).contains("Partition 0: OUTDATED_ROWS", "shelfmark check");
-        assertThat(situations()).doesNotContain(Situation.ACTIVE_SEGMENT);
+        assertThat(values("situation")).doesNotContain(Situation.ACTIVE_SEGMENT.name());
     }
 
     @Test
@@ -126,14 +127,14 @@ final class ExplainCommandTest {
     void importedCopyIsAnnouncedFirstAndNotDiagnosed() {
         partition(0, 40);
         shell.registered(ClusterState.BRIDGED);
-        assertThat(situations())
+        assertThat(values("situation"))
                 .containsExactly(
-                        Situation.NOT_SOURCE_OF_TRUTH,
-                        Situation.IDENTITY,
-                        Situation.ENABLED,
-                        Situation.REMOTE_SIZE,
-                        Situation.LOCAL_SIZE,
-                        Situation.RETENTION_SETTINGS);
+                        Situation.NOT_SOURCE_OF_TRUTH.name(),
+                        Situation.IDENTITY.name(),
+                        Situation.ENABLED.name(),
+                        Situation.REMOTE_SIZE.name(),
+                        Situation.LOCAL_SIZE.name(),
+                        Situation.RETENTION_SETTINGS.name());
         assertThat(explain(""))
                 .startsWith("source Kafka's metadata topic is the source of truth")
                 .contains("local 65.0 MiB on the leaders' disks. retention");
@@ -158,13 +159,15 @@ final class ExplainCommandTest {
         newestMs = NOW + 365 * DAY;
         partition(0, 20);
         assertThat(explain("")).contains("2027-05-03 10:15:30 UTC, which is in the future");
-        assertThat(situations()).contains(Situation.LOCAL_FUTURE_TIMESTAMP).doesNotContain(Situation.ACTIVE_SEGMENT);
+        assertThat(values("situation"))
+                .contains(Situation.LOCAL_FUTURE_TIMESTAMP.name())
+                .doesNotContain(Situation.ACTIVE_SEGMENT.name());
     }
 
     @Test
     void uncleanElectionsAreNoted() {
         partition(0, 20);
-        assertThat(situations()).doesNotContain(Situation.UNCLEAN_ELECTION_ENABLED);
+        assertThat(values("situation")).doesNotContain(Situation.UNCLEAN_ELECTION_ENABLED.name());
         setting = "unclean.leader.election.enable=true";
         shell.brokers.logs.clear();
         partition(1, 20);
@@ -174,7 +177,7 @@ final class ExplainCommandTest {
     @Test
     void recordsThatTheLeaderWronglyCountsAsTieredAreNamedWhileTheyExist() {
         partition(0, 20);
-        assertThat(situations()).doesNotContain(Situation.ONLY_LOCAL, Situation.NOT_COVERED);
+        assertThat(values("kind")).doesNotContain(FindingType.ONLY_LOCAL.name(), FindingType.GAP.name());
 
         shell.brokers.latestTiered.put(new TopicPartition("orders", 0), 305L);
 
@@ -187,7 +190,7 @@ final class ExplainCommandTest {
         setting = "remote.storage.enable=false";
         partition(0, 20);
 
-        assertThat(explain("")).contains("LEFTOVER_SEGMENT (and 2 more)", "local.retention.bytes to -2");
+        assertThat(explain("")).contains("LEFTOVER_SEGMENT: ", "and 2 more like it", "local.retention.bytes to -2");
     }
 
     private String explain(String options) {
@@ -198,14 +201,10 @@ final class ExplainCommandTest {
                 .strip();
     }
 
-    private List<Situation> situations() {
-        return shell
-                .runConfigured("explain orders --bootstrap-server b:1 --output json")
+    private List<String> values(String field) {
+        return shell.runConfigured("explain orders --bootstrap-server b:1 --output json")
                 .exits(0)
-                .values("situation")
-                .stream()
-                .map(Situation::valueOf)
-                .toList();
+                .values(field);
     }
 
     private void heartbeat(Instant at) {

@@ -7,14 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
-import dev.shelfmark.tool.audit.Statement.Situation;
+import dev.shelfmark.tool.check.FindingType;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -47,13 +46,9 @@ final class ExplainWithoutStoreTest {
     void withoutALocalRetentionTheDiskKeepsEverything() {
         log(0, 129 * MIB, "retention.ms=" + 48 * HOUR);
 
-        assertThat(situations())
+        assertThat(runAsJson().values("kind"))
                 .as("without a catalogue, no broker is silent or paused")
-                .doesNotContain(
-                        Situation.LEADER_UNAVAILABLE,
-                        Situation.REFUSED,
-                        Situation.CUTTING_OVER,
-                        Situation.ROLLING_BACK);
+                .doesNotContain(FindingType.BROKER_NOT_TIERING.name(), FindingType.CLOSED.name());
         assertThat(explain())
                 .startsWith("source Read from __remote_log_metadata")
                 .contains(
@@ -109,7 +104,7 @@ final class ExplainWithoutStoreTest {
     void aSegmentThatIsTieredDuringTheImportIsNotMissing() {
         log(200, 65 * MIB);
         shell.brokers.latestTiered.put(ORDERS.topicPartition(), 299L);
-        assertThat(situations()).contains(Situation.ONLY_LOCAL);
+        assertThat(runAsJson().values("kind")).contains(FindingType.ONLY_LOCAL.name());
 
         shell.brokers.onDescribed = () -> {
             shell.brokers.onDescribed = () -> {};
@@ -118,7 +113,7 @@ final class ExplainWithoutStoreTest {
         Result duringUpload = runAsJson();
 
         assertThat(duringUpload.out()).contains("in 3 segments");
-        assertThat(duringUpload.values("situation")).doesNotContain(Situation.ONLY_LOCAL.name());
+        assertThat(duringUpload.values("kind")).doesNotContain(FindingType.ONLY_LOCAL.name());
     }
 
     @Test
@@ -126,7 +121,7 @@ final class ExplainWithoutStoreTest {
         log(200, MIB);
         shell.brokers.retentionMs = 50 * HOUR;
 
-        assertThat(explain()).contains("WARNING: the topic __remote_log_metadata deletes old records");
+        assertThat(explain()).contains("NOT_EXAMINED: the topic __remote_log_metadata deletes old records");
     }
 
     @Test
@@ -149,10 +144,6 @@ final class ExplainWithoutStoreTest {
 
     private Result runAsJson() {
         return shell.run("explain orders --bootstrap-server b:1 --output json").exits(0);
-    }
-
-    private List<Situation> situations() {
-        return runAsJson().values("situation").stream().map(Situation::valueOf).toList();
     }
 
     private String explain() {

@@ -82,7 +82,7 @@ final class AccidentsTest extends TieredCluster {
     }
 
     /** Returns the kinds that {@code check} reports, after making sure that the managers, {@code assess} and {@code explain} agree. */
-    private List<String> kinds() throws IOException {
+    private List<String> agreedKinds() throws IOException {
         String options = " --output json" + BROKERS;
         List<String> kinds = Json.MAPPER
                 .readTree(shell.runConfigured("check" + options).out())
@@ -118,7 +118,7 @@ final class AccidentsTest extends TieredCluster {
         report(first, 601, DELETE_SEGMENT_STARTED);
         report(first, 1, DELETE_SEGMENT_STARTED);
 
-        assertThat(kinds()).containsExactly("STALLED_DELETION");
+        assertThat(agreedKinds()).containsExactly("STALLED_DELETION");
         assertThat(shell.run("check --output csv" + BROKERS).exits(1).out()).contains("2 segments", "DANGER");
         assertThat(shell.run("explain orders" + BROKERS).out()).containsOnlyOnce("retention.bytes=-1");
 
@@ -134,7 +134,7 @@ final class AccidentsTest extends TieredCluster {
 
         report(first, 0, DELETE_SEGMENT_FINISHED);
         report(second, 0, DELETE_SEGMENT_STARTED);
-        assertThat(kinds()).isEmpty();
+        assertThat(agreedKinds()).isEmpty();
     }
 
     @Test
@@ -145,7 +145,7 @@ final class AccidentsTest extends TieredCluster {
         report(first, 540, DELETE_SEGMENT_STARTED);
         report(first, 20, DELETE_SEGMENT_STARTED);
 
-        assertThat(kinds()).isEmpty();
+        assertThat(agreedKinds()).isEmpty();
     }
 
     @Test
@@ -165,7 +165,7 @@ final class AccidentsTest extends TieredCluster {
         tier(100);
         logStartsAt(100);
 
-        assertThat(kinds()).containsExactly("STALLED_DELETION");
+        assertThat(agreedKinds()).containsExactly("STALLED_DELETION");
     }
 
     @Test
@@ -176,12 +176,12 @@ final class AccidentsTest extends TieredCluster {
         row(at(
                 Shell.NOW,
                 in(DELETE_SEGMENT_STARTED, first).toBuilder().finishedVersion(1).build()));
-        assertThat(causes()).isEmpty();
+        assertThat(kinds()).isEmpty();
 
         row(at(
                 Shell.NOW.minusSeconds(20),
                 in(DELETE_SEGMENT_STARTED, first).toBuilder().finishedVersion(1).build()));
-        assertThat(causes()).containsExactly("STALLED_DELETION");
+        assertThat(kinds()).containsExactly("STALLED_DELETION");
     }
 
     @Test
@@ -197,7 +197,7 @@ final class AccidentsTest extends TieredCluster {
                     DELETE_SEGMENT_FINISHED);
         }
 
-        assertThat(kinds()).containsExactly("STALLED_UPLOAD");
+        assertThat(agreedKinds()).containsExactly("STALLED_UPLOAD");
         assertThat(shell.run("assess" + BROKERS).out())
                 .startsWith("Findings      error: 1 STALLED_UPLOAD in orders")
                 .contains("Next: " + FindingType.STALLED_UPLOAD.advice())
@@ -209,11 +209,11 @@ final class AccidentsTest extends TieredCluster {
         SegmentRecord only = report(tier(0), 601, DELETE_SEGMENT_STARTED);
         shell.topic(UUID.randomUUID(), "other", -1);
         shell.brokers.topics.remove(partition.topicId());
-        assertThat(kinds()).containsExactly("LEFTOVER_SEGMENT");
+        assertThat(agreedKinds()).containsExactly("LEFTOVER_SEGMENT");
 
         report(only, 540, DELETE_SEGMENT_STARTED);
         shell.brokers.topics.remove(partition.topicId());
-        assertThat(kinds()).isEmpty();
+        assertThat(agreedKinds()).isEmpty();
     }
 
     @Test
@@ -222,16 +222,16 @@ final class AccidentsTest extends TieredCluster {
         logStartsAt(0);
         localStart(100);
         shell.brokers.epochEnds.put(2, 100L);
-        assertThat(kinds()).isEmpty();
+        assertThat(agreedKinds()).isEmpty();
 
         shell.brokers.epochEnds.put(2, 88L);
-        assertThat(kinds()).containsExactly("GAP");
+        assertThat(agreedKinds()).containsExactly("GAP");
         assertThat(shell.run("check --output csv" + BROKERS).out()).contains("offsets 88 to 99");
 
         SegmentRecord again = SegmentRecord.builder(UUID.randomUUID(), 88, 120, LeaderEpochs.of(3, 88))
                 .build();
         report(again, 3_600, COPY_SEGMENT_STARTED, COPY_SEGMENT_FINISHED);
-        assertThat(kinds()).isEmpty();
+        assertThat(agreedKinds()).isEmpty();
     }
 
     @Test
@@ -277,7 +277,7 @@ final class AccidentsTest extends TieredCluster {
                 new PartitionLog(
                         partition.topicPartition(), MemoryBrokers.tiered(TOPIC), 3, 0, 100, 100, 9_000, -1, 0));
 
-        assertThat(causes()).containsExactly("NOT_EXAMINED");
+        assertThat(kinds()).containsExactly("NOT_EXAMINED");
     }
 
     @Test
@@ -298,7 +298,7 @@ final class AccidentsTest extends TieredCluster {
         whole(segment(200, 299));
         whole(segment(400, 499));
 
-        assertThat(causes()).containsExactly("ROW_WITHOUT_OBJECT", "GAP");
+        assertThat(kinds()).containsExactly("MISSING_OBJECT", "GAP");
         assertThat(check("").out()).contains("offsets 300 to 399");
     }
 

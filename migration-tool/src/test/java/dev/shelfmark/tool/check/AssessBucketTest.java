@@ -73,7 +73,7 @@ class AssessBucketTest extends TieredCluster {
 
         JsonNode old = Json.MAPPER.readTree(
                 shell.run(assess + " --age 1m --output json").out());
-        assertThat(old.at("/findings/0/cause").asText()).isEqualTo("DANGLING_COPY");
+        assertThat(old.at("/findings/0/kind").asText()).isEqualTo("INCOMPLETE_ROW");
         assertThat(old.at("/findings/0/bytes").asLong()).isEqualTo(bytes);
         assertThat(old.at("/recent/segments").asLong(-1)).isZero();
 

@@ -47,9 +47,9 @@ final class CheckBoundariesTest {
         return rows;
     }
 
-    private List<String> causes(String... more) {
+    private List<String> kinds(String... more) {
         return check(more).stream()
-                .map(row -> row.substring(row.lastIndexOf(',') + 1))
+                .map(row -> row.substring(0, row.indexOf(',')))
                 .toList();
     }
 
@@ -75,13 +75,13 @@ final class CheckBoundariesTest {
     void aGapIsNotExplainedByWhatWasDeletedLongAgo() {
         orders.put(
                 deleted(10, 19, Duration.ofDays(5)), AuditFixture.finished(1, 0, 9), AuditFixture.finished(1, 20, 29));
-        assertThat(causes()).containsExactly("GAP");
+        assertThat(kinds()).containsExactly("GAP");
     }
 
     @Test
     void aGapIsNotExplainedByAnUploadThatBeganLongAgo() {
         orders.put(upload(10, 19, MONTH), AuditFixture.finished(1, 0, 9), AuditFixture.finished(1, 20, 29));
-        assertThat(causes()).containsExactlyInAnyOrder("GAP", "DANGLING_COPY");
+        assertThat(kinds()).containsExactlyInAnyOrder("GAP", "INCOMPLETE_ROW");
     }
 
     @Test
@@ -91,15 +91,15 @@ final class CheckBoundariesTest {
                 AuditFixture.finished(1, 20, 29),
                 upload(0, 9, MINUTE),
                 deleted(20, 29, MINUTE));
-        assertThat(causes()).as("beside it").containsExactly("GAP");
+        assertThat(kinds()).as("beside it").containsExactly("GAP");
         orders.put(upload(19, 25, MINUTE));
-        assertThat(causes()).as("by its last offset").isEmpty();
+        assertThat(kinds()).as("by its last offset").isEmpty();
     }
 
     @Test
     void workInProgressExplainsAGapThatBeginsAtItsLastOffset() {
         orders.put(AuditFixture.finished(1, 0, 9), AuditFixture.finished(1, 20, 29), deleted(5, 10, MINUTE));
-        assertThat(causes()).isEmpty();
+        assertThat(kinds()).isEmpty();
     }
 
     @Test
@@ -108,13 +108,13 @@ final class CheckBoundariesTest {
                 AuditFixture.finished(1, 0, 9),
                 AuditFixture.segment(DELETE_SEGMENT_STARTED, 10, 19, Map.of(1, 10L), MONTH),
                 AuditFixture.finished(1, 20, 29));
-        assertThat(causes()).containsExactlyInAnyOrder("GAP", "DANGLING_DELETE");
+        assertThat(kinds()).containsExactlyInAnyOrder("GAP", "INCOMPLETE_ROW");
     }
 
     @Test
     void aSegmentWithinAnotherMakesNoGap() {
         orders.put(finished(10, 19, MINUTE), AuditFixture.finished(1, 0, 29), AuditFixture.finished(1, 30, 39));
-        assertThat(causes()).isEmpty();
+        assertThat(kinds()).isEmpty();
     }
 
     @Test
@@ -124,13 +124,13 @@ final class CheckBoundariesTest {
         shell.cluster(new ClusterRecord("other", ClusterState.READY, 1, Shell.NOW, "bob", ""));
         new AuditFixture(shell.store(), new PartitionKey("other", UUID.randomUUID(), 0), "elsewhere")
                 .put(AuditFixture.finished(1, 0, 9));
-        assertThat(causes("--bootstrap-server", "here:1")).isEmpty();
+        assertThat(kinds("--bootstrap-server", "here:1")).isEmpty();
     }
 
     @Test
     void aPartitionWithNothingReadableHasNoLogStart() {
         orders.put(upload(0, 9, MONTH), upload(10, 19, MONTH));
-        assertThat(causes()).containsExactly("STALLED_UPLOAD");
+        assertThat(kinds()).containsExactly("STALLED_UPLOAD");
     }
 
     @Test
@@ -138,15 +138,15 @@ final class CheckBoundariesTest {
         orders.put(
                 AuditFixture.segment(COPY_SEGMENT_FINISHED, 0, 9, Map.of(1, 1L), MONTH),
                 AuditFixture.segment(COPY_SEGMENT_FINISHED, 10, 19, Map.of(1, 15L), MONTH));
-        assertThat(causes()).as("after records were deleted").isEmpty();
+        assertThat(kinds()).as("after records were deleted").isEmpty();
         orders.put(AuditFixture.segment(COPY_SEGMENT_FINISHED, 20, 29, Map.of(2, 19L), MONTH));
-        assertThat(causes()).containsExactly("EPOCHS_OUTSIDE_SEGMENT");
+        assertThat(kinds()).containsExactly("DAMAGED_ROW");
     }
 
     @Test
     void epochsOutOfOrderAreFound() {
         orders.put(AuditFixture.segment(COPY_SEGMENT_FINISHED, 0, 9, Map.of(1, 0L, 2, 6L, 3, 4L), MONTH));
-        assertThat(causes()).contains("EPOCHS_OUTSIDE_SEGMENT");
+        assertThat(kinds()).contains("DAMAGED_ROW");
     }
 
     @Test
@@ -155,22 +155,22 @@ final class CheckBoundariesTest {
         assertThat(check())
                 .singleElement()
                 .asString()
-                .endsWith(",HIGHEST_OFFSET_TOO_LOW")
+                .startsWith("INCOMPLETE_ROW,")
                 .contains("offset is none");
         commit(2, 1, Map.of(1, 8L));
         assertThat(check())
                 .singleElement()
                 .asString()
-                .endsWith(",HIGHEST_OFFSET_TOO_LOW")
+                .startsWith("INCOMPLETE_ROW,")
                 .contains("offset is 8");
         commit(3, 1, Map.of(1, 9L));
-        assertThat(causes()).isEmpty();
+        assertThat(kinds()).isEmpty();
     }
 
     @Test
     void summaryWithTooLowASegmentCountIsFound() {
         commit(2, 1, Map.of(1, 19L), at(1, AuditFixture.finished(1, 0, 9)), at(2, AuditFixture.finished(1, 10, 19)));
-        assertThat(check()).singleElement().asString().endsWith(",HEAD_MISMATCH");
+        assertThat(check()).singleElement().asString().startsWith("OUTDATED_ROWS,");
     }
 
     @Test
@@ -179,7 +179,7 @@ final class CheckBoundariesTest {
         assertThat(check())
                 .singleElement()
                 .asString()
-                .endsWith(",HEAD_MISMATCH")
+                .startsWith("OUTDATED_ROWS,")
                 .contains("version 1, but one segment is at version 2");
     }
 
@@ -189,7 +189,7 @@ final class CheckBoundariesTest {
         assertThat(check())
                 .singleElement()
                 .asString()
-                .endsWith(",HEAD_MISMATCH")
+                .startsWith("OUTDATED_ROWS,")
                 .contains("version 1, but one segment is at version 2");
     }
 
@@ -197,7 +197,7 @@ final class CheckBoundariesTest {
     void aTopicThatWasDeletedJustNow() {
         shell.topic(UUID.randomUUID(), "another", -1);
         orders.put(AuditFixture.finished(1, 10, 19), deleted(0, 9, MINUTE));
-        assertThat(causes("--bootstrap-server", "here:1"))
+        assertThat(kinds("--bootstrap-server", "here:1"))
                 .as("its deletion continues")
                 .isEmpty();
     }

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import org.apache.kafka.common.TopicPartition;
@@ -69,7 +70,7 @@ final class CheckCommandTest {
                 .singleElement()
                 .asString()
                 .startsWith(cause.kind() + ",")
-                .endsWith("," + cause)
+                .contains("," + cause.severity().name().toLowerCase(Locale.ROOT) + ",")
                 .contains(facts);
         assertThat(result.err()).contains("1 x " + cause.kind(), cause.kind().advice());
         assertThat(result.exit()).isEqualTo(1);
@@ -229,7 +230,7 @@ final class CheckCommandTest {
         shell.localStart(unknown, "lost", 3, 10);
         assertThat(check("--bootstrap-server", "here:1").exits(1).out().lines().skip(1))
                 .hasSize(3)
-                .anyMatch(line -> line.contains("NOT_COVERED") && line.contains(",orders,") && line.contains(",50,99,"))
+                .anyMatch(line -> line.contains("GAP") && line.contains(",orders,") && line.contains(",50,99,"))
                 .anyMatch(line -> line.contains(",orders,") && line.contains(",200,249,"))
                 .anyMatch(line -> line.contains(",lost,") && line.contains(",3,,0,9,"));
         Integer leader = shell.brokers.leader;
@@ -256,7 +257,7 @@ final class CheckCommandTest {
         shell.brokers.hidden.add("secret");
         Result result = check("--bootstrap-server", "here:1").exits(1);
         assertThat(result.err()).contains("1 x NOT_EXAMINED", "hide topics from this login (secret)", "Describe");
-        assertThat(result.out()).doesNotContain(FindingCause.DELETED_TOPIC.name());
+        assertThat(result.out()).doesNotContain(FindingType.LEFTOVER_SEGMENT.name());
         check("--bootstrap-server", "here:1", "--topic", "visible").exits(0);
     }
 
@@ -302,7 +303,7 @@ final class CheckCommandTest {
         shell.store().putRegistration(Shell.CLUSTER, 3, Shell.refusing(Shell.NOW, "another process is running"));
         shell.store().putRegistration(Shell.CLUSTER, 4, Shell.refusing(Shell.NOW.minusSeconds(600), "long ago"));
 
-        finds(FindingCause.CLOSED_BROKER, "paused in a process of broker 3: another process is running");
+        finds(FindingCause.PAUSED_BROKER, "paused in a process of broker 3: another process is running");
         assertThat(shell.runConfigured("state").exits(0).err())
                 .contains("paused in a process of broker 3")
                 .doesNotContain("long ago");

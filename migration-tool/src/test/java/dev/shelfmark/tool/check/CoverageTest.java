@@ -84,7 +84,7 @@ final class CoverageTest extends TieredCluster {
         localStart(200);
         latestTiered(399);
 
-        assertThat(causes()).containsExactly("ONLY_LOCAL", "GAP");
+        assertThat(kinds()).containsExactly("ONLY_LOCAL", "GAP");
         Shell.Result result = check("");
         assertThat(List.of(result.out(), result.err()))
                 .allSatisfy(advice -> assertThat(advice).containsOnlyOnce(SKIP).contains(SKIP + " --to-offset 200"));
@@ -123,7 +123,7 @@ final class CoverageTest extends TieredCluster {
 
         SegmentRecord archived = upload(segment(100, 199));
         write(object(orders, archived, "rsm-manifest"), new byte[0], MONTH_AGO);
-        assertThat(check("").terminal()).contains("GAP", "UNREADABLE_SEGMENT").doesNotContain(SKIP);
+        assertThat(check("").terminal()).contains("GAP", "DAMAGED_SEGMENT").doesNotContain(SKIP);
 
         row(at(Shell.NOW, in(COPY_SEGMENT_STARTED, upload(archived))));
         assertThat(check("").terminal())

@@ -48,7 +48,7 @@ final class CutSegmentWithoutRowTest extends TieredCluster {
         localStart(250);
 
         assertThat(cleanWhatIsOutsideTheLog()).exists();
-        assertThat(causes()).contains("MISSING_ROW");
+        assertThat(kinds()).contains("OUTDATED_ROWS");
     }
 
     @Test
@@ -62,7 +62,7 @@ final class CutSegmentWithoutRowTest extends TieredCluster {
         cleanWhatIsOutsideTheLog();
 
         assertThat(object(orders, cutLater, "log")).exists();
-        assertThat(causes()).contains("MISSING_ROW");
+        assertThat(kinds()).contains("OUTDATED_ROWS");
     }
 
     /** For an epoch that it never had, the leader reports where the previous one has ended. */

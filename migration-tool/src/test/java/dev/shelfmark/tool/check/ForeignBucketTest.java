@@ -84,7 +84,7 @@ final class ForeignBucketTest extends TieredCluster {
                 new byte[1],
                 MONTH_AGO);
 
-        assertThat(causes()).containsExactly("GAP", "NOT_EXAMINED");
+        assertThat(kinds()).containsExactly("GAP", "NOT_EXAMINED");
         assertThat(check(" --trust-bucket").exits(1).out())
                 .isEqualTo(check("").out())
                 .contains("do not follow this --layout");

@@ -27,7 +27,7 @@ final class OrphanRulesTest extends TieredCluster {
 
     private static final String ORPHAN = "ORPHAN";
     private static final String LAST_COPY = "POSSIBLE_LAST_COPY";
-    private static final String UNREADABLE = "UNREADABLE_SEGMENT";
+    private static final String UNREADABLE = "DAMAGED_SEGMENT";
     private static final int BROKER = 3;
 
     OrphanRulesTest(@TempDir Path directory) throws IOException {
@@ -45,14 +45,14 @@ final class OrphanRulesTest extends TieredCluster {
         assertThat(detailOf(segment)).startsWith("the segment has expired");
 
         logStart(99);
-        assertThat(causeOf(segment)).isEqualTo(LAST_COPY);
+        assertThat(kindOf(segment)).isEqualTo(LAST_COPY);
     }
 
     @Test
     void expiredRecordsNeedNoOtherCopy() {
         retainForADay();
 
-        assertThat(causeOf(upload(segment(50, 149)))).isEqualTo(ORPHAN);
+        assertThat(kindOf(upload(segment(50, 149)))).isEqualTo(ORPHAN);
     }
 
     @ParameterizedTest
@@ -61,8 +61,8 @@ final class OrphanRulesTest extends TieredCluster {
         row(deletedBy(BROKER, segment(10, 29)));
         row(deletedBy(finishedBy, segment(30, 49)));
 
-        assertThat(causeOf(upload(segment(0, 49)))).isEqualTo(ORPHAN);
-        assertThat(causeOf(upload(segment(0, 50)))).isEqualTo(LAST_COPY);
+        assertThat(kindOf(upload(segment(0, 49)))).isEqualTo(ORPHAN);
+        assertThat(kindOf(upload(segment(0, 50)))).isEqualTo(LAST_COPY);
     }
 
     @Test
@@ -71,14 +71,14 @@ final class OrphanRulesTest extends TieredCluster {
         row(deletedBy(Actor.REPAIR, segment(50, 99)));
         row(deletedBy(BROKER, segment(100, 199)));
 
-        assertThat(causeOf(upload(segment(0, 49)))).isEqualTo(LAST_COPY);
+        assertThat(kindOf(upload(segment(0, 49)))).isEqualTo(LAST_COPY);
     }
 
     @Test
     void whatADeletionHasLeftBehindWasNotUndeleted() {
-        assertThat(causeOf(row(upload(deletedBy(BROKER, segment(0, 49)), "log"))))
+        assertThat(kindOf(row(upload(deletedBy(BROKER, segment(0, 49)), "log"))))
                 .isEqualTo(ORPHAN);
-        assertThat(causeOf(whole(deletedBy(Actor.REPAIR_OF_DELETION, segment(50, 99)))))
+        assertThat(kindOf(whole(deletedBy(Actor.REPAIR_OF_DELETION, segment(50, 99)))))
                 .isEqualTo(ORPHAN);
     }
 
@@ -86,11 +86,11 @@ final class OrphanRulesTest extends TieredCluster {
     void aDeletedUploadIsAnOrphanOnlyIfAllItsRecordsWillBeUploadedAgain() {
         localStart(200);
         SegmentRecord next = deletedUpload(300, 399);
-        assertThat(causeOf(next)).isEqualTo(ORPHAN);
-        assertThat(causeOf(deletedUpload(299, 399))).isEqualTo(LAST_COPY);
+        assertThat(kindOf(next)).isEqualTo(ORPHAN);
+        assertThat(kindOf(deletedUpload(299, 399))).isEqualTo(LAST_COPY);
 
         latestTiered(300);
-        assertThat(causeOf(next)).isEqualTo(LAST_COPY);
+        assertThat(kindOf(next)).isEqualTo(LAST_COPY);
     }
 
     @Test
@@ -98,7 +98,7 @@ final class OrphanRulesTest extends TieredCluster {
         SegmentRecord segment = deletedUpload(300, 399);
         logStart(400);
 
-        assertThat(causeOf(segment)).isEqualTo(LAST_COPY);
+        assertThat(kindOf(segment)).isEqualTo(LAST_COPY);
         assertThat(detailOf(segment)).startsWith("the segment begins before the log start offset 400");
     }
 
@@ -108,7 +108,7 @@ final class OrphanRulesTest extends TieredCluster {
             throw CommandException.kafka("no answer", null);
         };
 
-        assertThat(causeOf(deletedUpload(300, 399))).isEqualTo(LAST_COPY);
+        assertThat(kindOf(deletedUpload(300, 399))).isEqualTo(LAST_COPY);
     }
 
     @Test
@@ -117,7 +117,7 @@ final class OrphanRulesTest extends TieredCluster {
         SegmentRecord segment = deletedUpload(0, 99);
         row(damaged(segment(0, 99)));
 
-        assertThat(causeOf(segment)).isEqualTo(LAST_COPY);
+        assertThat(kindOf(segment)).isEqualTo(LAST_COPY);
         assertThat(detailOf(segment)).startsWith("the segment's row says that it was deleted");
     }
 
@@ -125,17 +125,17 @@ final class OrphanRulesTest extends TieredCluster {
     void withoutBrokersADeletedUploadIsNeededOnlyInAGap() {
         whole(segment(400, 499));
 
-        assertThat(causeWithoutBrokersOf(deletedUpload(300, 399))).isEqualTo(LAST_COPY);
-        assertThat(causeWithoutBrokersOf(deletedUpload(0, 99))).isEqualTo(ORPHAN);
+        assertThat(kindWithoutBrokersOf(deletedUpload(300, 399))).isEqualTo(LAST_COPY);
+        assertThat(kindWithoutBrokersOf(deletedUpload(0, 99))).isEqualTo(ORPHAN);
     }
 
     @Test
     void aSegmentThatOnceWasFinishedIsNoFailedUpload() {
         localStart(400);
 
-        assertThat(causeOf(row(upload(deletedBy(Actor.REPAIR, segment(0, 99)), "log"))))
+        assertThat(kindOf(row(upload(deletedBy(Actor.REPAIR, segment(0, 99)), "log"))))
                 .isEqualTo(UNREADABLE);
-        assertThat(causeOf(row(upload(deletedBy(BROKER, segment(300, 399)), "log"))))
+        assertThat(kindOf(row(upload(deletedBy(BROKER, segment(300, 399)), "log"))))
                 .isEqualTo(LAST_COPY);
     }
 
@@ -145,7 +145,7 @@ final class OrphanRulesTest extends TieredCluster {
         whole(segment(0, 99));
         whole(at(Shell.NOW, in(COPY_SEGMENT_STARTED, segment(300, 399))));
 
-        assertThat(causeOf(upload(segment(300, 399), "log"))).isEqualTo(ORPHAN);
+        assertThat(kindOf(upload(segment(300, 399), "log"))).isEqualTo(ORPHAN);
     }
 
     @Test
@@ -154,23 +154,23 @@ final class OrphanRulesTest extends TieredCluster {
         SegmentRecord deleted = row(in(DELETE_SEGMENT_FINISHED, damaged(segment(0, 99))).toBuilder()
                 .sizeInBytes(0)
                 .build());
-        assertThat(causeWithoutBrokersOf(segment)).isEqualTo(UNREADABLE);
+        assertDamaged(segment, "warning", "");
 
         shell.registered(ClusterState.RESTORING);
-        assertThat(causeWithoutBrokersOf(segment)).isEqualTo("UNRECOVERED_SEGMENT");
-        assertThat(causeWithoutBrokersOf(deleted)).isEqualTo(UNREADABLE);
-        assertThat(causeOf(segment)).isEqualTo(UNREADABLE);
+        assertDamaged(segment, "loss", "");
+        assertDamaged(deleted, "warning", "");
+        assertDamaged(segment, "warning", BROKERS);
     }
 
     @Test
     void aSegmentOutsideTheLogMayBeginWithForgottenRecords() {
         shell.logStart(TOPIC, 7, 100, 3);
         SegmentRecord straddling = upload(segment(99, 149));
-        assertThat(causeOf(straddling)).isEqualTo(LAST_COPY);
-        assertThat(causeOf(upload(segment(100, 149)))).isEqualTo("OUTSIDE_LOG");
+        assertThat(kindOf(straddling)).isEqualTo(LAST_COPY);
+        assertThat(kindOf(upload(segment(100, 149)))).isEqualTo("OUTSIDE_LOG");
 
         retainForADay();
-        assertThat(causeOf(straddling)).isEqualTo("OUTSIDE_LOG");
+        assertThat(kindOf(straddling)).isEqualTo("OUTSIDE_LOG");
     }
 
     @Test
@@ -209,12 +209,17 @@ final class OrphanRulesTest extends TieredCluster {
         return segment;
     }
 
-    private String causeOf(SegmentRecord segment) {
-        return fieldOf(segment, "cause", BROKERS);
+    private void assertDamaged(SegmentRecord segment, String severity, String options) {
+        assertThat(fieldOf(segment, "kind", options)).isEqualTo(UNREADABLE);
+        assertThat(fieldOf(segment, "severity", options)).isEqualTo(severity);
     }
 
-    private String causeWithoutBrokersOf(SegmentRecord segment) {
-        return fieldOf(segment, "cause", "");
+    private String kindOf(SegmentRecord segment) {
+        return fieldOf(segment, "kind", BROKERS);
+    }
+
+    private String kindWithoutBrokersOf(SegmentRecord segment) {
+        return fieldOf(segment, "kind", "");
     }
 
     private String detailOf(SegmentRecord segment) {

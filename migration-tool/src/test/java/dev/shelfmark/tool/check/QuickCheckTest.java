@@ -81,7 +81,7 @@ final class QuickCheckTest {
     private Result bothFind(FindingCause cause) {
         Result quick = check("--quick").exits(1);
         assertThat(quick.out()).isEqualTo(check().exits(1).out());
-        assertThat(quick.out().lines()).anyMatch(line -> line.endsWith("," + cause));
+        assertThat(quick.out().lines()).anyMatch(line -> line.startsWith(cause.kind() + ","));
         return quick;
     }
 
@@ -171,7 +171,7 @@ final class QuickCheckTest {
         tier(0, 97);
         log(0, 10_000);
 
-        bothFind(FindingCause.NOT_COVERED);
+        bothFind(FindingCause.GAP);
     }
 
     @Test

@@ -21,6 +21,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -177,14 +178,16 @@ final class SafeguardsTest extends TieredCluster {
 
         row.switchOff().accept(this);
 
-        boolean isNote = row.finding() == null;
-        if (isNote) {
+        FindingCause cause = row.finding();
+        boolean isNote = cause == null;
+        if (cause == null) {
             assertThat(check().exits(0).err().lines())
                     .anySatisfy(line -> assertThat(line).startsWith("note:").contains(row.words()));
         } else {
             assertThat(check().exits(1).out().lines())
-                    .anySatisfy(line ->
-                            assertThat(line).endsWith("," + row.finding()).contains(row.words()));
+                    .anySatisfy(line -> assertThat(line)
+                            .startsWith(cause.kind() + ",")
+                            .contains("," + cause.severity().name().toLowerCase(Locale.ROOT) + ",", row.words()));
         }
         assertThat(warningsOfState().lines())
                 .anySatisfy(line -> assertThat(line)
@@ -331,7 +334,7 @@ final class SafeguardsTest extends TieredCluster {
                 Shell.CLUSTER, ClusterState.READY, 3, MONTH_AGO, "bob", "", CatalogueCondition.PREPARING_ROLLBACK));
         report(1, Shell.NOW, Map.of());
 
-        assertThat(causes()).containsExactly("UNFINISHED_ROLLBACK");
+        assertThat(kinds()).containsExactly("UNFINISHED_ROLLBACK");
         repair(" --yes").exits(0);
         assertThat(shell.brokers.records()).noneMatch(CutoverMarker::is);
     }

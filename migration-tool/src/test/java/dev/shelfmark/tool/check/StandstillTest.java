@@ -113,7 +113,7 @@ final class StandstillTest extends TieredCluster {
             case READY, IMPORTING, BRIDGED -> Stream.empty();
             case RESTORING -> Stream.of(new Way(state.name(), FindingCause.CLOSED, "restoring", trace));
             case DRAINING_TO_READY, DRAINING_TO_BRIDGED ->
-                Stream.of(new Way(state.name(), FindingCause.CLOSED_BROKER, "uploads pause", trace));
+                Stream.of(new Way(state.name(), FindingCause.PAUSED_BROKER, "uploads pause", trace));
         };
     }
 
@@ -122,12 +122,12 @@ final class StandstillTest extends TieredCluster {
         return Stream.of(
                 new Way(
                         "the leader stays closed: " + kind,
-                        kind.blamesCatalogue() ? FindingCause.REFUSED_BY_BROKER : FindingCause.CLOSED_BROKER,
+                        kind.blamesCatalogue() ? FindingCause.CLOSED : FindingCause.PAUSED_BROKER,
                         REASON,
                         test -> test.register(RUNNING.withRefusal(new ProcessRefusal("1@kafka", Shell.NOW, refusal)))),
                 new Way(
                         "another broker closes the cluster: " + kind,
-                        FindingCause.REFUSED_BY_BROKER,
+                        FindingCause.CLOSED,
                         REASON,
                         test -> test.report(2, BrokerStatus.of(ID).withPause(refusal))));
     }
@@ -155,7 +155,7 @@ final class StandstillTest extends TieredCluster {
                         test -> test.register(BrokerRegistration.stopped(""))),
                 new Way(
                         "closed during a migration",
-                        FindingCause.CLOSED_BROKER,
+                        FindingCause.PAUSED_BROKER,
                         REASON,
                         test -> test.bridgeHeartbeat(null, REASON)));
     }
@@ -177,18 +177,18 @@ final class StandstillTest extends TieredCluster {
                         }),
                 new Way(
                         "a broker's row cannot be read",
-                        FindingCause.REFUSED_BY_BROKER,
+                        FindingCause.CLOSED,
                         "cannot be read",
                         test -> test.shell.provider.hasUnreadableCoordination = true));
     }
 
     private static Stream<Way> ofOtherBrokers() {
         return Stream.of(
-                new Way("a follower has paused", FindingCause.CLOSED_BROKER, REASON, test -> {
+                new Way("a follower has paused", FindingCause.PAUSED_BROKER, REASON, test -> {
                     test.shell.brokers.registered.put(2, true);
                     test.waitingHeartbeat(2, Shell.NOW);
                 }),
-                new Way("a staging process", FindingCause.CLOSED_BROKER, REASON, StandstillTest::stagingProcessRefuses),
+                new Way("a staging process", FindingCause.PAUSED_BROKER, REASON, StandstillTest::stagingProcessRefuses),
                 new Way(
                         "a broker of another cluster",
                         FindingCause.FOREIGN_BROKER,
@@ -197,7 +197,7 @@ final class StandstillTest extends TieredCluster {
     }
 
     private static Stream<Way> ofDatabase() {
-        return Stream.of(new Way("a full disk", FindingCause.CLOSED_BROKER, READ_ONLY, test -> {
+        return Stream.of(new Way("a full disk", FindingCause.PAUSED_BROKER, READ_ONLY, test -> {
             test.heartbeat(1, 1, SEVEN_MINUTES_AGO);
             test.shell.provider.isReadOnlyServer = true;
         }));
@@ -212,17 +212,21 @@ final class StandstillTest extends TieredCluster {
         way.trace().accept(this);
 
         JsonNode statements = explain();
-        assertThat(statements.get(0).get("text").asText()).contains(way.words());
+        FindingType kind = way.finding().kind();
+        assertThat(statements.get(0).get("text").asText())
+                .startsWith(kind + ": ")
+                .contains(way.words());
         String next = statements.get(0).get("next").asText().replaceFirst("[.]$", "");
         assertThat(next).isNotEmpty();
 
         Shell.Result check = check("").exits(1);
         assertThat(check.out().lines())
-                .anySatisfy(row -> assertThat(row).endsWith("," + way.finding()).contains(way.words()));
+                .anySatisfy(row -> assertThat(row).startsWith(kind + ",").contains(way.words()));
         assertThat(check.err()).contains("    " + next + ".\n");
 
         Shell.Result state = shell.runConfigured("state" + BROKERS).exits(0);
-        assertThat(state.warnings()).anyMatch(warning -> warning.contains(way.words()));
+        assertThat(state.warnings())
+                .anyMatch(warning -> warning.contains(way.words()) && warning.endsWith("[" + kind + "]"));
         assertThat(state.nextSteps()).first().asString().isEqualToIgnoringCase("next: " + Shell.CLUSTER + ": " + next);
 
         // The audit API warns only of what may keep rows out of its answers.
@@ -272,7 +276,7 @@ final class StandstillTest extends TieredCluster {
         stagingProcessRefuses();
         shell.brokers.registered.put(9, true);
 
-        assertThat(causes()).contains("REFUSED_BY_BROKER");
+        assertThat(kinds()).contains("CLOSED");
         clean("").exits(1);
     }
 
@@ -289,7 +293,7 @@ final class StandstillTest extends TieredCluster {
     void unreadableHeartbeatsAreAFindingAndStopARepair() {
         shell.provider.failureOfHeartbeats = new StoreException.Corrupt("a heartbeat cannot be read", null);
 
-        assertThat(causes()).containsExactly("NOT_EXAMINED");
+        assertThat(kinds()).containsExactly("NOT_EXAMINED");
         assertThat(repair(" --yes").exit()).isNotZero();
     }
 
@@ -297,7 +301,7 @@ final class StandstillTest extends TieredCluster {
     void aClusterThatIsNotRegisteredIsNamedFirst() throws IOException {
         shell.provider.administration().deleteCluster(Shell.CLUSTER, partitions -> {});
 
-        assertThat(causes()).startsWith("CLOSED");
+        assertThat(kinds()).startsWith("CLOSED");
         assertThat(explain().get(0).get("text").asText()).contains("not registered");
     }
 
@@ -306,7 +310,7 @@ final class StandstillTest extends TieredCluster {
         heartbeat(1, 1);
         report(1, BrokerStatus.of(ID).withQuarantine(new QuarantineNotice(List.of(), 1, 0)));
 
-        assertThat(explain().findValuesAsText("situation")).startsWith("QUARANTINED");
+        assertThat(explain().findValuesAsText("kind")).startsWith("NOT_EXAMINED");
         assertThat(check(" --topic " + TOPIC).exits(1).out()).contains("NOT_EXAMINED", "any partition may be affected");
         assertThat(shell.runConfigured("state").err()).contains("brokers have quarantined at least 1 partition");
     }

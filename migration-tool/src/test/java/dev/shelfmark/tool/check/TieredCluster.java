@@ -173,13 +173,13 @@ public abstract class TieredCluster {
                 .orElse(RepairLock.NONE);
     }
 
-    /** The cause of each row that {@code check} prints. */
-    protected List<String> causes() {
+    /** The kind of each row that {@code check} prints. */
+    protected List<String> kinds() {
         return check("")
                 .out()
                 .lines()
                 .skip(1)
-                .map(line -> line.substring(line.lastIndexOf(',') + 1))
+                .map(line -> line.substring(0, line.indexOf(',')))
                 .toList();
     }
 

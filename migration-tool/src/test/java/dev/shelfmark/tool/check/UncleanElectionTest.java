@@ -47,14 +47,14 @@ final class UncleanElectionTest extends TieredCluster {
 
     @Test
     void theSegmentIsShownAsAbandonedHoweverFarTheLogHasGrown() {
-        assertThat(causes()).containsExactly("ROW_OUTSIDE_LOG");
+        assertOutsideLog("loss", "repair --retire orders");
         assertThat(check("").out()).contains("unclean election", "leader epoch 2 before offset 250");
 
         shell.logEnd(TOPIC, 7, 700);
-        assertThat(causes()).containsExactly("ABANDONED_ROW");
+        assertOutsideLog("warning", "repair --retire orders");
 
         tierTheNewRecords();
-        assertThat(causes()).containsExactly("ABANDONED_ROW");
+        assertOutsideLog("warning", "repair --retire orders");
     }
 
     @Test
@@ -62,7 +62,7 @@ final class UncleanElectionTest extends TieredCluster {
         repair(" --yes --retire orders").exits(0);
         tierTheNewRecords();
 
-        assertThat(causes()).containsExactly("ABANDONED_OBJECTS");
+        assertOutsideLog("warning", "clean --include OUTSIDE_LOG");
 
         clean("").exits(0);
         clean(" --yes").exits(0);
@@ -94,7 +94,7 @@ final class UncleanElectionTest extends TieredCluster {
             throw CommandException.kafka("no answer from the leader", null);
         };
 
-        assertThat(causes()).containsExactly("NOT_EXAMINED");
+        assertThat(kinds()).containsExactly("NOT_EXAMINED");
         clean("").exits(1);
     }
 
@@ -108,5 +108,10 @@ final class UncleanElectionTest extends TieredCluster {
 
         assertThat(shell.runConfigured("explain orders" + BROKERS).out())
                 .containsIgnoringWhitespaces("in 3 segments", "the segment is abandoned, because an unclean election");
+    }
+
+    private void assertOutsideLog(String severity, String command) {
+        assertThat(check(" --columns kind,severity,command").out().lines().skip(1))
+                .containsExactly("OUTSIDE_LOG," + severity + ",shelfmark " + command);
     }
 }

@@ -91,7 +91,7 @@ class AssessCommandTest extends MigratingCluster {
         // By the formula of docs/guides/dynamodb.md: 0.42 for two brokers, 0.11 for their records, and 0.35 for the
         // rest.
         assertThat(found.at("/catalogue/dynamoDbDollarsPerMonth").asDouble()).isEqualTo(0.89);
-        assertThat(found.get("findings").findValuesAsText("cause")).containsExactly("DANGLING_COPY");
+        assertThat(found.get("findings").findValuesAsText("kind")).containsExactly("INCOMPLETE_ROW");
         assertThat(found.get("obstacles")).isEmpty();
         assertThat(shell.brokers.size()).isEqualTo(9);
         assertThat(shell.provider.database.clusters()).isEmpty();
@@ -168,7 +168,7 @@ class AssessCommandTest extends MigratingCluster {
             shell.brokers.localStarts.put(ORDERS, start + 10);
         };
 
-        assertThat(json(0).get("findings").findValuesAsText("cause")).containsExactly("DANGLING_COPY");
+        assertThat(json(0).get("findings").findValuesAsText("kind")).containsExactly("INCOMPLETE_ROW");
     }
 
     @Test

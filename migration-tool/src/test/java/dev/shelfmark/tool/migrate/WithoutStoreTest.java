@@ -59,7 +59,7 @@ final class WithoutStoreTest extends MigratingCluster {
         }
         // Without the remedies, which differ on purpose.
         String check =
-                "check --each --output csv --columns cause,topic,partition,segmentId,startOffset,endOffset,detail";
+                "check --each --output csv --columns kind,topic,partition,segmentId,startOffset,endOffset,detail";
         String explain = "explain " + history.partitions().get(0).topic()
                 + " --output csv --columns subject,text,kind,situation";
         String findings = shell.run(check + BROKERS).exits(1).out();
@@ -69,7 +69,7 @@ final class WithoutStoreTest extends MigratingCluster {
         brokers.awaitAll(Shell.CLUSTER);
 
         assertThat(shell.runConfigured(check + BROKERS).exits(1).out())
-                .contains("GAP", "DANGLING_COPY", "DANGLING_DELETE")
+                .contains("GAP", "unfinished upload", "unfinished deletion")
                 .isEqualTo(findings);
         assertThat(shell.runConfigured(explain + BROKERS).exits(0).out())
                 .contains("REMOTE_SIZE")

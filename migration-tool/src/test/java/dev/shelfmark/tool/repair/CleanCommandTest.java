@@ -87,7 +87,7 @@ final class CleanCommandTest extends TieredCluster {
         SegmentRecord expired = whole(segment(50, 99));
         row(in(DELETE_SEGMENT_FINISHED, expired).toBuilder().finishedVersion(1).build());
 
-        assertThat(causes()).contains("UNDELETED_SEGMENT");
+        assertThat(kinds()).contains("UNDELETED_SEGMENT");
         planAndApply("");
         assertThat(exists(expired)).isTrue();
 
@@ -223,7 +223,7 @@ final class CleanCommandTest extends TieredCluster {
         planAndApply("");
 
         assertThat(theirs).exists();
-        assertThat(causes()).contains("OBJECT_OF_UNKNOWN_TOPIC");
+        assertThat(kinds()).contains("OBJECT_OF_UNKNOWN_TOPIC");
     }
 
     @Test
@@ -469,7 +469,7 @@ final class CleanCommandTest extends TieredCluster {
         SegmentRecord failedUpload = upload(segment(0, 99), "log");
         row(at(Shell.NOW.minus(Duration.ofDays(1)), in(DELETE_SEGMENT_FINISHED, failedUpload)));
 
-        assertThat(causes()).containsExactly("ORPHAN", "POSSIBLE_LAST_COPY");
+        assertThat(kinds()).containsExactly("ORPHAN", "POSSIBLE_LAST_COPY");
         planAndApply("");
         assertThat(List.of(orphan, failedUpload)).filteredOn(this::exists).containsExactly(orphan);
 
@@ -513,7 +513,7 @@ final class CleanCommandTest extends TieredCluster {
         assertThat(clean("").exits(0).err()).contains("2 x ORPHAN");
 
         retain("retention.ms=-1");
-        assertThat(causes()).containsExactlyInAnyOrder("POSSIBLE_LAST_COPY", "UNREADABLE_SEGMENT");
+        assertThat(kinds()).containsExactlyInAnyOrder("POSSIBLE_LAST_COPY", "DAMAGED_SEGMENT");
         planAndApply("");
 
         assertThat(exists(partial)).isTrue();
@@ -558,7 +558,7 @@ final class CleanCommandTest extends TieredCluster {
                 .eventTimestampMs(edited.eventTimestampMs())
                 .build());
 
-        assertThat(causes()).contains("POSSIBLE_LAST_COPY");
+        assertThat(kinds()).contains("POSSIBLE_LAST_COPY");
         planAndApply("");
 
         assertThat(List.of(orphan, edited)).filteredOn(this::exists).containsExactly(edited);
@@ -587,7 +587,7 @@ final class CleanCommandTest extends TieredCluster {
         shell.brokers.onLogRanges = () -> upload(unlisted);
 
         hide(unlisted);
-        assertThat(causes()).containsExactly("ORPHAN", "NOT_EXAMINED");
+        assertThat(kinds()).containsExactly("ORPHAN", "NOT_EXAMINED");
         hide(unlisted);
         assertThat(clean(" --yes").exits(1).err()).contains("is incomplete", "nothing is deleted");
         hide(unlisted);
@@ -603,7 +603,7 @@ final class CleanCommandTest extends TieredCluster {
             whole(segment(300, 399));
         };
 
-        assertThat(causes()).containsExactly("ORPHAN");
+        assertThat(kinds()).containsExactly("ORPHAN");
     }
 
     private void hide(SegmentRecord segment) {

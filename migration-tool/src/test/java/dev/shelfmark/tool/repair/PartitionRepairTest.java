@@ -122,7 +122,7 @@ final class PartitionRepairTest extends TieredCluster {
         long required = Generations.begin(0, Shell.NOW.plusSeconds(3_600));
         quarantine(orders, Quarantine.rolledBack(required));
 
-        assertThat(causes()).containsExactly("QUARANTINED", "MISSING_ROW", "EXPIRED_ROW");
+        assertThat(kinds()).containsExactly("QUARANTINED", "OUTDATED_ROWS", "OUTDATED_ROWS");
         for (String command : List.of("state", "explain orders", "check", "rollback --dry-run" + BROKERS)) {
             assertThat(shell.runConfigured(command).terminal()).contains("cannot replay", "shelfmark repair");
         }
@@ -316,7 +316,7 @@ final class PartitionRepairTest extends TieredCluster {
         refuseAlone(1, Refusal.Kind.STRANGER, "staging");
         refuseAlone(9, Refusal.Kind.OTHER_CATALOGUE, "laptop");
 
-        assertThat(causes()).containsExactly("CLOSED_BROKER", "CLOSED_BROKER");
+        assertThat(kinds()).containsExactly("BROKER_NOT_TIERING", "BROKER_NOT_TIERING");
         assertThat(check("").out()).contains("7@staging", "7@laptop");
         repair(" --yes").exits(0);
         assertThat(coordination().catalogueId()).isEqualTo(ID);
@@ -349,7 +349,7 @@ final class PartitionRepairTest extends TieredCluster {
         shell.store().putRegistration(Shell.CLUSTER, 3, BrokerRegistration.running("3@killed", ""));
         shell.brokers.replicas = List.of(1, 3);
 
-        assertThat(causes()).isEmpty();
+        assertThat(kinds()).isEmpty();
         repair(" --yes").exits(0);
     }
 
@@ -357,7 +357,7 @@ final class PartitionRepairTest extends TieredCluster {
     void aScaleDownLeavesNoForeignBroker() {
         heartbeat(3, 1);
         shell.store().putRegistration(Shell.CLUSTER, 3, BrokerRegistration.running("3@copy", ""));
-        assertThat(causes()).containsExactly("FOREIGN_BROKER");
+        assertThat(kinds()).containsExactly("FOREIGN_BROKER");
 
         shell.store().putRegistration(Shell.CLUSTER, 3, BrokerRegistration.stopped(""));
         check("").exits(0);
@@ -371,13 +371,13 @@ final class PartitionRepairTest extends TieredCluster {
                 new TopicIdPartition(KafkaMapping.uuid(orders.key().topicId()), partition),
                 new PartitionLog(partition, MemoryBrokers.tiered(TOPIC), 1, 0, 200, 210, 210, 100, 0));
         String explain = "explain orders --output json" + BROKERS;
-        assertThat(shell.runConfigured(explain).values("situation")).contains("NOT_COVERED");
+        assertThat(shell.runConfigured(explain).values("kind")).contains("GAP");
 
         quarantine(orders, BEHIND);
 
         Shell.Result quarantined = shell.runConfigured(explain);
         assertThat(quarantined.out()).contains("Rows may be missing", "shelfmark repair");
-        assertThat(quarantined.values("situation")).doesNotContain("NOT_COVERED");
+        assertThat(quarantined.values("kind")).doesNotContain("GAP");
     }
 
     @Test

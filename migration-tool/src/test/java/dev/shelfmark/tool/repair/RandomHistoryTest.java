@@ -8,7 +8,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
-import dev.shelfmark.tool.check.FindingCause;
+import dev.shelfmark.tool.check.FindingType;
 import dev.shelfmark.tool.repair.ModelBucket.Upload;
 import dev.shelfmark.tool.repair.ModelCatalogue.Backup;
 import java.io.IOException;
@@ -67,7 +67,7 @@ final class RandomHistoryTest {
                         .anyMatch(message -> message.offset() == highest && message.epoch() <= epoch));
         assertThat(recoverFrom(rebuilt))
                 .as("a second run")
-                .doesNotContain(FindingCause.MISSING_ROW, FindingCause.CONTRADICTION, FindingCause.HEAD_MISMATCH);
+                .doesNotContain(FindingType.OUTDATED_ROWS, FindingType.DAMAGED_ROW);
     }
 
     @ParameterizedTest
@@ -79,14 +79,11 @@ final class RandomHistoryTest {
         cluster.upload(cluster.log.firstUntiered, cluster.log.end() - 1);
         Backup original = cluster.catalogue.backup();
 
-        List<FindingCause> found = recoverFrom(original);
+        List<FindingType> found = recoverFrom(original);
 
         assertThat(cluster.catalogue.backup()).isEqualTo(original);
         assertThat(found)
-                .doesNotContain(
-                        FindingCause.CONTRADICTION,
-                        FindingCause.ROW_WITHOUT_OBJECT,
-                        FindingCause.MISSING_CUSTOM_METADATA);
+                .doesNotContain(FindingType.DAMAGED_ROW, FindingType.MISSING_OBJECT, FindingType.INCOMPLETE_ROW);
     }
 
     @ParameterizedTest
@@ -108,12 +105,12 @@ final class RandomHistoryTest {
     }
 
     /** Restores a backup, repairs it without brokers, and returns what the repair has found. */
-    private List<FindingCause> recoverFrom(Backup backup) {
+    private List<FindingType> recoverFrom(Backup backup) {
         cluster.restore(backup, ClusterState.RESTORING);
         Result result = cluster.runWithoutBrokers(
                 "repair --yes --wait 0s --compare --unknown-topics --cluster " + Shell.CLUSTER);
         assertThat(result.exit()).as(result.err()).isIn(0, 1);
-        return result.values("cause").stream().map(FindingCause::valueOf).toList();
+        return result.values("kind").stream().map(FindingType::valueOf).toList();
     }
 
     /** Returns the rows in the order in which they finished, without the versions and times, which a recovery sets anew. */

@@ -99,7 +99,7 @@ final class RecoveryTest extends TieredCluster {
             assertThat(shell.runConfigured(command).terminal())
                     .contains("tiered storage is paused on all brokers", "docs/guides/restore.md");
         }
-        assertThat(causes()).containsExactly("REFUSED_BY_BROKER", "MISSING_ROW", "EXPIRED_ROW");
+        assertThat(kinds()).containsExactly("CLOSED", "OUTDATED_ROWS", "OUTDATED_ROWS");
 
         follow("## Pause tiered storage");
         follow("## The database is older, or lost");
@@ -291,9 +291,9 @@ final class RecoveryTest extends TieredCluster {
         clean("").exits(0);
         clean(" --yes").exits(0);
         assertThat(object(orders, withoutRow, "log")).exists();
-        assertThat(causes()).as("also while the catalogue is open").contains("ONLY_LOCAL");
+        assertThat(kinds()).as("also while the catalogue is open").contains("ONLY_LOCAL");
         shell.logStart(TOPIC, 7, 120, 3);
-        assertThat(causes()).as("the log no longer has that epoch").doesNotContain(FindingCause.ONLY_LOCAL.name());
+        assertThat(kinds()).as("the log no longer has that epoch").doesNotContain(FindingCause.ONLY_LOCAL.name());
     }
 
     @Test
@@ -400,7 +400,7 @@ final class RecoveryTest extends TieredCluster {
         repair(" --yes").exits(0);
 
         assertThat(rows()).map(SegmentRecord::leaderEpochs).containsExactly(across.leaderEpochs());
-        assertThat(causes()).containsExactly("ORPHAN");
+        assertThat(kinds()).containsExactly("ORPHAN");
     }
 
     @Test

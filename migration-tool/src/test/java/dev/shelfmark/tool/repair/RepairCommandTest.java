@@ -52,7 +52,7 @@ final class RepairCommandTest extends TieredCluster {
         upload(segment(100, 199));
         whole(segment(200, 299));
         orders.summaryOf(3, 99, Map.of());
-        assertThat(causes()).containsExactly("HEAD_MISMATCH", "MISSING_ROW");
+        assertThat(kinds()).containsExactly("OUTDATED_ROWS", "OUTDATED_ROWS");
         shell.runConfigured("repair --yes").exits(1);
         offline("repair --yes").exits(1);
         assertThat(state()).as("it could not have been opened").isEqualTo(ClusterState.READY);
@@ -82,7 +82,7 @@ final class RepairCommandTest extends TieredCluster {
         assertThat(state(lost)).isEqualTo(COPY_SEGMENT_FINISHED);
 
         repair(" --yes --retire orders").exits(1);
-        assertThat(causes()).containsExactly("GAP");
+        assertThat(kinds()).containsExactly("GAP");
 
         upload(lost);
         assertThat(clean("").exits(1).err()).contains("row was retired", "no object may be deleted");
@@ -174,7 +174,7 @@ final class RepairCommandTest extends TieredCluster {
         assertThat(check("").exits(1).out().lines().skip(1))
                 .singleElement()
                 .asString()
-                .contains("DANGLING_COPY", ",1200,warning,");
+                .contains("INCOMPLETE_ROW", ",1200,warning,");
         assertThat(check(" --each").out()).hasLineCount(1_201);
         assertThat(repair(" --yes").exits(0).err()).contains("repaired 1,200");
     }
@@ -182,11 +182,11 @@ final class RepairCommandTest extends TieredCluster {
     @Test
     void closedCatalogueIsReportedAsClosedAndNotAsStalled() {
         row(in(COPY_SEGMENT_STARTED, segment(100, 199)));
-        assertThat(causes()).containsExactly("STALLED_UPLOAD");
+        assertThat(kinds()).containsExactly("STALLED_UPLOAD");
 
         shell.registered(ClusterState.RESTORING);
 
-        assertThat(causes()).containsExactly("CLOSED");
+        assertThat(kinds()).containsExactly("CLOSED");
     }
 
     @Test
@@ -203,7 +203,7 @@ final class RepairCommandTest extends TieredCluster {
     void recentlyWrittenTopicDoesNotCountAsDeleted() {
         AuditFixture quiet = AuditFixture.of(shell.store(), "twin", 0);
         quiet.put(upload(quiet, segment(0, 99)));
-        assertThat(causes()).containsExactly("DELETED_TOPIC");
+        assertThat(kinds()).containsExactly("LEFTOVER_SEGMENT");
 
         AuditFixture.of(shell.store(), "twin", 1).put(at(Shell.NOW, segment(0, 99)));
 
@@ -227,7 +227,7 @@ final class RepairCommandTest extends TieredCluster {
     void aBrokerOfAnotherClusterWithTheSameIdStopsEverything() {
         heartbeat(9, 1);
 
-        assertThat(causes()).containsExactly("FOREIGN_BROKER");
+        assertThat(kinds()).containsExactly("FOREIGN_BROKER");
         assertThat(repair(" --yes").exits(1).err()).contains("broker 9 is not registered");
         assertThat(clean("").exits(1).err()).contains("broker 9 is not registered");
     }
@@ -285,7 +285,7 @@ final class RepairCommandTest extends TieredCluster {
 
         assertThat(object(orders, stillLocal, "log")).doesNotExist();
         assertThat(object(orders, ofACopy, "log")).exists();
-        assertThat(causes()).containsExactly("OBJECT_OF_UNKNOWN_TOPIC");
+        assertThat(kinds()).containsExactly("OBJECT_OF_UNKNOWN_TOPIC");
     }
 
     @Test
@@ -293,7 +293,7 @@ final class RepairCommandTest extends TieredCluster {
         write(object(orders, whole(segment(100, 199)), "log"), new byte[2355], MONTH_AGO);
 
         assertThat(check("").exits(1).out())
-                .contains("DAMAGED_OBJECT", ",loss,", "its .log has 2355 bytes, but its manifest says 4711");
+                .contains("DAMAGED_SEGMENT", ",loss,", "its .log has 2355 bytes, but its manifest says 4711");
         repair(" --yes").exits(1);
     }
 
@@ -311,16 +311,16 @@ final class RepairCommandTest extends TieredCluster {
         upload(cut);
         repair(" --yes --aiven-custom-metadata REMOTE_SIZE").exits(0);
         write(object(orders, cut, "log"), new byte[700], MONTH_AGO);
-        assertThat(causes()).containsExactly("DAMAGED_OBJECT");
+        assertThat(kinds()).containsExactly("DAMAGED_SEGMENT");
     }
 
     @Test
     void aBrokerOfAMigratedClusterWithoutHeartbeatsIsNamed() {
         shell.topic(UUID.randomUUID(), MetadataTopic.NAME, -1);
         shell.cluster(new ClusterRecord(Shell.CLUSTER, ClusterState.READY, 2, MONTH_AGO, "bob", ""));
-        assertThat(causes()).containsExactly("SILENT_BROKER", "MISSING_CUTOVER_MARKER");
+        assertThat(kinds()).containsExactly("BROKER_NOT_TIERING", "SAFEGUARD_OFF");
         CutoverMarker.put(shell.brokers, shell.brokers.upTo(0), () -> {});
-        assertThat(causes()).containsExactly("SILENT_BROKER");
+        assertThat(kinds()).containsExactly("BROKER_NOT_TIERING");
         assertThat(check("").exits(1).terminal()).contains("has never written a heartbeat");
 
         heartbeat(1, 1);
@@ -352,7 +352,7 @@ final class RepairCommandTest extends TieredCluster {
 
         repair(" --yes").exits(0);
 
-        assertThat(causes()).containsExactly("ORPHAN");
+        assertThat(kinds()).containsExactly("ORPHAN");
     }
 
     @Test
@@ -366,7 +366,7 @@ final class RepairCommandTest extends TieredCluster {
         assertThat(state(newer)).isEqualTo(COPY_SEGMENT_FINISHED);
 
         upload(segment(200, 299));
-        assertThat(causes()).as("it has a later upload").contains("ROW_WITHOUT_OBJECT");
+        assertThat(kinds()).as("it has a later upload").contains("MISSING_OBJECT");
     }
 
     @Test
@@ -411,7 +411,7 @@ final class RepairCommandTest extends TieredCluster {
                 .contains(
                         "repaired 1",
                         "1 x MISSING_OBJECT",
-                        FindingCause.NOT_COVERED.kind().advice())
+                        FindingCause.GAP.kind().advice())
                 .doesNotContain(FindingCause.ROW_WITHOUT_OBJECT.kind().advice());
         repair(" --yes" + LOSE).exits(0);
     }
@@ -464,7 +464,7 @@ final class RepairCommandTest extends TieredCluster {
         shell.store().putRegistration(Shell.CLUSTER, 1, Shell.refusing(storeTime, "it is a copy"));
         heartbeat(9, 1, storeTime);
 
-        assertThat(causes()).contains("CLOSED_BROKER", "FOREIGN_BROKER");
+        assertThat(kinds()).contains("BROKER_NOT_TIERING", "FOREIGN_BROKER");
         assertThat(shell.runConfigured("state").err()).contains("it is a copy");
         assertThat(shell.runConfigured("state forget-broker " + Shell.CLUSTER + " 9" + BROKERS)
                         .exits(1)

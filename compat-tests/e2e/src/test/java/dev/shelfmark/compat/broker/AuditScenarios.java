@@ -12,7 +12,7 @@ import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.tool.check.FindingCause;
+import dev.shelfmark.tool.check.FindingType;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.KafkaBrokers;
 import dev.shelfmark.tool.support.kafka.KafkaConnection;
@@ -53,7 +53,7 @@ abstract class AuditScenarios {
     private static final int CHECKS = 2;
 
     /** What a leader change leaves behind: an upload that its broker gave up. */
-    private static final String ABANDONED_UPLOAD = "DANGLING_COPY,.*";
+    private static final String ABANDONED_UPLOAD = "INCOMPLETE_ROW,.*unfinished upload.*";
 
     private final Supplier<CatalogueServer> store;
 
@@ -211,7 +211,7 @@ abstract class AuditScenarios {
         }
 
         private List<String> check(String age) {
-            String command = "check --each --output csv --columns cause,topic,segmentId,detail"
+            String command = "check --each --output csv --columns kind,topic,segmentId,detail"
                     + " --rows-per-second 1000000 --age " + age
                     + " --bucket " + cluster.remoteTier().toAbsolutePath()
                     + " --bootstrap-server " + auditor.bootstrapServers()
@@ -261,13 +261,13 @@ abstract class AuditScenarios {
             }
             assertThat(check("6h"))
                     .as("too young to judge")
-                    .noneMatch(row -> row.startsWith(FindingCause.ORPHAN.name()));
+                    .noneMatch(row -> row.startsWith(FindingType.ORPHAN.name()));
             assertThat(check("0s"))
                     // Whether records are lost depends on what both leaders have uploaded.
-                    .filteredOn(row -> !row.matches("(NOT_COVERED|GAP|MISSING_ROW|UNREADABLE_TOPIC),kept,.*"))
+                    .filteredOn(row -> !row.matches("(GAP|OUTDATED_ROWS|UNREADABLE_TOPIC),kept,.*"))
                     .hasSize(3)
-                    .anyMatch(row -> row.startsWith("ROW_WITHOUT_OBJECT,kept," + live.get(0)))
-                    .anyMatch(row -> row.matches("ROW_WITHOUT_OBJECT,kept," + live.get(1) + ",.*indexes.*"))
+                    .anyMatch(row -> row.startsWith("MISSING_OBJECT,kept," + live.get(0)))
+                    .anyMatch(row -> row.matches("MISSING_OBJECT,kept," + live.get(1) + ",.*indexes.*"))
                     .anyMatch(row -> row.startsWith("ORPHAN,expiring," + deleted));
         }
     }

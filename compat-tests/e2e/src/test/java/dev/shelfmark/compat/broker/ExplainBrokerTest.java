@@ -78,7 +78,7 @@ final class ExplainBrokerTest {
     private void stalls(TestCluster cluster, StorageControl storage) {
         storage.failAt(StoragePoint.BEFORE_COPY);
         written(cluster, TopicSpec.named("stuck", 1), 100);
-        says("explain stuck --stalled-after 2s", "STALLED since", ", most recently on broker 1");
+        says("explain stuck --stalled-after 2s", "STALLED_UPLOAD: since", ", most recently on broker 1");
         says("history --topic stuck --state delete_segment_finished", "failed upload");
 
         storage.pauseAt(StoragePoint.AFTER_COPY);

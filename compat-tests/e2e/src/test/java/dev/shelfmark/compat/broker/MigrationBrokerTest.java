@@ -7,7 +7,7 @@ import dev.shelfmark.compat.broker.catalogue.DynamoDbCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
 import dev.shelfmark.servers.LocalPostgres;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
-import dev.shelfmark.tool.check.FindingCause;
+import dev.shelfmark.tool.check.FindingType;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -254,8 +254,11 @@ class MigrationBrokerTest {
                     () -> assertThat(shelfmark.run("check").output()).contains("the cutover marker is missing"));
 
             assertThat(shelfmark.run("repair", "--yes").exits(0).output()).contains("put the cutover marker back");
-            assertThat(shelfmark.run("check", "--output", "csv").output())
-                    .doesNotContain(FindingCause.MISSING_CUTOVER_MARKER.name());
+            assertThat(shelfmark
+                            .run("check", "--output", "csv", "--columns", "kind,severity")
+                            .output())
+                    .contains("kind,severity")
+                    .doesNotContain(FindingType.SAFEGUARD_OFF + ",error");
         }
 
         /** Without the marker, the broker would answer from a topic that lacks what was tiered since the cutover. */

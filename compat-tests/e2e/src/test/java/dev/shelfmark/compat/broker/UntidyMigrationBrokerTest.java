@@ -155,12 +155,13 @@ final class UntidyMigrationBrokerTest {
             topic.await(0, "led again", now -> now.latestTiered() == RECORDS - 1);
             String check = "check --only OUTSIDE_LOG --output csv";
             assertThat(shelfmark(check).exits(1).output())
-                    .contains("ROW_OUTSIDE_LOG", "unclean election", "before offset " + RECORDS);
+                    .contains("OUTSIDE_LOG,", ",loss,", "unclean election", "before offset " + RECORDS);
 
             for (int i = 0; i < 3; i++) {
                 write(topic);
             }
-            assertThat(shelfmark(check).exits(1).output()).contains("ABANDONED_ROW");
+            assertThat(shelfmark(check).exits(1).output())
+                    .containsPattern("OUTSIDE_LOG,.*,warning,.*repair --retire elected");
             assertThat(shelfmark("explain elected").output()).contains("abandoned");
 
             int objects = topic.remoteSegments(0).size();

@@ -65,14 +65,13 @@ record Assessment(
             double dynamoDbDollarsPerMonth) {}
 
     /**
-     * A summary of all findings that have the same cause.
+     * A summary of all findings that have the same kind and severity.
      *
      * @param bytes the total size of the objects that could be deleted
      * @param topics the first few of the affected topics
      */
     record FindingCount(
             FindingType kind,
-            FindingCause cause,
             FindingCause.Severity severity,
             long count,
             long bytes,
@@ -86,7 +85,7 @@ record Assessment(
                     .distinct()
                     .limit(MOST_TOPICS)
                     .toList();
-            return new FindingCount(kind, cause, severity, count + other.count, bytes + other.bytes, example, both);
+            return new FindingCount(kind, severity, count + other.count, bytes + other.bytes, example, both);
         }
     }
 }

@@ -5,18 +5,17 @@ import dev.shelfmark.tool.check.Advice;
 import dev.shelfmark.tool.check.CheckSummary;
 import dev.shelfmark.tool.check.ConsistencyChecker;
 import dev.shelfmark.tool.check.Finding;
-import dev.shelfmark.tool.check.FindingCause;
 import dev.shelfmark.tool.check.FindingType;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The findings of one run of the checker, counted by cause and kept for the HTML report. */
+/** The findings of one run of the checker, counted and kept for the HTML report. */
 final class FindingTally {
 
-    private final Map<FindingCause, Assessment.FindingCount> counts = new EnumMap<>(FindingCause.class);
+    private final Map<List<Object>, Assessment.FindingCount> counts = new HashMap<>();
     private final Report report = new Report(Advice.WITHOUT_CATALOGUE);
     private final List<String> notExamined = new ArrayList<>();
 
@@ -40,13 +39,12 @@ final class FindingTally {
         String where = place.partition() == null ? place.topic() : place.topic() + "-" + place.partition();
         Assessment.FindingCount one = new Assessment.FindingCount(
                 finding.kind(),
-                finding.cause(),
                 finding.cause().severity(),
                 1,
                 finding.deletableBytes(),
                 where + ": " + finding.detail(),
                 List.of(place.topic()));
-        counts.merge(finding.cause(), one, Assessment.FindingCount::plus);
+        counts.merge(List.of(one.kind(), one.severity()), one, Assessment.FindingCount::plus);
         report.add(finding);
     }
 
@@ -55,10 +53,11 @@ final class FindingTally {
         report.warn("Not everything was examined: " + reason + ".");
     }
 
-    /** Returns one count for each cause, the most severe first. */
+    /** Returns one count for each kind and severity, the most severe first. */
     List<Assessment.FindingCount> counts() {
         return counts.values().stream()
-                .sorted(Comparator.comparing(Assessment.FindingCount::severity))
+                .sorted(Comparator.comparing(Assessment.FindingCount::severity)
+                        .thenComparing(Assessment.FindingCount::kind))
                 .toList();
     }
 

@@ -8,6 +8,7 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.check.ClusterRules;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.StoreHandle;
 import dev.shelfmark.tool.support.cli.ToolCommand;
@@ -92,6 +93,7 @@ public final class StateCommand extends ToolCommand {
                     status.clusterId(),
                     status.problems().stream()
                             .filter(StoreHandle::isAlwaysShown)
+                            .map(StateCommand::withKind)
                             .toList(),
                     err()));
             print(
@@ -166,7 +168,10 @@ public final class StateCommand extends ToolCommand {
     }
 
     private void printProblems(ClusterStatus status, List<Problem> problems) {
-        Statuses.print(status.clusterId(), problems, err());
+        Statuses.print(
+                status.clusterId(),
+                problems.stream().map(StateCommand::withKind).toList(),
+                err());
         // A cluster that is between the steps of a migration has a next step, but no problem.
         status.record()
                 .flatMap(StateMeaning::nextStep)
@@ -174,6 +179,12 @@ public final class StateCommand extends ToolCommand {
                         .noneMatch(problem -> problem.next().equals(step) || problem.kind() == Problem.Kind.REFUSED))
                 .ifPresent(step ->
                         err().next(status.clusterId() + " is " + StateMeaning.name(status.state()) + ": " + step));
+    }
+
+    private static Problem withKind(Problem problem) {
+        String label =
+                ClusterRules.kindOf(problem).map(kind -> " [" + kind + "]").orElse("");
+        return Problem.of(problem.kind(), problem.text() + label, problem.next());
     }
 
     private <R> void print(List<Column<R>> columns, List<R> rows, String ifNone) {

@@ -37,9 +37,7 @@ public record Column<R>(String name, String title, Function<R, @Nullable Object>
         /** Printed once above the rows that share it. A new value starts a new section. */
         GROUP,
         /** Shown only with {@code --wide}. */
-        WIDE,
-        /** Meant for scripts, so text output shows it only if {@code --columns} names it. */
-        FOR_SCRIPTS
+        WIDE
     }
 
     /** Creates a column whose heading is derived from its name, such as {@code CHANGED BY} from {@code changedBy}. */

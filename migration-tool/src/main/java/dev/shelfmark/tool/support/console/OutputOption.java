@@ -53,7 +53,6 @@ public final class OutputOption {
         if (columns.isEmpty()) {
             return all.stream()
                     .filter(column -> !fitsToWidth() || !column.is(Form.WIDE))
-                    .filter(column -> !isTable() || !column.is(Form.FOR_SCRIPTS))
                     .toList();
         } else if (wide) {
             throw CommandException.usage("give either --wide or --columns");

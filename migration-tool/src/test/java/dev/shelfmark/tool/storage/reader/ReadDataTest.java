@@ -65,25 +65,27 @@ final class ReadDataTest {
         List<String> findings = new ArrayList<>();
         Json.MAPPER
                 .readTree(result.out())
-                .forEach(row -> findings.add(row.get("cause").asText() + " at "
+                .forEach(row -> findings.add(row.get("kind").asText() + " at "
                         + row.get("startOffset").asLong() + ": "
                         + row.get("detail").asText()));
         result.exits(findings.isEmpty() ? 0 : 1);
         return findings;
     }
 
-    private void assertFound(String cause, String detail) throws IOException {
+    private void assertFound(String kind, String detail) throws IOException {
         assertThat(findings("--read-data"))
                 .singleElement()
                 .asString()
-                .startsWith(cause + " at 12")
+                .startsWith(kind + " at 12")
                 .contains(detail);
     }
 
     private void assertDamageFound(String object, UnaryOperator<ByteBuffer> damage, String detail) throws IOException {
         byte[] intact = Files.readAllBytes(orders.object(second, object));
         orders.damage(second, object, damage);
-        assertFound(object.equals("log") ? "DAMAGED_RECORDS" : "DAMAGED_INDEX", detail);
+        assertFound("DAMAGED_SEGMENT", detail);
+        assertThat(orders.run("check --read-data --output json").values("severity"))
+                .containsExactly(object.equals("log") ? "loss" : "error");
         Files.write(orders.object(second, object), intact);
     }
 
@@ -176,26 +178,26 @@ final class ReadDataTest {
 
         assertThat(findings("--read-data"))
                 .containsExactly(
-                        "DAMAGED_INDEX at 32: its row says that it has no transaction index, despite the abort at offset 33");
+                        "DAMAGED_SEGMENT at 32: its row says that it has no transaction index, despite the abort at offset 33");
     }
 
     @Test
     void aFailedReadIsNotDamage() throws IOException {
         failSecond(new SocketTimeoutException("Read timed out"));
-        assertFound("SEGMENT_NOT_READ", "Read timed out");
+        assertFound("NOT_EXAMINED", "Read timed out");
 
         failSecond(new InvalidObjectStateException("in Glacier"));
-        assertFound("SEGMENT_NOT_READ", "in Glacier");
+        assertFound("NOT_EXAMINED", "in Glacier");
 
         failSecond(new SSLException("bad record MAC", new AEADBadTagException("Tag mismatch")));
-        assertFound("SEGMENT_NOT_READ", "Tag mismatch");
+        assertFound("NOT_EXAMINED", "Tag mismatch");
 
         failSecond(new AEADBadTagException("Tag mismatch"));
         assertFound("SEGMENT_NOT_DECRYPTED", "Tag mismatch");
 
         Files.delete(orders.object(second, "OFFSET"));
         orders.plugin.fault = (fetch, content) -> content;
-        assertFound("SEGMENT_NOT_FOUND", "OFFSET");
+        assertFound("MISSING_OBJECT", "OFFSET");
     }
 
     /** Has the name of the AWS SDK's exception, but is of another class, as in a plugin. */
@@ -224,7 +226,7 @@ final class ReadDataTest {
 
         assertThat(findings("--verify-keys --read-timeout 50ms"))
                 .hasSize(2)
-                .allMatch(finding -> finding.matches("SEGMENT_NOT_READ.*no answer within 50 ms.*"));
+                .allMatch(finding -> finding.matches("NOT_EXAMINED.*no answer within 50 ms.*"));
     }
 
     @Test
@@ -236,7 +238,7 @@ final class ReadDataTest {
         orders.plugin.fault = (fetch, content) -> fetch.equals("12.TRANSACTION") && reads.getAndIncrement() == 0
                 ? ByteStreams.limit(content, 34)
                 : content;
-        assertFound("SEGMENT_NOT_READ", "different bytes");
+        assertFound("NOT_EXAMINED", "different bytes");
     }
 
     @Test
