@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  *     partition
  * @param onDisk the leader's local log; null if it was not fetched. A check run fetches it only when a finding may
  *     depend on its size
- * @param epochEnds the offset after each leader epoch that has ended before some of its segments; empty unless the leader
- *     was asked about {@link AbandonedSegments}
+ * @param epochEnds where the leader says that an epoch has ended, if that is earlier than its segments claim. For
+ *     example, 0 maps to 250 if an unclean election has removed epoch 0's records from offset 250 on
  * @param objects the segments in the bucket, listed before the rows were read; null if no bucket is configured
  * @param mode whether brokers may be writing to the partition
  */
@@ -129,8 +129,9 @@ record PartitionSnapshot(
     }
 
     /**
-     * Whether an election has cut the log within a segment whose first records still matter, either because brokers
-     * read them through its row, or because there may be no other copy of them.
+     * Whether an unclean election has removed only the end of a segment from the log, and its beginning is still needed.
+     * For example, if a segment has offsets 200 to 299 and the log now ends at 250, brokers still read 200 to 249
+     * through its row. Without a row, the segment is needed unless those records can be read elsewhere.
      */
     private boolean isCutButNeeded(SegmentRecord segment) {
         return !isPaused()
@@ -155,7 +156,7 @@ record PartitionSnapshot(
         });
     }
 
-    /** Returns why none of a segment's records is in the log any more, if its first epoch has ended before them. */
+    /** Explains that a segment is abandoned, which means that the log was cut before its first record; empty otherwise. */
     Optional<String> whyAbandoned(SegmentRecord segment) {
         if (epochEnds.isEmpty() || isBelowLogStart(segment)) {
             return Optional.empty();
@@ -237,7 +238,7 @@ record PartitionSnapshot(
                 && found.row(now).orElse(row).epochRanges().equals(row.epochRanges());
     }
 
-    /** Whether consumers would be sent to objects that are missing. */
+    /** Whether a segment that consumers can still ask for is missing some of its objects. */
     boolean isLost(SegmentRecord row) {
         return row.state() == COPY_SEGMENT_FINISHED
                 && !topic.existence().isDeleted()

@@ -87,12 +87,15 @@ final class FullChecks implements Job {
     private final Duration interval;
     private final Log log;
     private final Map<String, Open> open = new ConcurrentHashMap<>();
+
+    /** When each topic was last rechecked, by its id, so that the topics take turns. */
     private final Map<String, Instant> recheckedAt = new HashMap<>();
+
     private Instant nextFullAt = Instant.MIN;
     private Instant nextRecheckAt = Instant.MIN;
 
-    /** The earliest time for another full check, if only that can end a finding. */
-    private Instant restedAt = Instant.MIN;
+    /** How far {@link #nextFullAt} may be brought forward, after a failure or for a finding that no recheck can end. */
+    private Instant earliestFullAt = Instant.MIN;
 
     /** Only a full check can tell a wrong bucket from a loss, so the rechecks go by its verdict. */
     private boolean trustsBucket;
@@ -155,7 +158,7 @@ final class FullChecks implements Job {
         Instant ended = connections.now();
         recheckedAt.clear();
         nextRecheckAt = ended.plus(rounds.interval());
-        restedAt = later(nextRecheckAt, ended.plus(rest(segments, began)));
+        earliestFullAt = later(nextRecheckAt, ended.plus(rest(segments, began)));
         nextFullAt = later(nextRecheckAt, began.plus(interval));
         if (!health.succeeded() || open.containsKey(CLUSTER)) {
             bringFullCheckForward();
@@ -174,7 +177,7 @@ final class FullChecks implements Job {
     }
 
     private void bringFullCheckForward() {
-        nextFullAt = Collections.min(List.of(nextFullAt, restedAt));
+        nextFullAt = Collections.min(List.of(nextFullAt, earliestFullAt));
     }
 
     private static Instant later(Instant one, Instant other) {

@@ -20,23 +20,24 @@ import java.util.Set;
 import org.apache.kafka.common.acl.AclOperation;
 
 /**
- * Restores a missing cutover marker. This is the last step of a repair. Because the marker stops any broker that uses
- * Kafka's own manager, we only write it once all running brokers have confirmed that they use the catalogue.
+ * Writes the cutover marker again if it is missing from Kafka's metadata topic, for example because somebody has
+ * deleted the topic. This is the last step of a repair.
+ *
+ * <p>The marker stops every broker that uses Kafka's own manager, so we first make sure that nobody needs the topic: its
+ * metadata must have been imported, and every running broker must confirm that it uses the catalogue.
  */
 record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait brokerWait) {
 
-    /**
-     * We wait for heartbeats this many times as long as {@code --wait}, because they are one to two minutes apart,
-     * whereas {@code --wait} defaults to 30 seconds.
-     */
+    /** Heartbeats are up to two minutes apart, so we multiply {@code --wait} (by default 30 seconds) by this. */
     private static final int HEARTBEAT_WAITS = 5;
 
     /** Says what {@link #apply} would do. Returns false if the marker could not be examined. */
     boolean preview() {
-        // Ignore the cluster's current state, because with --yes a recovery would have made it ready by now.
-        if (record().filter(ClusterRecord::preparingRollback).isPresent()) {
+        // A rollback removes the marker on purpose.
+        if (readCluster().filter(ClusterRecord::preparingRollback).isPresent()) {
             return true;
         }
+        // Ignore the cluster's state, because with --yes a recovery would have made it ready by now.
         MarkerStatus status = MarkerStatus.readInAnyState(administration(), checker.clusterId(), session.brokers());
         print(status);
         if (status.kind() == MarkerStatus.Kind.MISSING) {
@@ -47,7 +48,7 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
 
     /** Puts the marker back if it is missing. Returns false if it could not be examined. */
     boolean apply() {
-        ClusterRecord cluster = record().orElse(null);
+        ClusterRecord cluster = readCluster().orElse(null);
         if (cluster == null) {
             return true;
         }
@@ -112,15 +113,15 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
         BrokerWait forHeartbeats =
                 new BrokerWait(brokerWait.limit().multipliedBy(HEARTBEAT_WAITS), brokerWait.checkCancelled());
         if (!forHeartbeats.until(
-                () -> brokersOffCatalogue(cluster, brokers, earlier).isEmpty())) {
+                () -> unconfirmedBrokers(cluster, brokers, earlier).isEmpty())) {
             throw CommandException.refused("the cutover marker is still missing, because the brokers "
-                    + brokersOffCatalogue(cluster, brokers, earlier)
+                    + unconfirmedBrokers(cluster, brokers, earlier)
                     + " have not confirmed that they use the catalogue. If one of them runs Kafka's own manager, it can delete"
                     + " tiered data, so stop it now. Otherwise, run this command again with a longer --wait");
         }
     }
 
-    private Set<Integer> brokersOffCatalogue(ClusterRecord cluster, Brokers brokers, Set<BrokerHeartbeat> earlier) {
+    private Set<Integer> unconfirmedBrokers(ClusterRecord cluster, Brokers brokers, Set<BrokerHeartbeat> earlier) {
         return Statuses.brokersWithout(
                 brokers.registeredBrokers(),
                 ClusterStatus.read(administration(), checker.clusterId(), checker.now())
@@ -139,12 +140,13 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
         }
         MetadataTopic topic = brokers.metadataTopic()
                 .orElseThrow(() -> CommandException.refused("the brokers do not know the topic yet"));
-        // Raise the revision. This stops any rollback that is still running although a failover has lost its record.
-        ClusterRecord own = session.store()
+        // A rollback may still be running if a failover has lost its note in the cluster's record. Moving from ready to
+        // ready raises the revision, which makes that rollback stop.
+        ClusterRecord raised = session.store()
                 .clusters()
                 .move(cluster, ClusterState.READY, "shelfmark repair: marking the topic as out of date");
         CutoverMarker.put(brokers, topic, () -> {
-            if (!record().equals(Optional.of(own))) {
+            if (!readCluster().equals(Optional.of(raised))) {
                 throw CommandException.refused("someone else changed the cluster's record meanwhile");
             }
         });
@@ -158,7 +160,7 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
         return Collections.max(administration().checkpoints(checker.clusterId()).keySet()) + 1;
     }
 
-    private Optional<ClusterRecord> record() {
+    private Optional<ClusterRecord> readCluster() {
         return administration().cluster(checker.clusterId());
     }
 

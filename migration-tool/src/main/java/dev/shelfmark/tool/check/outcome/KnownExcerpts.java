@@ -67,10 +67,6 @@ public final class KnownExcerpts {
         rows = 0;
     }
 
-    boolean keepsAny() {
-        return maxRows > 0;
-    }
-
     /** Forgets the partitions that nobody has asked for since the last call. */
     void forgetUnwanted() {
         known.keySet().retainAll(wanted);

@@ -16,33 +16,39 @@ public final class Observations {
     private final Map<PartitionKey, PartitionOutcome> current = new HashMap<>();
     private final RemoteSizes sizes;
     private final KnownExcerpts excerpts;
+    private final boolean isSingleRun;
 
-    /** Begins without earlier observations. */
+    /** Begins a series of checks. */
     public Observations(RemoteSizes sizes, KnownExcerpts excerpts) {
-        this(Map.of(), sizes, excerpts);
+        this(Map.of(), sizes, excerpts, false);
     }
 
-    private Observations(Map<PartitionKey, PartitionOutcome> earlier, RemoteSizes sizes, KnownExcerpts excerpts) {
+    private Observations(
+            Map<PartitionKey, PartitionOutcome> earlier,
+            RemoteSizes sizes,
+            KnownExcerpts excerpts,
+            boolean isSingleRun) {
         this.earlier = earlier;
         this.sizes = sizes;
         this.excerpts = excerpts;
+        this.isSingleRun = isSingleRun;
     }
 
     /** Returns the observations of a check that no other follows. */
     public static Observations ofSingleRun() {
-        return new Observations(new RemoteSizes(), new KnownExcerpts(0));
+        return new Observations(Map.of(), new RemoteSizes(), new KnownExcerpts(0), true);
     }
 
     /** Returns the observations for the next check. Partitions that this check has not seen are forgotten. */
     public Observations next() {
         sizes.retain(current.keySet());
         excerpts.forgetUnwanted();
-        return new Observations(Map.copyOf(current), sizes, excerpts);
+        return new Observations(Map.copyOf(current), sizes, excerpts, false);
     }
 
     /** Returns the observations for another attempt, after this check has failed. */
     public Observations again() {
-        return new Observations(earlier, sizes, excerpts);
+        return new Observations(earlier, sizes, excerpts, false);
     }
 
     /** Forgets what was read from the catalogue, but not how long anything has been waiting. */
@@ -53,7 +59,7 @@ public final class Observations {
 
     /** Whether no other check follows, which could tell how long something waits. */
     public boolean isSingleRun() {
-        return !excerpts.keepsAny();
+        return isSingleRun;
     }
 
     public KnownExcerpts excerpts() {

@@ -6,10 +6,11 @@ import java.time.Instant;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Looks up timestamps among the records of one partition that wait for their upload.
+ * Asks a leader for the first offset after a given time, to learn which records are old enough to be uploaded.
  *
- * <p>A round sees only a partition's ends, so a tiered segment in between may hold a record from the future. The leader
- * then reads that segment for every lookup. We cannot know that in advance, but we stop asking when we see signs of it.
+ * <p>The leader normally answers from its disk. However, if a tiered segment holds a record that is dated in the future,
+ * that record matches first, and every lookup becomes a read from the bucket. A quick check may not have seen that
+ * segment's row, so we pause the partition's lookups once an answer is a tiered offset, or does not arrive.
  */
 public final class TimestampLookups {
 
