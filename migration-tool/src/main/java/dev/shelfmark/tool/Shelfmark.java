@@ -1,5 +1,7 @@
 package dev.shelfmark.tool;
 
+import dev.shelfmark.tool.support.cli.Execution;
+import dev.shelfmark.tool.support.cli.RootCommand;
 import com.google.common.base.Strings;
 import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.store.TextualId;
@@ -65,9 +67,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
-/** The entry point of the {@code shelfmark} command. Without a subcommand it prints the usage. */
+/** The entry point of the {@code shelfmark} command. It puts the commands of all modules together. */
 @Command(
-        name = "shelfmark",
         synopsisSubcommandLabel = "COMMAND",
         description = "Explains and checks Kafka's tiered storage, and manages the catalogue, the database in which"
                 + " Shelfmark stores the metadata of tiered segments.",
@@ -91,7 +92,7 @@ import picocli.CommandLine.Spec;
             "Run 'shelfmark COMMAND --help' for a command's options."
         },
         mixinStandardHelpOptions = true)
-public final class Shelfmark implements Callable<Integer>, ToolContext.Root, TopicCopy.Opener {
+public final class Shelfmark extends RootCommand {
 
     private static final List<Class<?>> COMMANDS = List.of(
             InitCommand.class,
@@ -118,24 +119,13 @@ public final class Shelfmark implements Callable<Integer>, ToolContext.Root, Top
             "org.slf4j.simpleLogger.log.org.apache.kafka.server.log.remote.metadata.storage";
     private static final String LOG_LEVEL = "org.slf4j.simpleLogger.defaultLogLevel";
 
-    @Option(
-            names = "--debug",
-            scope = ScopeType.INHERIT,
-            description = "Show the stack trace of an error, and the log output of libraries.")
-    boolean debug;
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
-    private final ToolContext context;
-
     private Shelfmark(ToolContext context) {
-        this.context = context;
+        super(context);
     }
 
     @Override
     public TopicCopy copyMetadataTopic(Brokers kafka, ProgressDisplay progress) {
-        return MetadataTopicCopy.open(kafka, context, progress);
+        return MetadataTopicCopy.open(kafka, context(), progress);
     }
 
     /** Runs one command and exits the process with its exit code. */
@@ -219,72 +209,9 @@ public final class Shelfmark implements Callable<Integer>, ToolContext.Root, Top
         return commandLine(context, out, err, "");
     }
 
-    /**
-     * Builds the parser of the command line.
-     *
-     * @param wanted if it names a subcommand, the others are left out: reading all their options takes long
-     */
     static CommandLine commandLine(ToolContext context, PrintWriter out, PrintWriter err, String wanted) {
-        CommandLine root = new CommandLine(new Shelfmark(context));
-        List<Class<?>> named = COMMANDS.stream()
-                .filter(type -> type.getAnnotation(Command.class).name().equals(wanted))
-                .toList();
-        (named.isEmpty() ? COMMANDS : named).forEach(root::addSubcommand);
-        completeSubcommands(root.getCommandSpec().version("shelfmark " + ToolContext.version()));
+        CommandLine root = new Shelfmark(context).parser(COMMANDS, wanted, out, err);
         HelpLayout.apply(root.getCommandSpec());
-        return root.setOut(out)
-                .setErr(err)
-                .registerConverter(Duration.class, Durations::age)
-                .registerConverter(Instant.class, text -> Durations.moment(text, context.now()))
-                .registerConverter(UUID.class, Shelfmark::id)
-                .setDefaultValueProvider(argument -> defaultValue(argument, context))
-                .setCaseInsensitiveEnumValuesAllowed(true)
-                .setUsageHelpAutoWidth(true)
-                .setExecutionStrategy(parsed -> Execution.run(parsed, false))
-                .setParameterExceptionHandler((failure, args) -> Execution.reportUsageError(failure));
-    }
-
-    /** Shells often pass an unset variable as an empty one. */
-    private static @Nullable String defaultValue(ArgSpec argument, ToolContext context) {
-        return argument instanceof OptionSpec option && option.longestName().equals(ConfigOption.NAME)
-                ? Strings.emptyToNull(context.environment().get(ConfigOption.VARIABLE))
-                : null;
-    }
-
-    private static UUID id(String text) {
-        try {
-            return TextualId.parse(text);
-        } catch (IllegalArgumentException e) {
-            throw new CommandLine.TypeConversionException(e.getMessage());
-        }
-    }
-
-    /** Gives every command below this one the option for its help, and the preprocessor. */
-    private static void completeSubcommands(CommandSpec command) {
-        for (CommandLine subcommand : command.subcommands().values()) {
-            OptionSpec help = OptionSpec.builder("--help")
-                    .usageHelp(true)
-                    .description("Show this help and exit.")
-                    .build();
-            completeSubcommands(subcommand.getCommandSpec().addOption(help).preprocessor(Shelfmark::preprocess));
-        }
-    }
-
-    /** Runs before a command's arguments are parsed. The first argument is on the top of the stack. */
-    private static boolean preprocess(
-            Stack<String> arguments, CommandSpec command, @Nullable ArgSpec none, Map<String, Object> info) {
-        HyphenatedValues.prepare(arguments, command);
-        return false;
-    }
-
-    @Override
-    public ToolContext context() {
-        return context;
-    }
-
-    @Override
-    public Integer call() {
-        spec.commandLine().usage(spec.commandLine().getErr());
-        return ExitCode.USAGE.code();
+        return root;
     }
 }

@@ -22,16 +22,14 @@ import org.jspecify.annotations.Nullable;
  * @param change null for a properties file
  */
 record BrokerFile(
-        Path path, Map<String, String> settings, @Nullable KafkaChange change) {
-
-    static final String CLASS_PATH = "remote.log.metadata.manager.class.path";
+        Path path, Map<String, String> settings, @Nullable ManifestChange change) {
 
     static BrokerFile read(Path path) {
         return new BrokerFile(path, Utils.propsToStringMap(ConfigFile.properties(path)), null);
     }
 
     static BrokerFile ofResource(Manifests file, KafkaResource running) {
-        KafkaChange change = new KafkaChange(file, running);
+        ManifestChange change = new ManifestChange(file, running);
         return new BrokerFile(file.path(), change.settings(), change);
     }
 

@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.migrate;
 
-import static dev.shelfmark.tool.migrate.BrokerFile.CLASS_PATH;
+import static dev.shelfmark.tool.migrate.setup.BrokerInstructions.CLASS_PATH;
 import static dev.shelfmark.tool.migrate.setup.BrokerInstructions.TIERING;
 import static dev.shelfmark.tool.support.kafka.MetadataTopic.DEFAULT_PARTITIONS;
 import static dev.shelfmark.tool.support.kafka.MetadataTopic.PARTITIONS_SETTING;
@@ -191,7 +191,7 @@ final class BrokerFileCheck {
 
     private void checkClassPath(StoreProvider store) {
         String classPath = file.get(CLASS_PATH);
-        KafkaChange change = file.change();
+        ManifestChange change = file.change();
         if (change != null && change.isPluginInKafkaImage()) {
             notTried(
                     "the plugin should be in the Kafka image, where this command cannot test " + CLASS_PATH + "="
@@ -237,12 +237,12 @@ final class BrokerFileCheck {
      * a whole directory.
      */
     private void checkReadable(List<Path> files) {
-        KafkaUser kafka = file.localLogDirectory().flatMap(KafkaUser::of).orElse(null);
+        UnixUser kafka = file.localLogDirectory().flatMap(UnixUser::of).orElse(null);
         if (kafka == null) {
             return;
         }
         for (Path needed : files) {
-            KafkaUser.Barrier barrier = kafka.barrierTo(needed).orElse(null);
+            UnixUser.Barrier barrier = kafka.barrierTo(needed).orElse(null);
             if (barrier == null) {
                 continue;
             }

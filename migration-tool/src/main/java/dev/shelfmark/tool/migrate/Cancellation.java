@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 final class Cancellation {
 
     private final Brokers kafka;
-    private final MigrationOptions options;
+    private final Duration deadlineOption;
     private final ToolContext context;
     private volatile @Nullable Deadline deadline;
 
-    Cancellation(Brokers kafka, MigrationOptions options, ToolContext context) {
+    Cancellation(Brokers kafka, Duration deadlineOption, ToolContext context) {
         this.kafka = kafka;
-        this.options = options;
+        this.deadlineOption = deadlineOption;
         this.context = context;
     }
 
@@ -42,7 +42,7 @@ final class Cancellation {
             throw CommandException.refused(
                     stopped()
                             ? "stopped; run the same command again to continue"
-                            : "the deadline of " + options.deadline().toSeconds()
+                            : "the deadline of " + deadlineOption.toSeconds()
                                     + " s passed; give a longer --deadline");
         }
     }

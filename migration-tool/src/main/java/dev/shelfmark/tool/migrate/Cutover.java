@@ -190,7 +190,7 @@ final class Cutover implements Switchover.Work {
 
     private TopicImport prepareImport(BulkLoader loader, MetadataTopic topic) {
         requireSameHistory(loader, topic);
-        return new TopicImport(run, loader, topic, decoder, skipped, TopicImport.Limits.DEFAULT);
+        return new TopicImport(run.forImport(), loader, topic, decoder, skipped, TopicImport.Limits.DEFAULT);
     }
 
     /**

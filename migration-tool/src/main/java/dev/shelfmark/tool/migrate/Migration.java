@@ -61,7 +61,7 @@ final class Migration {
         this.progress = progress;
         this.context = context;
         this.clusterId = kafka.clusterId();
-        this.cancellation = new Cancellation(kafka, options, context);
+        this.cancellation = new Cancellation(kafka, options.deadline(), context);
         ClusterRecords records = new ClusterRecords(administration, context.clock(), context.user());
         this.state = new StateChanges(records, clusterId, progress, cancellation);
         this.topic = new TopicAccess(kafka, state, cancellation);
@@ -124,11 +124,8 @@ final class Migration {
         return KafkaMapping.key(clusterId, partition);
     }
 
-    /** Whether a failure of the store or of Kafka may be temporary. */
-    static boolean isRetriable(RuntimeException failure) {
-        return failure instanceof StoreException.Unavailable
-                || failure instanceof StoreException.OutcomeUnknown
-                || failure.getCause() instanceof RetriableException;
+    TopicImport.Context forImport() {
+        return new TopicImport.Context(clusterId, kafka, store, progress, cancellation);
     }
 
     /** Reads what the store says about the cluster and its brokers. */

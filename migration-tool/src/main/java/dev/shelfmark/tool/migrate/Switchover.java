@@ -123,7 +123,7 @@ final class Switchover {
                             .toList()
                     : restart.describe(objections);
         } catch (StoreException | CommandException e) {
-            if (!Migration.isRetriable(e)) {
+            if (!CommandException.isRetriable(e)) {
                 throw e;
             }
             run.cancellation.pause(Migration.POLL);

@@ -1,5 +1,9 @@
 package dev.shelfmark.tool.migrate;
 
+import dev.shelfmark.tool.support.console.ProgressDisplay;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.kafka.KafkaMapping;
 import com.google.common.collect.Lists;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.retry.Backoff;
@@ -47,7 +51,7 @@ final class TopicImport {
 
     private static final int ATTEMPTS_WITHOUT_PROGRESS = 8;
 
-    private final Migration run;
+    private final Context run;
     private final BulkLoader loader;
     private final MetadataTopic topic;
     private final EventDecoder decoder;
@@ -67,6 +71,9 @@ final class TopicImport {
     /** The lowest value of {@link #left} so far, or -1. The progress bar stays there if an attempt loses work. */
     private long shownLeft = -1;
 
+    /** The cluster that an import reads, the store that it fills, and its connection to the operator. */
+    record Context(String clusterId, Brokers kafka, CatalogueStore store, ProgressDisplay progress, Cancellation cancellation) {}
+
     /**
      * The limits of an import.
      *
@@ -79,7 +86,7 @@ final class TopicImport {
 
     /** @param topic the topic's state at the start; {@link #run} reads to its end offsets */
     TopicImport(
-            Migration run,
+            Context run,
             BulkLoader loader,
             MetadataTopic topic,
             EventDecoder decoder,
@@ -141,7 +148,7 @@ final class TopicImport {
     }
 
     private void pauseOrGiveUp(RuntimeException failure, int failuresInARow) {
-        if (!Migration.isRetriable(failure) || failuresInARow > ATTEMPTS_WITHOUT_PROGRESS) {
+        if (!CommandException.isRetriable(failure) || failuresInARow > ATTEMPTS_WITHOUT_PROGRESS) {
             throw failure;
         }
         run.progress.line("no answer (" + failure.getMessage() + "); trying again");
@@ -240,7 +247,7 @@ final class TopicImport {
         }
 
         private void addToWindow(MetadataRecord record, TopicIdPartition partition, MetadataEvent change) {
-            PartitionKey key = run.key(partition);
+            PartitionKey key = KafkaMapping.key(run.clusterId, partition);
             if (record.offset() >= applied.getOrDefault(key, 0L)) {
                 List<Event> events = window.computeIfAbsent(key, unused -> new ArrayList<>());
                 // Share the partition object, because a copy in each event would take a third of the window's memory.

@@ -212,7 +212,7 @@ public final class TrialImport implements AutoCloseable {
             MetadataTopic rest = new MetadataTopic(
                     topic.id(), List.of(new Offsets(offsets.partition(), start, offsets.end())), topic.settings());
             try (BulkLoader loader = run.state.claim()) {
-                new TopicImport(run, loader, rest, decoder, skipped, TopicImport.Limits.DEFAULT)
+                new TopicImport(run.forImport(), loader, rest, decoder, skipped, TopicImport.Limits.DEFAULT)
                         .run(reader(), progress, deleted);
                 return;
             } catch (CommandException e) {

@@ -304,8 +304,5 @@ final class CheckCommandTest {
         shell.store().putRegistration(Shell.CLUSTER, 4, Shell.refusing(Shell.NOW.minusSeconds(600), "long ago"));
 
         finds(FindingCause.PAUSED_BROKER, "paused in a process of broker 3: another process is running");
-        assertThat(shell.runConfigured("state").exits(0).err())
-                .contains("paused in a process of broker 3")
-                .doesNotContain("long ago");
     }
 }

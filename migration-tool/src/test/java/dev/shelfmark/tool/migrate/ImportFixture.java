@@ -101,7 +101,7 @@ final class ImportFixture {
                 MetadataReader reader = brokers.reader()) {
             SkippedEvents skipped = new SkippedEvents(directory.resolve("skipped.jsonl"));
             var limits = new TopicImport.Limits(window, new Backoff(Duration.ofMillis(1), Duration.ofSeconds(1)));
-            new TopicImport(migration(brokers), wrapped.apply(loader), topic, STRICT, skipped, limits)
+            new TopicImport(migration(brokers).forImport(), wrapped.apply(loader), topic, STRICT, skipped, limits)
                     .run(reader, progress::add, (key, segment) -> {});
             return skipped.summary();
         }

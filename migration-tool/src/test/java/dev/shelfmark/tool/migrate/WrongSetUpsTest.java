@@ -216,7 +216,7 @@ final class WrongSetUpsTest {
                 .contains("do not restart any broker with " + second + ". Correct");
     }
 
-    /** Only root can give a file to another user. {@code KafkaUserTest} has the rules, for any user. */
+    /** Only root can give a file to another user. {@code UnixUserTest} has the rules, for any user. */
     @Test
     @EnabledIfSystemProperty(named = "user.name", matches = "root")
     void aFileThatOnlyRootCanReadIsNamed(@TempDir Path machine) throws IOException {

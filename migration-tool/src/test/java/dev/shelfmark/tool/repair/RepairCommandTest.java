@@ -457,22 +457,6 @@ final class RepairCommandTest extends TieredCluster {
     }
 
     @Test
-    void aCommandWhoseClockIsAheadAgesRefusalsAndHeartbeatsByTheStore() {
-        shell.provider.clockOffset = Duration.ofHours(-2);
-        Instant storeTime = Shell.NOW.plus(shell.provider.clockOffset);
-        shell.store().initCatalogueId(Shell.CLUSTER, "id");
-        shell.store().putRegistration(Shell.CLUSTER, 1, Shell.refusing(storeTime, "it is a copy"));
-        heartbeat(9, 1, storeTime);
-
-        assertThat(kinds()).contains("BROKER_NOT_TIERING", "FOREIGN_BROKER");
-        assertThat(shell.runConfigured("state").err()).contains("it is a copy");
-        assertThat(shell.runConfigured("state forget-broker " + Shell.CLUSTER + " 9" + BROKERS)
-                        .exits(1)
-                        .err())
-                .contains("may still be running");
-    }
-
-    @Test
     void staleOffsetsAreFoundAndWithdrawnWhileTieringIsOff() {
         SegmentRecord only = rows().get(0);
         row(at(Shell.NOW, in(DELETE_SEGMENT_FINISHED, only)));

@@ -16,6 +16,8 @@ public final class BrokerInstructions {
     /** The broker setting that selects the remote log metadata manager. */
     public static final String CLASS_NAME = "remote.log.metadata.manager.class.name";
 
+    public static final String CLASS_PATH = "remote.log.metadata.manager.class.path";
+
     /** The broker setting that enables tiered storage. */
     public static final String TIERING = "remote.log.storage.system.enable";
 

@@ -46,15 +46,9 @@ public record ToolContext(
         this(providers, brokers, clock, environment, user, terminal, stopped, Optional.empty());
     }
 
-    /** Implemented by the top-level command, from which all subcommands get their context. */
-    public interface Root {
-        /** Returns the context of this run. */
-        ToolContext context();
-    }
-
     /** The context of a running command. */
     public static ToolContext of(CommandSpec command) {
-        return ((Root) command.root().userObject()).context();
+        return ((RootCommand) command.root().userObject()).context();
     }
 
     /** The version in the jar's manifest. */

@@ -1,5 +1,7 @@
 package dev.shelfmark.tool.support.failure;
 
+import org.apache.kafka.common.errors.RetriableException;
+import dev.shelfmark.store.StoreException;
 import dev.shelfmark.kafka.NearestName;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
@@ -79,5 +81,12 @@ public final class CommandException extends RuntimeException {
 
     public ExitCode exitCode() {
         return exitCode;
+    }
+
+    /** Whether a failure of the store or of Kafka may be temporary. */
+    public static boolean isRetriable(RuntimeException failure) {
+        return failure instanceof StoreException.Unavailable
+                || failure instanceof StoreException.OutcomeUnknown
+                || failure.getCause() instanceof RetriableException;
     }
 }

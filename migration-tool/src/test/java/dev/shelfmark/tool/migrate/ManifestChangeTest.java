@@ -3,6 +3,7 @@ package dev.shelfmark.tool.migrate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.shelfmark.tool.migrate.setup.BrokerInstructions;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.yaml.snakeyaml.Yaml;
 
 /** What the import says about an operator's file, to which the lines of the shipped {@code add-to-kafka.yaml} were added. */
-final class KafkaChangeTest {
+final class ManifestChangeTest {
 
     private static final String KAFKA = """
             apiVersion: kafka.strimzi.io/v1
@@ -50,7 +51,7 @@ final class KafkaChangeTest {
     private final List<JsonNode> otherDocuments = new ArrayList<>(List.of(job));
     private ObjectNode runningPool = pool("{roles: [broker]}");
 
-    KafkaChangeTest(@TempDir Path directory) throws IOException {
+    ManifestChangeTest(@TempDir Path directory) throws IOException {
         path = directory.resolve("file");
         running.withObject("/metadata").put("namespace", "kafka");
         edited.withObject("/spec/kafka/config").put("config.providers", "file,shelfmark");
@@ -66,14 +67,14 @@ final class KafkaChangeTest {
                 + " spec: " + spec + "}");
     }
 
-    private KafkaChange change() throws IOException {
+    private ManifestChange change() throws IOException {
         StringBuilder text = new StringBuilder("---\n" + edited);
         otherDocuments.forEach(document -> text.append("\n---\n").append(document));
         return changeOf(text + "\n---\n");
     }
 
-    private KafkaChange changeOf(String text) throws IOException {
-        return new KafkaChange(
+    private ManifestChange changeOf(String text) throws IOException {
+        return new ManifestChange(
                 Manifests.read(Files.writeString(path, text)), new KafkaResource(running, List.of(runningPool)));
     }
 
@@ -177,7 +178,7 @@ final class KafkaChangeTest {
     @Test
     void theImageMayChangeOnlyIfItBringsThePlugin() throws IOException {
         edited.withObject("/spec/kafka").put("image", "kafka-with-shelfmark:1");
-        edited.withObject("/spec/kafka/config").put(BrokerFile.CLASS_PATH, "/opt/shelfmark/*");
+        edited.withObject("/spec/kafka/config").put(BrokerInstructions.CLASS_PATH, "/opt/shelfmark/*");
         assertThat(change().isPluginInKafkaImage()).isFalse();
         assertThat(error()).contains("change spec.kafka.image");
 

@@ -1,4 +1,4 @@
-package dev.shelfmark.tool;
+package dev.shelfmark.tool.support.cli;
 
 import com.google.common.base.Throwables;
 import dev.shelfmark.tool.support.console.MessageWriter;
@@ -18,10 +18,10 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Runs a parsed command line. Reports any failure as one line on the error stream, and returns its exit code. */
-final class Execution {
+public final class Execution {
 
-    static final String OUT_OF_MEMORY =
-            "the command ran out of memory. Give Java a larger heap, for example with" + " SHELFMARK_JAVA_OPTS=-Xmx1g";
+    public static final String OUT_OF_MEMORY =
+            "the command ran out of memory. Give Java a larger heap, for example with SHELFMARK_JAVA_OPTS=-Xmx1g";
 
     /** What a shell reports for a process that SIGPIPE has ended. */
     private static final int BROKEN_PIPE = 141;
@@ -31,9 +31,9 @@ final class Execution {
     /**
      * Runs the parsed command and returns its exit code.
      *
-     * @param piped whether the standard output is a pipe, whose reader may end early, as {@code summary} does
+     * @param piped whether the standard output is a pipe, whose reader may end early, as {@code head} does
      */
-    static int run(ParseResult parsed, boolean piped) {
+    public static int run(ParseResult parsed, boolean piped) {
         CommandLine root = parsed.commandSpec().commandLine();
         try {
             refuseMisplacedOptions(parsed);
@@ -106,7 +106,7 @@ final class Execution {
 
     private static int report(CommandLine root, Throwable failure, ExitCode exitCode, String message) {
         PrintWriter err = new MessageWriter(root.getErr());
-        Shelfmark command = root.getCommand();
+        RootCommand command = root.getCommand();
         Secrets secrets = Secrets.inEnvironment(command.context().environment());
         err.println("shelfmark: error: " + secrets.hide(message).strip().replaceAll("\\s*\\R\\s*", " "));
         if (command.debug) {

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * runs as root, who can read every file, so the fact that the command can read a file does not mean that the broker
  * can.
  */
-record KafkaUser(UserPrincipal user, GroupPrincipal group) {
+record UnixUser(UserPrincipal user, GroupPrincipal group) {
 
     /**
      * A file or directory whose permissions keep the user from reading a file.
@@ -48,7 +48,7 @@ record KafkaUser(UserPrincipal user, GroupPrincipal group) {
      * Infers the broker's user from the owner of the files in a log directory. Returns empty if the owner cannot be
      * determined, or if there is nothing to check because the broker runs as root or as this command's user.
      */
-    static Optional<KafkaUser> of(Path logDirectory) {
+    static Optional<UnixUser> of(Path logDirectory) {
         // Prefer the checkpoint, which the broker itself writes. The owner of meta.properties may be root, if root
         // formatted the directory.
         return Stream.of("recovery-point-offset-checkpoint", "meta.properties")
@@ -56,10 +56,10 @@ record KafkaUser(UserPrincipal user, GroupPrincipal group) {
                 .filter(file ->
                         Files.exists(file) && Files.getFileAttributeView(file, PosixFileAttributeView.class) != null)
                 .findFirst()
-                .map(KafkaUser::attributes)
+                .map(UnixUser::attributes)
                 .filter(written -> !List.of("root", System.getProperty("user.name", "root"))
                         .contains(written.owner().getName()))
-                .map(written -> new KafkaUser(written.owner(), written.group()));
+                .map(written -> new UnixUser(written.owner(), written.group()));
     }
 
     /** Returns what keeps this user from reading an existing file: the file itself, or a directory on the way to it. */

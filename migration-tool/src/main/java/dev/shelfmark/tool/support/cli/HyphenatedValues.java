@@ -1,4 +1,4 @@
-package dev.shelfmark.tool;
+package dev.shelfmark.tool.support.cli;
 
 import java.util.Stack;
 import java.util.regex.Pattern;

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Those files come from the same volumes as in the import's pod, where {@link BrokerFileCheck} tests them.
  * </ul>
  */
-final class KafkaChange {
+final class ManifestChange {
 
     /** Strimzi mounts additional volumes only below this directory. */
     private static final String MOUNTS = "/mnt/";
@@ -51,7 +51,7 @@ final class KafkaChange {
     /** The two volumes of the guide, and any that the operator has added to the import under a name like theirs. */
     private final Set<String> ownVolumes = new TreeSet<>(Set.of(PLUGIN_VOLUME, "shelfmark-broker"));
 
-    KafkaChange(Manifests file, KafkaResource running) {
+    ManifestChange(Manifests file, KafkaResource running) {
         this.file = file;
         this.before = running;
         this.after = file.appliedTo(running);
@@ -74,7 +74,7 @@ final class KafkaChange {
         JsonNode image = after.json().at("/spec/kafka/image");
         return image.isTextual()
                 && (before.hasPlugin() || !image.equals(before.json().at("/spec/kafka/image")))
-                && !settings().getOrDefault(BrokerFile.CLASS_PATH, "").startsWith(MOUNTS)
+                && !settings().getOrDefault(BrokerInstructions.CLASS_PATH, "").startsWith(MOUNTS)
                 && after.pools().stream()
                         .noneMatch(pool -> PodVolumes.ofPool(pool, after).hasVolume(PLUGIN_VOLUME));
     }
@@ -144,7 +144,7 @@ final class KafkaChange {
             // The others belong to Kafka's own manager, which serves the tiered data until the cutover.
             return !key.startsWith(RlmmConfig.BROKER_PREFIX + "remote.log.metadata.");
         }
-        return key.equals(BrokerInstructions.CLASS_NAME) || key.equals(BrokerFile.CLASS_PATH);
+        return key.equals(BrokerInstructions.CLASS_NAME) || key.equals(BrokerInstructions.CLASS_PATH);
     }
 
     /** Returns the names of the config providers other than Shelfmark's. */

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Elsewhere than on Linux, the temporary directory may itself be private to the test's user. */
 @EnabledOnOs(OS.LINUX)
-class KafkaUserTest {
+class UnixUserTest {
 
     @ParameterizedTest
     @CsvSource({
@@ -37,7 +37,7 @@ class KafkaUserTest {
         Files.setPosixFilePermissions(secrets, PosixFilePermissions.fromString(ofDirectory));
         Files.setPosixFilePermissions(password, PosixFilePermissions.fromString(ofFile));
         PosixFileAttributes own = Files.readAttributes(password, PosixFileAttributes.class);
-        KafkaUser kafka = new KafkaUser(
+        UnixUser kafka = new UnixUser(
                 who.equals("owner") ? own.owner() : () -> "kafka", who.equals("other") ? () -> "kafka" : own.group());
 
         assertThat(kafka.barrierTo(password)

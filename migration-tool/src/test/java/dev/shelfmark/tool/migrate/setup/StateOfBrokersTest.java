@@ -1,0 +1,74 @@
+package dev.shelfmark.tool.migrate.setup;
+
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import dev.shelfmark.store.LeaderEpochs;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.PartitionScan;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.AuditFixture;
+import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.check.FindingCause;
+import dev.shelfmark.tool.check.FindingType;
+import dev.shelfmark.tool.check.PartitionRows;
+import dev.shelfmark.tool.check.TieredCluster;
+import dev.shelfmark.tool.support.cluster.CutoverMarker;
+import dev.shelfmark.tool.support.kafka.MemoryBrokers;
+import dev.shelfmark.tool.support.kafka.MetadataTopic;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class StateOfBrokersTest extends TieredCluster {
+
+    StateOfBrokersTest(@TempDir Path directory) throws IOException {
+        super(directory);
+        shell.registered();
+        whole(segment(0, 99));
+    }
+
+    @Test
+    void duplicateBrokerProcessIsReported() {
+        shell.store().initCatalogueId(Shell.CLUSTER, "catalogue");
+        shell.store().putRegistration(Shell.CLUSTER, 3, Shell.refusing(Shell.NOW, "another process is running"));
+        shell.store().putRegistration(Shell.CLUSTER, 4, Shell.refusing(Shell.NOW.minusSeconds(600), "long ago"));
+
+        assertThat(shell.runConfigured("state").exits(0).err())
+                .contains("paused in a process of broker 3")
+                .doesNotContain("long ago");
+    }
+
+    @Test
+    void aCommandWhoseClockIsAheadAgesRefusalsAndHeartbeatsByTheStore() {
+        shell.provider.clockOffset = Duration.ofHours(-2);
+        Instant storeTime = Shell.NOW.plus(shell.provider.clockOffset);
+        shell.store().initCatalogueId(Shell.CLUSTER, "id");
+        shell.store().putRegistration(Shell.CLUSTER, 1, Shell.refusing(storeTime, "it is a copy"));
+        heartbeat(9, 1, storeTime);
+
+        assertThat(kinds()).contains("BROKER_NOT_TIERING", "FOREIGN_BROKER");
+        assertThat(shell.runConfigured("state").err()).contains("it is a copy");
+        assertThat(shell.runConfigured("state forget-broker " + Shell.CLUSTER + " 9" + BROKERS)
+                        .exits(1)
+                        .err())
+                .contains("may still be running");
+    }
+}
