@@ -33,7 +33,7 @@ import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.TopicPattern;
 import dev.shelfmark.tool.Shelfmark;
-import dev.shelfmark.tool.check.FindingType;
+import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cluster.Actor;
 import dev.shelfmark.tool.support.cluster.StaleOffsets;

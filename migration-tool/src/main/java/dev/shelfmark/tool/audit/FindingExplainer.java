@@ -1,9 +1,9 @@
 package dev.shelfmark.tool.audit;
 
 import dev.shelfmark.tool.audit.Statement.Subject;
-import dev.shelfmark.tool.check.Advice;
-import dev.shelfmark.tool.check.Finding;
-import dev.shelfmark.tool.check.FindingType;
+import dev.shelfmark.tool.check.finding.Advice;
+import dev.shelfmark.tool.check.finding.Finding;
+import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.support.console.Formats;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.audit.Statement.Situation;
 import dev.shelfmark.tool.audit.Statement.Subject;
-import dev.shelfmark.tool.check.FindingType;
+import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.support.cluster.UploadProgress;
 import dev.shelfmark.tool.support.cluster.UploadProgress.Stall;
 import dev.shelfmark.tool.support.console.Formats;

@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.audit;
 
-import dev.shelfmark.tool.check.FindingType;
+import dev.shelfmark.tool.check.finding.FindingType;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

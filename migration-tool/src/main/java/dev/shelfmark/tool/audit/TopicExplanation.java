@@ -2,7 +2,7 @@ package dev.shelfmark.tool.audit;
 
 import dev.shelfmark.tool.audit.Statement.Situation;
 import dev.shelfmark.tool.audit.Statement.Subject;
-import dev.shelfmark.tool.check.FindingType;
+import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.util.ArrayList;

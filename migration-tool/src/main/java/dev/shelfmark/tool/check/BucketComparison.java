@@ -1,5 +1,9 @@
 package dev.shelfmark.tool.check;
 
+import dev.shelfmark.tool.check.run.BucketIndex;
+import dev.shelfmark.tool.check.run.ConsistencyChecker;
+import dev.shelfmark.tool.check.run.WrongBucketCheck;
+import dev.shelfmark.tool.check.snapshot.CatalogueMode;
 import dev.shelfmark.tool.storage.bucket.Bucket;
 import dev.shelfmark.tool.storage.bucket.BucketOptions;
 import dev.shelfmark.tool.support.cli.ToolContext;

@@ -1,5 +1,13 @@
 package dev.shelfmark.tool.check;
 
+import dev.shelfmark.tool.check.finding.CheckSummary;
+import dev.shelfmark.tool.check.finding.Finding;
+import dev.shelfmark.tool.check.finding.FindingType;
+import dev.shelfmark.tool.check.finding.Outcome;
+import dev.shelfmark.tool.check.run.BucketIndex;
+import dev.shelfmark.tool.check.run.ConsistencyChecker;
+import dev.shelfmark.tool.check.snapshot.CatalogueMode;
+import dev.shelfmark.tool.check.snapshot.ProbeOption;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.check.data.DataCheck;
 import dev.shelfmark.tool.check.data.ReadDataOptions;

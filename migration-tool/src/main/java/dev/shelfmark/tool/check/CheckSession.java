@@ -1,5 +1,11 @@
 package dev.shelfmark.tool.check;
 
+import dev.shelfmark.tool.check.finding.Advice;
+import dev.shelfmark.tool.check.run.BucketIndex;
+import dev.shelfmark.tool.check.run.Checkers;
+import dev.shelfmark.tool.check.run.ConsistencyChecker;
+import dev.shelfmark.tool.check.run.WrongBucketCheck;
+import dev.shelfmark.tool.check.snapshot.CatalogueMode;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.tool.storage.bucket.Bucket;
 import dev.shelfmark.tool.support.cli.PartitionFilter;

@@ -1,5 +1,7 @@
 package dev.shelfmark.tool.check;
 
+import dev.shelfmark.tool.check.finding.Finding;
+import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.data.DataCheck;
 import java.util.List;
 import java.util.function.Consumer;

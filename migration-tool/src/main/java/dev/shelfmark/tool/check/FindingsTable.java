@@ -1,5 +1,11 @@
 package dev.shelfmark.tool.check;
 
+import dev.shelfmark.tool.check.finding.Advice;
+import dev.shelfmark.tool.check.finding.CheckSummary;
+import dev.shelfmark.tool.check.finding.Finding;
+import dev.shelfmark.tool.check.finding.FindingCause;
+import dev.shelfmark.tool.check.finding.FindingType;
+import dev.shelfmark.tool.check.finding.Outcome;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
 import dev.shelfmark.tool.support.console.Column;

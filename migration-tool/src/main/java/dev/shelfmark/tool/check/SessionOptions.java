@@ -1,5 +1,7 @@
 package dev.shelfmark.tool.check;
 
+import dev.shelfmark.tool.check.run.BucketIndex;
+import dev.shelfmark.tool.check.snapshot.CheckOptions;
 import dev.shelfmark.tool.storage.bucket.BucketOptions;
 import dev.shelfmark.tool.storage.bucket.S3Bucket;
 import dev.shelfmark.tool.support.cli.BrokerOptions;

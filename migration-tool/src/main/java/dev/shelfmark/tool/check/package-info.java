@@ -1,10 +1,9 @@
 /**
- * {@code check} finds what is wrong, and changes nothing. {@code repair}, {@code clean}, {@code report} and
- * {@code assess} run the same checker.
+ * {@code check} finds what is wrong, and changes nothing. {@code repair}, {@code clean}, {@code explain}, {@code report},
+ * {@code monitor} and {@code assess} run the same checker, which is why they all agree.
  *
- * <p>{@link dev.shelfmark.tool.check.ConsistencyChecker} reads a {@code PartitionSnapshot} of one partition at a time.
- * The classes named {@code ...Rules} turn the snapshot into findings, each with the action that would repair it. Start
- * reading at {@code SegmentRules}. {@link dev.shelfmark.tool.check.FindingType} lists the kinds of findings.
+ * <p>This package has the command. The checker in {@code run} takes a {@code snapshot} of one partition at a time, which
+ * the {@code rules} and the checks of the {@code outcome} turn into {@code finding}s.
  */
 @NullMarked
 package dev.shelfmark.tool.check;

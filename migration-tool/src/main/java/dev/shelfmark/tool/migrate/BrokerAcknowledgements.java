@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.migrate;
 
+import dev.shelfmark.tool.migrate.shared.Obstacles;
 import dev.shelfmark.audit.status.StateMeaning;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.StoreException;

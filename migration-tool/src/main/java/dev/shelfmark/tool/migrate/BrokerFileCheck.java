@@ -1,7 +1,9 @@
 package dev.shelfmark.tool.migrate;
 
-import static dev.shelfmark.tool.migrate.setup.BrokerInstructions.CLASS_PATH;
-import static dev.shelfmark.tool.migrate.setup.BrokerInstructions.TIERING;
+import dev.shelfmark.tool.migrate.shared.Obstacle;
+import dev.shelfmark.tool.migrate.strimzi.ManifestChange;
+import static dev.shelfmark.tool.migrate.shared.BrokerInstructions.CLASS_PATH;
+import static dev.shelfmark.tool.migrate.shared.BrokerInstructions.TIERING;
 import static dev.shelfmark.tool.support.kafka.MetadataTopic.DEFAULT_PARTITIONS;
 import static dev.shelfmark.tool.support.kafka.MetadataTopic.PARTITIONS_SETTING;
 
@@ -13,8 +15,8 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.store.cluster.ClusterRecord;
-import dev.shelfmark.tool.migrate.Obstacle.Kind;
-import dev.shelfmark.tool.migrate.setup.BrokerInstructions;
+import dev.shelfmark.tool.migrate.shared.Obstacle.Kind;
+import dev.shelfmark.tool.migrate.shared.BrokerInstructions;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.FileErrors;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;

@@ -1,5 +1,8 @@
 package dev.shelfmark.tool.migrate;
 
+import dev.shelfmark.tool.migrate.importer.EventDecoder;
+import dev.shelfmark.tool.migrate.importer.SkippedEvents;
+import dev.shelfmark.tool.migrate.importer.TopicImport;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;

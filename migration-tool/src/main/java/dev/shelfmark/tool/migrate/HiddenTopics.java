@@ -1,5 +1,8 @@
 package dev.shelfmark.tool.migrate;
 
+import dev.shelfmark.tool.migrate.importer.EventDecoder;
+import dev.shelfmark.tool.migrate.shared.Obstacle;
+import dev.shelfmark.tool.migrate.shared.Obstacles;
 import dev.shelfmark.tool.support.kafka.MetadataReader;
 import dev.shelfmark.tool.support.kafka.MetadataRecord;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;

@@ -1,8 +1,10 @@
 package dev.shelfmark.tool.migrate;
 
-import dev.shelfmark.tool.migrate.Obstacle.Kind;
-import dev.shelfmark.tool.migrate.setup.BrokerInstructions;
-import dev.shelfmark.tool.migrate.setup.KafkaResource;
+import dev.shelfmark.tool.migrate.shared.Obstacle;
+import dev.shelfmark.tool.migrate.shared.Obstacles;
+import dev.shelfmark.tool.migrate.shared.Obstacle.Kind;
+import dev.shelfmark.tool.migrate.shared.BrokerInstructions;
+import dev.shelfmark.tool.migrate.strimzi.KafkaResource;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.ClusterLayout.Partition;

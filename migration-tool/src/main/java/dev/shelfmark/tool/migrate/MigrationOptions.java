@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.migrate;
 
-import dev.shelfmark.tool.migrate.setup.KafkaResource;
+import dev.shelfmark.tool.migrate.shared.Obstacles;
+import dev.shelfmark.tool.migrate.strimzi.KafkaResource;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.console.OutputOption;

@@ -8,7 +8,7 @@ import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.tool.migrate.setup.KafkaResource;
+import dev.shelfmark.tool.migrate.strimzi.KafkaResource;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.cluster.ExpectedPartitions;
 import dev.shelfmark.tool.support.failure.CommandException;

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.migrate;
 
+import dev.shelfmark.tool.migrate.shared.Cancellation;
 import dev.shelfmark.audit.status.StateMeaning;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.cluster.CatalogueCondition;

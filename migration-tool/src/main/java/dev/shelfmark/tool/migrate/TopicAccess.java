@@ -1,5 +1,7 @@
 package dev.shelfmark.tool.migrate;
 
+import dev.shelfmark.tool.migrate.shared.Cancellation;
+import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.support.cluster.CutoverMarker;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;

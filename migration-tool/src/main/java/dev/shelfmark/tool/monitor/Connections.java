@@ -1,8 +1,8 @@
 package dev.shelfmark.tool.monitor;
 
-import dev.shelfmark.tool.check.CheckOptions;
-import dev.shelfmark.tool.check.Checkers;
-import dev.shelfmark.tool.check.ConsistencyChecker;
+import dev.shelfmark.tool.check.snapshot.CheckOptions;
+import dev.shelfmark.tool.check.run.Checkers;
+import dev.shelfmark.tool.check.run.ConsistencyChecker;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.SelectionOptions;

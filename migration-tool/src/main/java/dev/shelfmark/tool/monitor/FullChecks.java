@@ -1,14 +1,14 @@
 package dev.shelfmark.tool.monitor;
 
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.tool.check.Advice;
+import dev.shelfmark.tool.check.finding.Advice;
 import dev.shelfmark.tool.check.BucketComparison;
-import dev.shelfmark.tool.check.CheckOptions;
-import dev.shelfmark.tool.check.CheckSummary;
-import dev.shelfmark.tool.check.CheckSummary.Unexamined;
-import dev.shelfmark.tool.check.ConsistencyChecker;
-import dev.shelfmark.tool.check.Finding;
-import dev.shelfmark.tool.check.FindingType;
+import dev.shelfmark.tool.check.snapshot.CheckOptions;
+import dev.shelfmark.tool.check.finding.CheckSummary;
+import dev.shelfmark.tool.check.finding.CheckSummary.Unexamined;
+import dev.shelfmark.tool.check.run.ConsistencyChecker;
+import dev.shelfmark.tool.check.finding.Finding;
+import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.check.outcome.KnownExcerpts;
 import dev.shelfmark.tool.check.outcome.Observations;
 import dev.shelfmark.tool.storage.bucket.BucketOptions;

@@ -1,8 +1,8 @@
 package dev.shelfmark.tool.monitor;
 
 import com.google.common.net.HostAndPort;
-import dev.shelfmark.tool.check.CheckOptions;
-import dev.shelfmark.tool.check.ProbeOption;
+import dev.shelfmark.tool.check.snapshot.CheckOptions;
+import dev.shelfmark.tool.check.snapshot.ProbeOption;
 import dev.shelfmark.tool.storage.bucket.BucketOptions;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.SelectionOptions;

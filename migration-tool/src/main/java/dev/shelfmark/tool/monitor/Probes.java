@@ -2,10 +2,10 @@ package dev.shelfmark.tool.monitor;
 
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.tool.check.Advice;
-import dev.shelfmark.tool.check.Finding;
-import dev.shelfmark.tool.check.ProbeOption;
-import dev.shelfmark.tool.check.ReadCheck;
+import dev.shelfmark.tool.check.finding.Advice;
+import dev.shelfmark.tool.check.finding.Finding;
+import dev.shelfmark.tool.check.snapshot.ProbeOption;
+import dev.shelfmark.tool.check.outcome.ReadCheck;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;

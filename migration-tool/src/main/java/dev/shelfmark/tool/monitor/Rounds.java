@@ -1,10 +1,10 @@
 package dev.shelfmark.tool.monitor;
 
 import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.tool.check.Advice;
-import dev.shelfmark.tool.check.CheckOptions;
-import dev.shelfmark.tool.check.CheckSummary;
-import dev.shelfmark.tool.check.ConsistencyChecker;
+import dev.shelfmark.tool.check.finding.Advice;
+import dev.shelfmark.tool.check.snapshot.CheckOptions;
+import dev.shelfmark.tool.check.finding.CheckSummary;
+import dev.shelfmark.tool.check.run.ConsistencyChecker;
 import dev.shelfmark.tool.check.outcome.KnownExcerpts;
 import dev.shelfmark.tool.check.outcome.Observations;
 import dev.shelfmark.tool.check.outcome.PartitionOutcome;

@@ -1,9 +1,9 @@
 package dev.shelfmark.tool.monitor;
 
-import dev.shelfmark.tool.check.Advice;
-import dev.shelfmark.tool.check.Finding;
-import dev.shelfmark.tool.check.FindingCause.Severity;
-import dev.shelfmark.tool.check.FindingType;
+import dev.shelfmark.tool.check.finding.Advice;
+import dev.shelfmark.tool.check.finding.Finding;
+import dev.shelfmark.tool.check.finding.FindingCause.Severity;
+import dev.shelfmark.tool.check.finding.FindingType;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;

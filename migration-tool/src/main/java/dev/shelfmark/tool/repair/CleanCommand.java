@@ -1,10 +1,10 @@
 package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.tool.check.CheckSession;
-import dev.shelfmark.tool.check.ConsistencyChecker;
-import dev.shelfmark.tool.check.Finding;
-import dev.shelfmark.tool.check.FindingCause.Remedy;
-import dev.shelfmark.tool.check.FindingType;
+import dev.shelfmark.tool.check.run.ConsistencyChecker;
+import dev.shelfmark.tool.check.finding.Finding;
+import dev.shelfmark.tool.check.finding.FindingCause.Remedy;
+import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.check.SessionOptions;
 import dev.shelfmark.tool.support.cli.Confirmation;
 import dev.shelfmark.tool.support.cli.ResultFile;

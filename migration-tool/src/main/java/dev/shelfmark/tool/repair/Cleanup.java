@@ -1,17 +1,17 @@
 package dev.shelfmark.tool.repair;
 
-import dev.shelfmark.tool.check.CatalogueMode;
+import dev.shelfmark.tool.check.snapshot.CatalogueMode;
 import dev.shelfmark.tool.check.CheckSession;
-import dev.shelfmark.tool.check.CheckSummary;
-import dev.shelfmark.tool.check.CheckSummary.Unexamined;
-import dev.shelfmark.tool.check.ConsistencyChecker;
-import dev.shelfmark.tool.check.Finding;
-import dev.shelfmark.tool.check.FindingCause;
-import dev.shelfmark.tool.check.FindingCause.Remedy;
-import dev.shelfmark.tool.check.FindingType;
+import dev.shelfmark.tool.check.finding.CheckSummary;
+import dev.shelfmark.tool.check.finding.CheckSummary.Unexamined;
+import dev.shelfmark.tool.check.run.ConsistencyChecker;
+import dev.shelfmark.tool.check.finding.Finding;
+import dev.shelfmark.tool.check.finding.FindingCause;
+import dev.shelfmark.tool.check.finding.FindingCause.Remedy;
+import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.check.FindingsTable;
-import dev.shelfmark.tool.check.OrphanRules;
-import dev.shelfmark.tool.check.Outcome;
+import dev.shelfmark.tool.check.rules.OrphanRules;
+import dev.shelfmark.tool.check.finding.Outcome;
 import dev.shelfmark.tool.storage.bucket.Bucket;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cli.Workers;

@@ -12,7 +12,7 @@ import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.check.CheckSession;
-import dev.shelfmark.tool.check.Finding;
+import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.storage.bucket.Bucket;
 import dev.shelfmark.tool.storage.bucket.SegmentName;
 import dev.shelfmark.tool.storage.bucket.StoredObject;

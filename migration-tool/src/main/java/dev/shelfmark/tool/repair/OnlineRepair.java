@@ -1,9 +1,9 @@
 package dev.shelfmark.tool.repair;
 
-import dev.shelfmark.tool.check.CatalogueMode;
-import dev.shelfmark.tool.check.CheckScope;
+import dev.shelfmark.tool.check.snapshot.CatalogueMode;
+import dev.shelfmark.tool.check.run.CheckScope;
 import dev.shelfmark.tool.check.CheckSession;
-import dev.shelfmark.tool.check.ConsistencyChecker;
+import dev.shelfmark.tool.check.run.ConsistencyChecker;
 import dev.shelfmark.tool.support.failure.ExitCode;
 
 /** Repairs a catalogue that has lost nothing, while brokers keep using it. */

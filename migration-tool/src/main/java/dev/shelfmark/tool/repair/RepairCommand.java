@@ -1,9 +1,9 @@
 package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.tool.check.BucketIndex;
+import dev.shelfmark.tool.check.run.BucketIndex;
 import dev.shelfmark.tool.check.CheckSession;
-import dev.shelfmark.tool.check.ConsistencyChecker;
+import dev.shelfmark.tool.check.run.ConsistencyChecker;
 import dev.shelfmark.tool.check.SessionOptions;
 import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import dev.shelfmark.tool.support.cli.Confirmation;

@@ -21,7 +21,7 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.StoreException;
-import dev.shelfmark.tool.check.Finding;
+import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.support.cluster.Actor;
 import dev.shelfmark.tool.support.cluster.DeletionMarks;
 import dev.shelfmark.tool.support.cluster.StaleOffsets;

@@ -1,11 +1,11 @@
 package dev.shelfmark.tool.repair;
 
-import dev.shelfmark.tool.check.CheckSummary;
-import dev.shelfmark.tool.check.CheckSummary.Unexamined;
-import dev.shelfmark.tool.check.Finding;
-import dev.shelfmark.tool.check.FindingCause;
-import dev.shelfmark.tool.check.FindingCause.Remedy;
-import dev.shelfmark.tool.check.FindingCause.Severity;
+import dev.shelfmark.tool.check.finding.CheckSummary;
+import dev.shelfmark.tool.check.finding.CheckSummary.Unexamined;
+import dev.shelfmark.tool.check.finding.Finding;
+import dev.shelfmark.tool.check.finding.FindingCause;
+import dev.shelfmark.tool.check.finding.FindingCause.Remedy;
+import dev.shelfmark.tool.check.finding.FindingCause.Severity;
 import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import dev.shelfmark.tool.support.cluster.StaleOffsets;
 import java.util.EnumSet;

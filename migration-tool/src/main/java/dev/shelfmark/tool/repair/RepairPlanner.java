@@ -2,12 +2,12 @@ package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.tool.check.CatalogueMode;
+import dev.shelfmark.tool.check.snapshot.CatalogueMode;
 import dev.shelfmark.tool.check.CheckSession;
-import dev.shelfmark.tool.check.CheckSummary;
-import dev.shelfmark.tool.check.ConsistencyChecker;
-import dev.shelfmark.tool.check.Finding;
-import dev.shelfmark.tool.check.FindingCause;
+import dev.shelfmark.tool.check.finding.CheckSummary;
+import dev.shelfmark.tool.check.run.ConsistencyChecker;
+import dev.shelfmark.tool.check.finding.Finding;
+import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import dev.shelfmark.tool.support.cluster.SharedTopics;
 import dev.shelfmark.tool.support.kafka.Brokers;

@@ -1,9 +1,9 @@
 package dev.shelfmark.tool.repair;
 
-import dev.shelfmark.tool.check.CatalogueMode;
-import dev.shelfmark.tool.check.Finding;
-import dev.shelfmark.tool.check.FindingCause;
-import dev.shelfmark.tool.check.FindingCause.Remedy;
+import dev.shelfmark.tool.check.snapshot.CatalogueMode;
+import dev.shelfmark.tool.check.finding.Finding;
+import dev.shelfmark.tool.check.finding.FindingCause;
+import dev.shelfmark.tool.check.finding.FindingCause.Remedy;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import java.util.HashSet;
 import java.util.List;

@@ -1,16 +1,16 @@
 package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.store.cluster.Quarantine;
-import dev.shelfmark.tool.check.BucketIndex;
-import dev.shelfmark.tool.check.CatalogueMode;
-import dev.shelfmark.tool.check.CheckScope;
+import dev.shelfmark.tool.check.run.BucketIndex;
+import dev.shelfmark.tool.check.snapshot.CatalogueMode;
+import dev.shelfmark.tool.check.run.CheckScope;
 import dev.shelfmark.tool.check.CheckSession;
-import dev.shelfmark.tool.check.CheckSummary;
-import dev.shelfmark.tool.check.ConsistencyChecker;
-import dev.shelfmark.tool.check.Finding;
-import dev.shelfmark.tool.check.FindingCause;
+import dev.shelfmark.tool.check.finding.CheckSummary;
+import dev.shelfmark.tool.check.run.ConsistencyChecker;
+import dev.shelfmark.tool.check.finding.Finding;
+import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.FindingsTable;
-import dev.shelfmark.tool.check.Outcome;
+import dev.shelfmark.tool.check.finding.Outcome;
 import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import dev.shelfmark.tool.support.cli.Workers;
 import dev.shelfmark.tool.support.cluster.StaleOffsets;

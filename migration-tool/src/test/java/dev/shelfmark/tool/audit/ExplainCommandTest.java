@@ -9,7 +9,7 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.audit.Statement.Situation;
-import dev.shelfmark.tool.check.FindingType;
+import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TopicInfo;

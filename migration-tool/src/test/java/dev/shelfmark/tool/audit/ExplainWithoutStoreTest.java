@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
-import dev.shelfmark.tool.check.FindingType;
+import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TopicInfo;

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.check;
 
+import dev.shelfmark.tool.check.finding.FindingType;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,5 +1,12 @@
 package dev.shelfmark.tool.check;
 
+import dev.shelfmark.tool.check.finding.FindingCause;
+import dev.shelfmark.tool.check.run.BucketIndex;
+import dev.shelfmark.tool.check.run.CheckScope;
+import dev.shelfmark.tool.check.run.Checkers;
+import dev.shelfmark.tool.check.run.ConsistencyChecker;
+import dev.shelfmark.tool.check.snapshot.CatalogueMode;
+import dev.shelfmark.tool.check.snapshot.CheckOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.LeaderEpochs;

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.check;
 
+import dev.shelfmark.tool.check.finding.FindingCause;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.admin.BulkLoader;

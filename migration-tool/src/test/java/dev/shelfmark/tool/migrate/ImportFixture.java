@@ -1,5 +1,8 @@
 package dev.shelfmark.tool.migrate;
 
+import dev.shelfmark.tool.migrate.importer.EventDecoder;
+import dev.shelfmark.tool.migrate.importer.SkippedEvents;
+import dev.shelfmark.tool.migrate.importer.TopicImport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.kafka.KafkaMapping;
@@ -39,13 +42,13 @@ import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicIdPartition;
 
 /** Imports a history in memory into a catalogue. */
-final class ImportFixture {
+public final class ImportFixture {
 
-    static final String CLUSTER = "cluster";
+    public static final String CLUSTER = "cluster";
     private static final EventDecoder STRICT = new EventDecoder(unreadable -> false);
     private static final Duration TERM = Duration.ofSeconds(60);
 
-    final CatalogueStore store;
+    public final CatalogueStore store;
 
     /** The steps by which the imports have advanced their progress bar. */
     final List<Long> progress = new ArrayList<>();
@@ -54,7 +57,7 @@ final class ImportFixture {
     private final Path directory;
 
     /** Imports into a new store in memory. */
-    ImportFixture(MemoryBrokers brokers, Path directory) {
+    public ImportFixture(MemoryBrokers brokers, Path directory) {
         this(brokers, directory, storeInMemory());
     }
 
@@ -90,7 +93,7 @@ final class ImportFixture {
         }
     }
 
-    BulkLoader claim() {
+    public BulkLoader claim() {
         return ((LoadClaim.Granted) store.administration().claimLoad(CLUSTER, ClusterState.IMPORTING, "test", TERM))
                 .loader();
     }

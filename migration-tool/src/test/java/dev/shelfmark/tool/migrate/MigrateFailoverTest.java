@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.migrate;
 
+import dev.shelfmark.tool.migrate.importer.TopicImport;
 import static dev.shelfmark.store.cluster.ClusterState.DRAINING_TO_READY;
 import static dev.shelfmark.store.cluster.ClusterState.IMPORTING;
 import static dev.shelfmark.store.cluster.ClusterState.READY;

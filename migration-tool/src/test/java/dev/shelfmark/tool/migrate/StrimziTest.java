@@ -12,7 +12,7 @@ import dev.shelfmark.servers.ChildProcess;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
-import dev.shelfmark.tool.migrate.setup.BrokerInstructions;
+import dev.shelfmark.tool.migrate.shared.BrokerInstructions;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import java.io.IOException;
 import java.net.InetAddress;

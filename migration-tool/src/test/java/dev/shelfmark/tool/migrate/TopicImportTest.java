@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.migrate;
 
+import dev.shelfmark.tool.migrate.importer.SkippedEvents;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.PartitionKey;

@@ -7,7 +7,7 @@ import dev.shelfmark.servers.PostgresServer;
 import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
-import dev.shelfmark.tool.migrate.setup.BrokerInstructions;
+import dev.shelfmark.tool.migrate.shared.BrokerInstructions;
 import java.io.IOException;
 import java.net.URL;
 import java.nio.file.Files;

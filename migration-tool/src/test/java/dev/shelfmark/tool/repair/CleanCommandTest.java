@@ -14,7 +14,7 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
-import dev.shelfmark.tool.check.FindingCause;
+import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.TieredCluster;
 import dev.shelfmark.tool.support.cluster.Actor;
 import dev.shelfmark.tool.support.kafka.LogRange;

@@ -23,7 +23,7 @@ import dev.shelfmark.store.cluster.RepairLock;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
-import dev.shelfmark.tool.check.CheckRun;
+import dev.shelfmark.tool.check.run.CheckRun;
 import dev.shelfmark.tool.check.TieredCluster;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;

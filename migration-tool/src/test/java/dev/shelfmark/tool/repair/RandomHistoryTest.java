@@ -8,7 +8,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
-import dev.shelfmark.tool.check.FindingType;
+import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.repair.ModelBucket.Upload;
 import dev.shelfmark.tool.repair.ModelCatalogue.Backup;
 import java.io.IOException;

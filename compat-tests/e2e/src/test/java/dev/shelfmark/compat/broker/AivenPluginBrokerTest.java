@@ -9,7 +9,7 @@ import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
 import dev.shelfmark.servers.BuildConsole;
 import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.tool.check.FindingType;
+import dev.shelfmark.tool.check.finding.FindingType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import dev.shelfmark.compat.broker.catalogue.DynamoDbCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
 import dev.shelfmark.servers.LocalPostgres;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
-import dev.shelfmark.tool.check.FindingType;
+import dev.shelfmark.tool.check.finding.FindingType;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

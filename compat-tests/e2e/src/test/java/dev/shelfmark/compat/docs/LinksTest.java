@@ -2,7 +2,7 @@ package dev.shelfmark.compat.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.shelfmark.tool.check.FindingCause;
+import dev.shelfmark.tool.check.finding.FindingCause;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

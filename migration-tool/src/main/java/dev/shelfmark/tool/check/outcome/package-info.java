@@ -1,6 +1,6 @@
 /**
- * The rules about what a tiered topic must achieve, whatever may prevent it: uploads keep up, and retention deletes
- * what it should and no more. They take a partition's rows and its leader's answers, and know nothing about findings.
+ * What a tiered topic must achieve, whatever may prevent it: its records can be read ({@code ReadCheck}), its uploads keep
+ * up ({@code UploadCheck}), and retention deletes what it should and no more ({@code RetentionCheck}).
  */
 @NullMarked
 package dev.shelfmark.tool.check.outcome;

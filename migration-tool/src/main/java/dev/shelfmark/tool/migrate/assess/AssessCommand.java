@@ -1,9 +1,9 @@
 package dev.shelfmark.tool.migrate.assess;
 
 import dev.shelfmark.tool.check.BucketComparison;
-import dev.shelfmark.tool.check.CheckOptions;
-import dev.shelfmark.tool.check.ProbeOption;
-import dev.shelfmark.tool.migrate.Obstacle;
+import dev.shelfmark.tool.check.snapshot.CheckOptions;
+import dev.shelfmark.tool.check.snapshot.ProbeOption;
+import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.storage.bucket.BucketOptions;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.ConfigOption;

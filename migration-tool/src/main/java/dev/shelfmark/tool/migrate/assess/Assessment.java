@@ -1,9 +1,9 @@
 package dev.shelfmark.tool.migrate.assess;
 
-import dev.shelfmark.tool.check.FindingCause;
-import dev.shelfmark.tool.check.FindingType;
-import dev.shelfmark.tool.check.RecentLeftovers;
-import dev.shelfmark.tool.migrate.Obstacle;
+import dev.shelfmark.tool.check.finding.FindingCause;
+import dev.shelfmark.tool.check.finding.FindingType;
+import dev.shelfmark.tool.check.run.RecentLeftovers;
+import dev.shelfmark.tool.migrate.shared.Obstacle;
 import java.util.List;
 import java.util.stream.Stream;
 

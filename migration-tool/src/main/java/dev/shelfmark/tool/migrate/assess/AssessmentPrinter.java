@@ -1,10 +1,10 @@
 package dev.shelfmark.tool.migrate.assess;
 
 import dev.shelfmark.tool.audit.report.Report;
-import dev.shelfmark.tool.check.Advice;
-import dev.shelfmark.tool.check.FindingCause;
-import dev.shelfmark.tool.check.RecentLeftovers;
-import dev.shelfmark.tool.migrate.Obstacle;
+import dev.shelfmark.tool.check.finding.Advice;
+import dev.shelfmark.tool.check.finding.FindingCause;
+import dev.shelfmark.tool.check.run.RecentLeftovers;
+import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.io.PrintWriter;

@@ -1,11 +1,11 @@
 package dev.shelfmark.tool.migrate.assess;
 
 import dev.shelfmark.tool.audit.report.Report;
-import dev.shelfmark.tool.check.Advice;
-import dev.shelfmark.tool.check.CheckSummary;
-import dev.shelfmark.tool.check.ConsistencyChecker;
-import dev.shelfmark.tool.check.Finding;
-import dev.shelfmark.tool.check.FindingType;
+import dev.shelfmark.tool.check.finding.Advice;
+import dev.shelfmark.tool.check.finding.CheckSummary;
+import dev.shelfmark.tool.check.run.ConsistencyChecker;
+import dev.shelfmark.tool.check.finding.Finding;
+import dev.shelfmark.tool.check.finding.FindingType;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

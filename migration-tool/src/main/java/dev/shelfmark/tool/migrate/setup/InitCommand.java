@@ -1,5 +1,7 @@
 package dev.shelfmark.tool.migrate.setup;
 
+import dev.shelfmark.tool.migrate.shared.BrokerInstructions;
+import dev.shelfmark.tool.migrate.strimzi.KafkaResource;
 import dev.shelfmark.audit.status.StateMeaning;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.CatalogueCondition;

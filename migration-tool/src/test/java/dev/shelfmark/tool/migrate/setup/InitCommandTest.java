@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.migrate.setup;
 
+import dev.shelfmark.tool.migrate.shared.BrokerInstructions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.servers.S3Server;

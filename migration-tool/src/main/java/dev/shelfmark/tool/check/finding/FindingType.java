@@ -1,0 +1,190 @@
+package dev.shelfmark.tool.check.finding;
+
+import dev.shelfmark.audit.status.NextSteps;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The kinds of findings that operators see. Causes that call for the same action share a kind. The commands, the HTML
+ * report and docs/reference/findings.md take their texts from here, and show findings in this order.
+ */
+public enum FindingType {
+    CLOSED(
+            "Tiered storage is paused in the whole cluster, because the cluster is being restored,"
+                    + " is not registered, or its brokers have refused the catalogue. Producers and local"
+                    + " reads are unaffected.",
+            NextSteps.asSentence(NextSteps.AFTER_REFUSAL)),
+    FOREIGN_BROKER(
+            "The catalogue is being used by a broker that does not belong to this Kafka cluster.",
+            NextSteps.asSentence(NextSteps.FOR_FOREIGN_BROKER)),
+    BROKER_NOT_TIERING(
+            "Tiered storage is paused on a broker, or the broker has stopped sending heartbeats. The"
+                    + " partitions that it leads are not being tiered.",
+            NextSteps.asSentence(NextSteps.FOR_BROKER)),
+    SAFEGUARD_OFF(
+            "A safeguard, such as a broker's journal or the cutover marker, is not working. Tiering"
+                    + " continues, but a further failure or mistake could lose records.",
+            "For a broker, follow the advice in the finding, which clears as soon as the safeguard"
+                    + " works again. If the cutover marker is missing, write it again with 'shelfmark repair'."
+                    + " Until then, a broker that starts with its old settings would delete tiered data."),
+    UNFINISHED_ROLLBACK(
+            "A rollback is being prepared. In this state, brokers can only tolerate a database"
+                    + " outage of a few seconds.",
+            NextSteps.asSentence(NextSteps.FOR_UNFINISHED_ROLLBACK)),
+    QUARANTINED(
+            "A partition is quarantined, so brokers have paused its uploads, remote deletions and"
+                    + " reads of tiered data. Other partitions are not affected.",
+            NextSteps.asSentence(NextSteps.forQuarantine("CLUSTER"))),
+    DAMAGED_ROW(
+            "A segment's row is unreadable or contradicts the segment, so lookups in its" + " partition may fail.",
+            "A repair can rewrite the row from the segment's objects. However, if a newer release of"
+                    + " Shelfmark wrote the row, use that release instead. If the objects are wrong rather"
+                    + " than the row, restore them, or remove them and give up their records with --retire."),
+    OUTDATED_ROWS(
+            "The catalogue has lost changes to a partition. Brokers may miss segments, refuse the"
+                    + " partition, or count expired segments towards retention.bytes.",
+            "Run a repair, which brings the rows up to date from the bucket and the leader's log."),
+    MISSING_OBJECT(
+            "A finished segment is missing one of its objects, so consumers get stuck when they"
+                    + " reach the segment.",
+            "Check that the bucket and the prefix are correct, and restore the objects from an earlier"
+                    + " version or a copy. As a last resort, move consumers past the segment's offsets and retire"
+                    + " the row once it is older than --age, which leaves a gap or permanently moves the log start offset."),
+    DAMAGED_SEGMENT(
+            "A segment's objects are damaged or unreadable. Consumers that reach the segment may get"
+                    + " stuck, skip records, or see aborted records.",
+            "Restore the objects from the archive, an earlier version or a copy, and run the command"
+                    + " again. If you cannot, follow docs/guides/repair.md#give-up-a-damaged-segment."),
+    SEGMENT_NOT_DECRYPTED(
+            "The storage plugin cannot decrypt a segment, either because a key is wrong or because"
+                    + " the objects are damaged.",
+            "Configure the storage plugin with every key that it has ever used. If those keys work"
+                    + " for other segments of the same age, restore the objects."),
+    OUTSIDE_LOG(
+            "A segment contains records that are not in the brokers' log, so it may be their only copy. This happens"
+                    + " after an unclean leader election, or when the brokers' disks are lost or restored from a snapshot.",
+            "If these brokers are a copy of another cluster, the segment belongs to the original, and the copy needs"
+                    + " its own bucket or prefix. If disks were lost, restore the newest ones if you can. Otherwise, save"
+                    + " the objects elsewhere if you need their records, and then retire the row and delete the objects."),
+    ONLY_LOCAL(
+            "Brokers consider some offsets to be tiered, although no readable segment contains them."
+                    + " The records are still on the brokers' disks, but they will not be uploaded again, and"
+                    + " local retention will delete them.",
+            "Set the topic's local.retention.ms and local.retention.bytes to -2 immediately, and"
+                    + " avoid leader changes. Then follow"
+                    + " docs/guides/repair.md#save-records-that-only-the-brokers-have."),
+    GAP(
+            "Some tiered offsets are not in any readable segment. Consumers that reach the gap skip"
+                    + " ahead or keep starting over. If the gap is at either end of the tiered log, Kafka may"
+                    + " drop those offsets permanently at the next leader change.",
+            "Run 'shelfmark check' with --bucket to look for the objects. If they exist, follow"
+                    + " docs/guides/restore.md. If they are gone, the command shows how to move"
+                    + " consumers past the gap."),
+    UNREADABLE_TOPIC(
+            "A leader fails to read one of a topic's tiered records, so consumers that reach this record get"
+                    + " stuck.",
+            "Search the leader's log for 'reading the remote log offset' (on Kafka 3.9, for 'responding to offset"
+                    + " request') to see the storage's error. Common causes are a missing permission to read"
+                    + " objects, a changed prefix or encryption key, and objects that were archived or deleted."),
+    EXPIRED_TOO_EARLY(
+            "Kafka has moved the log start offset past records that retention.bytes should keep, because its own"
+                    + " manager counts segments that it has failed to delete. Every cycle gives up more records.",
+            "Set retention.bytes=-1 on the topic now, and only then make deletions work again, because they remove"
+                    + " the last copy of those records. See"
+                    + " docs/design/kafka-retention-bug.md."),
+    READ_TIMEOUT(
+            "A leader did not read a tiered record in time, so its consumers are probably waiting too. To spare"
+                    + " the broker's threads, 'shelfmark monitor' does not probe that broker again for an hour.",
+            "Check whether the broker can reach the bucket, and whether its remote readers are overloaded"
+                    + " (RemoteLogReaderTaskQueueSize). Configure a timeout for the storage plugin's requests."),
+    UPLOADS_NOT_IN_BUCKET(
+            "The newest segments that a broker has uploaded are not in the bucket. Other brokers cannot read or"
+                    + " delete segments that were uploaded to another place.",
+            "Compare the bucket and the prefix in that broker's settings with this command's. If the broker's are"
+                    + " wrong, correct them and copy its objects to the right place."),
+    STALLED_UPLOAD(
+            "A partition's uploads are hanging, failing or not starting, so the brokers' disks will fill up.",
+            "Run 'shelfmark explain' on the topic for details."),
+    STALLED_DELETION(
+            "A partition's remote deletions are hanging or failing, so expired records stay in the bucket. With"
+                    + " Kafka's own manager, retention.bytes then also deletes records that are within the limit.",
+            "Search the leader's log for 'RLMExpirationTask' to see the storage's error, and check that the"
+                    + " brokers may delete objects. Kafka tries again by itself. If the deletion hangs, restart the"
+                    + " broker or move the leader."),
+    UPLOADS_BEHIND(
+            "A closed segment has been waiting for its upload for too long, although the leader is uploading."
+                    + " The brokers' disks fill up for as long as uploads are slower than producers.",
+            "If you have just turned tiering on for a large topic, wait for the leader to catch up. Otherwise raise"
+                    + " remote.log.manager.copy.max.bytes.per.second or remote.log.manager.copier.thread.pool.size."),
+    OVERDUE_RETENTION(
+            "The bucket still has segments that the topic's retention should have deleted.",
+            "Search the leader's log for 'RLMExpirationTask'. If it shows nothing about the partition, restart the"
+                    + " broker or move the leader."),
+    EMPTY_CLEANUP_POLICY(
+            "A tiered topic has an empty cleanup.policy, which should mean unlimited retention."
+                    + " However, Kafka still deletes its tiered segments.",
+            "Set retention.ms and retention.bytes to -1, or cleanup.policy to delete."),
+    LEFTOVER_SEGMENT(
+            "A segment's topic no longer exists, or its tiering is off, so Kafka will not delete the segment. A topic that"
+                    + " was lost with the brokers' disks looks the same as a deleted one.",
+            "If nobody meant to delete the topic, first save its records with 'shelfmark restore topic'. If tiering is"
+                    + " off, leave it off while the rows exist, or records on disk would be lost. To destroy the segments,"
+                    + " retire the rows once they are older than --age, and run 'shelfmark clean'."),
+    STALE_OFFSETS(
+            "A topic's tiering is off and its segments are gone, but their offsets still count as tiered. If tiering is"
+                    + " turned on again, the leader skips the records on its disk, and local retention deletes them.",
+            "Run a repair before you turn tiering on."),
+    INCOMPLETE_ROW(
+            "An upload or deletion was never finished, or a segment's metadata lacks a value that can"
+                    + " be recomputed.",
+            "Run a repair, which fills in missing values and retires the uploads and deletions that"
+                    + " brokers have abandoned. Afterwards, 'shelfmark clean' can delete their objects."),
+    ORPHAN(
+            "Some objects do not belong to any live segment, so Kafka will never read or delete them.",
+            "Delete the objects to stop paying for them."),
+    POSSIBLE_LAST_COPY(
+            "Some objects have no live row, but they hold records that no other segment has, and that retention would have"
+                    + " kept. For example, Kafka's manager may have forgotten their segments.",
+            "Keep the objects, and follow docs/guides/repair.md#read-objects-that-have-no-row to get the records back."
+                    + " Cleaning destroys the records for good, so do that only if nobody needs them."),
+    UNDELETED_SEGMENT(
+            "A broker deleted a segment, but all of its objects exist again. Someone may have"
+                    + " undeleted them in order to restore the records.",
+            "Delete the objects only after 'shelfmark restore topic' has copied their records, or if"
+                    + " nobody needs the records."),
+    OBJECT_OF_UNKNOWN_TOPIC(
+            "Some objects have no metadata, and belong to a topic that the brokers do not" + " know or do not tier.",
+            "The objects may be the last copy of a lost topic. Before you delete them, make sure that nobody needs"
+                    + " their records, and that no other cluster uses this bucket and prefix."),
+    PURGE_BACKLOG(
+            "The rows of deleted segments are overdue for purging.",
+            "On PostgreSQL, the brokers purge these rows, so look for failures in their logs. On"
+                    + " DynamoDB, run 'shelfmark upgrade-schema' to enable time to live."),
+    NOT_EXAMINED(
+            "The check could not examine everything, so it may have missed other problems.",
+            "Until this has ended, do not take the lack of other findings as proof that all is well.");
+
+    private final String meaning;
+    private final String advice;
+
+    FindingType(String meaning, String advice) {
+        this.meaning = meaning;
+        this.advice = advice;
+    }
+
+    /** Describes the problem and its consequences, in whole sentences. */
+    public String meaning() {
+        return meaning;
+    }
+
+    /** Tells the operator what to do about the problem. */
+    public String advice() {
+        return advice;
+    }
+
+    public List<FindingCause> causes() {
+        return Stream.of(FindingCause.values())
+                .filter(cause -> cause.kind() == this)
+                .toList();
+    }
+}

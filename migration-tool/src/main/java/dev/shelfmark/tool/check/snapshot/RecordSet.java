@@ -1,0 +1,52 @@
+package dev.shelfmark.tool.check.snapshot;
+
+import com.google.common.collect.DiscreteDomain;
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentRecord.EpochRange;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * A set of records. A record is identified by its leader epoch and offset, because after an unclean election two
+ * different records may have had the same offset.
+ */
+public final class RecordSet {
+
+    private final Map<Integer, RangeSet<Long>> byEpoch = new HashMap<>();
+
+    public void add(SegmentRecord segment) {
+        segment.epochRanges().forEach(range -> held(range).add(offsets(range)));
+    }
+
+    /** Whether the set has every record of a segment, from the log start offset on. */
+    public boolean covers(SegmentRecord segment, long logStart) {
+        return segment.epochRanges().stream().allMatch(range -> covers(range, logStart, range.end()));
+    }
+
+    /** Whether the set has those records of a range that lie between two offsets, both included. */
+    boolean covers(EpochRange range, long from, long to) {
+        long first = Math.max(from, range.start());
+        long last = Math.min(to, range.end());
+        return first > last || held(range).encloses(Range.closed(first, last));
+    }
+
+    /** Whether the set has any record of a segment. */
+    public boolean intersects(SegmentRecord segment) {
+        return segment.epochRanges().stream().anyMatch(range -> held(range).intersects(offsets(range)));
+    }
+
+    private RangeSet<Long> held(EpochRange range) {
+        return byEpoch.computeIfAbsent(range.epoch(), unused -> TreeRangeSet.create());
+    }
+
+    /**
+     * Returns the offsets in Guava's canonical form, so that a {@link RangeSet} merges adjacent ranges such as 0-9 and
+     * 10-19.
+     */
+    private static Range<Long> offsets(EpochRange range) {
+        return Range.closed(range.start(), range.end()).canonical(DiscreteDomain.longs());
+    }
+}

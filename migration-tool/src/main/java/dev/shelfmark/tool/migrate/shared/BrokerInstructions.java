@@ -1,0 +1,67 @@
+package dev.shelfmark.tool.migrate.shared;
+
+import dev.shelfmark.config.RlmmConfig;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.tool.support.cli.StoreHandle;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import java.io.PrintWriter;
+import java.util.Set;
+
+/** Prints the settings and privileges that brokers need in order to use a catalogue. */
+public final class BrokerInstructions {
+
+    /** The plugin's class name, as it appears in a broker's configuration file. */
+    public static final String PLUGIN_CLASS = "dev.shelfmark.CatalogueRemoteLogMetadataManager";
+
+    /** The broker setting that selects the remote log metadata manager. */
+    public static final String CLASS_NAME = "remote.log.metadata.manager.class.name";
+
+    public static final String CLASS_PATH = "remote.log.metadata.manager.class.path";
+
+    /** The broker setting that enables tiered storage. */
+    public static final String TIERING = "remote.log.storage.system.enable";
+
+    private BrokerInstructions() {}
+
+    /** Whether a value of {@link #CLASS_NAME} names the plugin. */
+    public static boolean isPlugin(String className) {
+        return className.equals(PLUGIN_CLASS)
+                || className.equals("dev.shelfmark.MonitorableCatalogueRemoteLogMetadataManager");
+    }
+
+    /**
+     * Whether every broker is known to run the plugin already, in which case the instructions would only confuse the
+     * operator.
+     */
+    public static boolean areFollowedBy(Brokers kafka) {
+        Set<Integer> brokers = kafka.registeredBrokers().keySet();
+        long withPlugin = kafka.brokerSettings(brokers).values().stream()
+                .map(settings -> settings.get(CLASS_NAME))
+                .filter(manager -> manager != null && isPlugin(String.valueOf(manager.value())))
+                .count();
+        return withPlugin > 0 && withPlugin == brokers.size();
+    }
+
+    /**
+     * Prints any privileges that must be granted outside the store, and the settings to add to each broker's
+     * configuration file. The schema must already exist.
+     */
+    public static void print(StoreHandle target, PrintWriter out) {
+        StoreAdministration administration = target.schemaAdministration();
+        administration.privileges().forEach(out::println);
+        String store = target.storeName();
+        // These are the directories that the installation guides use.
+        String directory = store.equals("jdbc") ? "/opt/shelfmark" : "/opt/shelfmark-" + store;
+        out.println();
+        out.println("# Add to the file of every broker, and adapt the paths:");
+        out.println(TIERING + "=true");
+        out.println(CLASS_NAME + "=" + PLUGIN_CLASS);
+        out.println("remote.log.metadata.manager.class.path=" + directory + "/*");
+        out.println(RlmmConfig.BROKER_PREFIX + RlmmConfig.STORE + "=" + store);
+        administration
+                .brokerSettings()
+                .forEach((key, value) ->
+                        out.println(RlmmConfig.BROKER_PREFIX + key + "=" + value.replace("\\", "\\\\")));
+        out.flush();
+    }
+}

@@ -1,0 +1,94 @@
+package dev.shelfmark.tool.migrate.shared;
+
+import dev.shelfmark.tool.support.failure.CommandException;
+
+/**
+ * A problem that prevents a migration or a rollback, or that the operator should know about beforehand.
+ *
+ * @param problem the facts, without a full stop
+ * @param cure what the operator should do, as sentences without the final full stop
+ */
+public record Obstacle(Kind kind, Severity severity, String problem, String cure) {
+
+    /** Whether the command can continue. */
+    public enum Severity {
+        /** The command must stop. */
+        ERROR,
+        /** The command continues, but tells the operator. */
+        WARNING
+    }
+
+    /** The kinds of obstacles. docs/reference/migration.md lists them. */
+    public enum Kind {
+        NO_READ_ACL,
+        NO_WRITE_ACL,
+        NO_DELETE_ACL,
+        NO_CREATE_ACL,
+        HIDDEN_TOPICS,
+        OLD_KAFKA,
+        NO_METADATA_TOPIC,
+        TOPIC_COMPACTED,
+        TOPIC_RETENTION,
+        TOPIC_MESSAGE_SIZE,
+        TOPIC_UNCLEAN_ELECTION,
+        TOPIC_NOT_REPLICATED,
+        TOPIC_WITHOUT_LEADER,
+        TOPIC_UNDER_MIN_ISR,
+        TOPIC_FENCED,
+        UNREADABLE_RECORDS,
+        MISSING_OFFSETS,
+        PARTITION_WITHOUT_LEADER,
+        BROKER_DOWN,
+        NOT_IN_BRIDGE_MODE,
+        MANAGER_CANNOT_START,
+        BROKER_SETTING,
+        BROKER_LOGIN,
+        ROLL_INCOMPLETE,
+        NOT_TRIED,
+        STORE_UNUSABLE,
+        SCHEMA_OUTDATED,
+        CATALOGUE_REFUSED,
+        WRONG_STATE
+    }
+
+    public static Obstacle error(Kind kind, String problem, String cure) {
+        return new Obstacle(kind, Severity.ERROR, problem, cure);
+    }
+
+    public static Obstacle warning(Kind kind, String problem, String cure) {
+        return new Obstacle(kind, Severity.WARNING, problem, cure);
+    }
+
+    public boolean blocks() {
+        return severity == Severity.ERROR;
+    }
+
+    /** Returns the problem and its cure on one line. */
+    public String text() {
+        return problem + ". " + cure;
+    }
+
+    public Obstacle asWarning() {
+        return warning(kind, problem, cure);
+    }
+
+    /**
+     * Whether this obstacle is normal during a rolling restart, so that the commands wait for it to clear instead of
+     * failing.
+     */
+    public boolean isAwaited() {
+        return kind == Kind.BROKER_DOWN || kind == Kind.NOT_IN_BRIDGE_MODE;
+    }
+
+    /**
+     * Returns the exception with which this obstacle stops a command. Its exit code distinguishes a missing Kafka ACL
+     * and an unusable store from all other obstacles.
+     */
+    public CommandException toFailure(String message) {
+        return switch (kind) {
+            case NO_READ_ACL, NO_WRITE_ACL, NO_DELETE_ACL, NO_CREATE_ACL -> CommandException.kafka(message, null);
+            case STORE_UNUSABLE, SCHEMA_OUTDATED -> CommandException.store(message, null);
+            default -> CommandException.refused(message);
+        };
+    }
+}

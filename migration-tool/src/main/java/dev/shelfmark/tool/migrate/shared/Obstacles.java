@@ -1,0 +1,60 @@
+package dev.shelfmark.tool.migrate.shared;
+
+import dev.shelfmark.tool.support.console.Column;
+import dev.shelfmark.tool.support.console.Column.Form;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.console.ProgressDisplay;
+import java.io.PrintWriter;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Prints lists of obstacles. */
+public final class Obstacles {
+
+    public static final List<Column<Obstacle>> COLUMNS = List.of(
+            Column.of("severity", Obstacle::severity),
+            Column.of("kind", Obstacle::kind),
+            Column.of("problem", Obstacle::problem, Form.NOTE),
+            Column.of("cure", Obstacle::cure, Form.NOTE));
+
+    private Obstacles() {}
+
+    /** Prints obstacles as text, errors first. */
+    public static void print(List<Obstacle> obstacles, PrintWriter out) {
+        for (Obstacle obstacle : errorsFirst(obstacles)) {
+            Formats.wrap(out, obstacle.blocks() ? "error    " : "warning  ", 9, " ", obstacle.text() + ".");
+        }
+    }
+
+    public static List<Obstacle> errorsFirst(List<Obstacle> obstacles) {
+        return obstacles.stream()
+                .sorted(Comparator.comparing(Obstacle::severity))
+                .toList();
+    }
+
+    /**
+     * Fails if any obstacle is an error. A single error becomes the exception's message, while several are first listed
+     * on {@code progress}.
+     */
+    public static void requireNone(List<Obstacle> obstacles, ProgressDisplay progress) {
+        List<Obstacle> errors = obstacles.stream().filter(Obstacle::blocks).toList();
+        if (errors.isEmpty()) {
+            return;
+        }
+        Obstacle first = errors.get(0);
+        if (errors.size() == 1) {
+            throw first.toFailure(first.text() + ". Nothing was changed");
+        }
+        errors.forEach(error -> progress.line("error: " + error.text()));
+        throw first.toFailure(
+                "cannot continue because of the " + errors.size() + " obstacles above. Nothing was changed");
+    }
+
+    /** Lists the first few elements, as in "a, b, c and 4 more". */
+    public static String some(Collection<?> things) {
+        String first = things.stream().limit(3).map(String::valueOf).collect(Collectors.joining(", "));
+        return things.size() > 3 ? first + " and " + (things.size() - 3) + " more" : first;
+    }
+}
