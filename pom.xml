@@ -42,7 +42,11 @@
     <module>jdbc-store</module>
     <module>rds-iam</module>
     <module>dynamodb-store</module>
+    <module>operations/support</module>
+    <module>operations/checks</module>
+    <module>operations/restore</module>
     <module>migration-tool</module>
+    <module>cli</module>
     <module>compat-tests/kafka-broker</module>
     <module>compat-tests/fixtures</module>
     <module>compat-tests/benchmarks</module>
@@ -233,7 +237,27 @@
       </dependency>
       <dependency>
         <groupId>dev.shelfmark</groupId>
+        <artifactId>shelfmark-support</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.shelfmark</groupId>
+        <artifactId>shelfmark-checks</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.shelfmark</groupId>
+        <artifactId>shelfmark-restore</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.shelfmark</groupId>
         <artifactId>shelfmark-migration-tool</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.shelfmark</groupId>
+        <artifactId>shelfmark-cli</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

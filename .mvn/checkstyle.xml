@@ -16,7 +16,7 @@
   </module>
   <module name="SuppressionSingleFilter">
     <property name="checks" value="MissingJavadocMethod"/>
-    <property name="files" value="migration-tool.src(?!.*\W(SegmentLayout|ObjectName|SegmentName|StoredSegment|StoredObject|ObjectStorage)\.java)"/>
+    <property name="files" value="(operations.\w+|migration-tool|cli).src(?!.*\W(SegmentLayout|ObjectName|SegmentName|StoredSegment|StoredObject|ObjectStorage)\.java)"/>
   </module>
   <module name="TreeWalker">
     <module name="CyclomaticComplexity">

@@ -2,7 +2,8 @@
 # Needs $root; defines $java, use_program, class_path, is_stale, build and fail.
 # shellcheck shell=bash disable=SC2034,SC2154
 
-modules="api/spi api/catalogue api/audit api/plugin jdbc-store dynamodb-store migration-tool"
+modules="api/spi api/catalogue api/audit api/plugin jdbc-store dynamodb-store"
+modules+=" operations/support operations/checks operations/restore migration-tool cli"
 build_needs_kib=$((1536 * 1024))
 
 fail() {
@@ -53,7 +54,7 @@ build() { # FILE ...
   log=$(mktemp)
   begun=$SECONDS
   printf 'Building Shelfmark (only after its sources change; the first build also downloads dependencies) ...\n' >&2
-  rm -rf "$root"/migration-tool/target/shelfmark-*/
+  rm -rf "$root"/cli/target/shelfmark-*/
   if ! (cd "$root" && mvn -B -q -Pquick -pl "${modules// /,}" -am package) \
     >"$log" 2>&1; then
     tail -n 40 "$log" >&2

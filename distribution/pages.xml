@@ -9,7 +9,7 @@
       <includes>
         <include>*.md</include>
         <include>docs/**</include>
-        <include>observability/*.*</include>
+        <include>distribution/observability/*.*</include>
       </includes>
     </fileSet>
   </fileSets>

@@ -18,7 +18,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.shelfmark</groupId>
-      <artifactId>shelfmark-migration-tool</artifactId>
+      <artifactId>shelfmark-cli</artifactId>
     </dependency>
   </dependencies>
 

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The dependencies in docs/ARCHITECTURE.md point one way: plugin, catalogue, store, driver. If a rule fails, move the
+ * The rules about dependencies that Maven's modules cannot enforce. If a rule fails, move the
  * class to a package that both sides may use.
  */
 final class ArchitectureTest {
@@ -51,8 +51,6 @@ final class ArchitectureTest {
     private static final String[] STORE_SPI = {
         "dev.shelfmark.store", "dev.shelfmark.store.cluster", "dev.shelfmark.store.admin"
     };
-    private static final String[] STORES = {"dev.shelfmark.jdbc..", "dev.shelfmark.dynamodb.."};
-    private static final String[] PLUGIN = {"dev.shelfmark", "dev.shelfmark.plugin.."};
     private static final String TOOL = "dev.shelfmark.tool..";
     private static final String AUDIT_API = "dev.shelfmark.audit";
     private static final String AUDIT_MODULE = AUDIT_API + "..";
@@ -199,17 +197,6 @@ final class ArchitectureTest {
     }
 
     @Test
-    void onlyTheToolUsesTheAuditModule() {
-        noClasses()
-                .that()
-                .resideOutsideOfPackages(TOOL, AUDIT_MODULE)
-                .should()
-                .dependOnClassesThat()
-                .resideInAPackage(AUDIT_MODULE)
-                .check(PRODUCT);
-    }
-
-    @Test
     void theAuditApiHasOnlyItsOwnTypesAndTheJdksInItsSignatures() {
         Stream<JavaType> exposed = PRODUCT.stream()
                 .filter(type -> type.getPackageName().equals(AUDIT_API)
@@ -233,53 +220,6 @@ final class ArchitectureTest {
                     .isDirectoryContaining("glob:**/shelfmark-*.jar")
                     .isDirectoryNotContaining("glob:**/{azure,google,s3}-*.jar");
         }
-    }
-
-    @Test
-    void storesDependOnlyOnTheirInterface() {
-        for (String store : STORES) {
-            noClasses()
-                    .that()
-                    .resideInAPackage(store)
-                    .should()
-                    .dependOnClassesThat(resideInAnyPackage("dev.shelfmark..")
-                            .and(resideOutsideOfPackages(
-                                    store,
-                                    "dev.shelfmark.store",
-                                    "dev.shelfmark.store.cluster",
-                                    "dev.shelfmark.store.admin",
-                                    "dev.shelfmark.retry")))
-                    .check(PRODUCT);
-        }
-    }
-
-    @Test
-    void nothingDependsOnAStoreOrTheTool() {
-        noClasses()
-                .that()
-                .resideOutsideOfPackages("dev.shelfmark.jdbc..", "dev.shelfmark.dynamodb..", TOOL)
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage("dev.shelfmark.jdbc..", "dev.shelfmark.dynamodb..", TOOL)
-                .check(PRODUCT);
-        noClasses()
-                .that()
-                .resideInAPackage(TOOL)
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(STORES)
-                .check(PRODUCT);
-    }
-
-    @Test
-    void theToolNeedsNoBroker() {
-        noClasses()
-                .that()
-                .resideInAPackage(TOOL)
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(PLUGIN)
-                .check(PRODUCT);
     }
 
     /** Settings are Kafka's ConfigDef everywhere; its other classes are for the plugin and the tool. */
@@ -320,7 +260,7 @@ final class ArchitectureTest {
 
     @Test
     void noSubpackageUsesItsRootPackage() {
-        for (String root : List.of("dev.shelfmark.jdbc", "dev.shelfmark.dynamodb", "dev.shelfmark.tool")) {
+        for (String root : List.of("dev.shelfmark.jdbc", "dev.shelfmark.dynamodb")) {
             noClasses()
                     .that()
                     .resideInAPackage(root + ".*..")
@@ -331,10 +271,9 @@ final class ArchitectureTest {
         }
     }
 
-    /** The list is that of the tool's package-info, from the bottom. */
     @Test
-    void theToolsPackagesUseOnlyThoseBelowThem() {
-        requireLayers("support", "storage", "check", "monitor", "audit", "repair", "restore", "migrate");
+    void thePackagesOfTheChecksUseOnlyThoseBelowThem() {
+        requireLayers("support", "storage", "check", "monitor", "audit", "repair");
     }
 
     @Test

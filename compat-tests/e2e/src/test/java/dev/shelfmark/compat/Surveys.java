@@ -2,9 +2,9 @@ package dev.shelfmark.compat;
 
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
-import dev.shelfmark.tool.check.snapshot.CheckOptions;
-import dev.shelfmark.tool.check.run.Checkers;
 import dev.shelfmark.tool.check.finding.Finding;
+import dev.shelfmark.tool.check.run.Checkers;
+import dev.shelfmark.tool.check.snapshot.CheckOptions;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.console.ProgressDisplay;

@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.migrate;
 
-import dev.shelfmark.tool.migrate.shared.Obstacles;
 import dev.shelfmark.audit.status.StateMeaning;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.StoreException;
@@ -10,6 +9,7 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
 import dev.shelfmark.store.cluster.TopicManagerStatus;
+import dev.shelfmark.tool.migrate.shared.Obstacles;
 import dev.shelfmark.tool.support.console.EscapingWriter;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;

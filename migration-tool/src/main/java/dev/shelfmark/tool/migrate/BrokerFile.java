@@ -1,9 +1,9 @@
 package dev.shelfmark.tool.migrate;
 
-import dev.shelfmark.tool.migrate.strimzi.ManifestChange;
-import dev.shelfmark.tool.migrate.strimzi.Manifests;
 import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.tool.migrate.strimzi.KafkaResource;
+import dev.shelfmark.tool.migrate.strimzi.ManifestChange;
+import dev.shelfmark.tool.migrate.strimzi.Manifests;
 import dev.shelfmark.tool.support.cli.ConfigFile;
 import java.io.File;
 import java.nio.file.Files;

@@ -1,7 +1,5 @@
 package dev.shelfmark.tool.migrate;
 
-import dev.shelfmark.tool.migrate.shared.Obstacle;
-import dev.shelfmark.tool.migrate.strimzi.ManifestChange;
 import static dev.shelfmark.tool.migrate.shared.BrokerInstructions.CLASS_PATH;
 import static dev.shelfmark.tool.migrate.shared.BrokerInstructions.TIERING;
 import static dev.shelfmark.tool.support.kafka.MetadataTopic.DEFAULT_PARTITIONS;
@@ -15,8 +13,10 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.store.cluster.ClusterRecord;
-import dev.shelfmark.tool.migrate.shared.Obstacle.Kind;
 import dev.shelfmark.tool.migrate.shared.BrokerInstructions;
+import dev.shelfmark.tool.migrate.shared.Obstacle;
+import dev.shelfmark.tool.migrate.shared.Obstacle.Kind;
+import dev.shelfmark.tool.migrate.strimzi.ManifestChange;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.FileErrors;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;

@@ -1,13 +1,13 @@
 package dev.shelfmark.tool.migrate;
 
-import dev.shelfmark.tool.migrate.importer.EventDecoder;
-import dev.shelfmark.tool.migrate.importer.SkippedEvents;
-import dev.shelfmark.tool.migrate.importer.TopicImport;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.check.BucketComparison;
+import dev.shelfmark.tool.migrate.importer.EventDecoder;
+import dev.shelfmark.tool.migrate.importer.SkippedEvents;
+import dev.shelfmark.tool.migrate.importer.TopicImport;
 import dev.shelfmark.tool.support.cluster.CutoverMarker;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.MetadataRecord;

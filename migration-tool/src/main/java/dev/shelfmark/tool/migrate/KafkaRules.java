@@ -1,9 +1,9 @@
 package dev.shelfmark.tool.migrate;
 
-import dev.shelfmark.tool.migrate.shared.Obstacle;
-import dev.shelfmark.tool.migrate.shared.Obstacles;
-import dev.shelfmark.tool.migrate.shared.Obstacle.Kind;
 import dev.shelfmark.tool.migrate.shared.BrokerInstructions;
+import dev.shelfmark.tool.migrate.shared.Obstacle;
+import dev.shelfmark.tool.migrate.shared.Obstacle.Kind;
+import dev.shelfmark.tool.migrate.shared.Obstacles;
 import dev.shelfmark.tool.migrate.strimzi.KafkaResource;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;

@@ -1,17 +1,17 @@
 package dev.shelfmark.tool.migrate;
 
-import dev.shelfmark.tool.migrate.importer.SkippedEvents;
-import dev.shelfmark.tool.migrate.shared.Obstacle;
-import dev.shelfmark.tool.migrate.shared.Obstacles;
-import dev.shelfmark.tool.migrate.strimzi.Manifests;
 import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.check.BucketComparison;
-import dev.shelfmark.tool.migrate.shared.BrokerInstructions;
-import dev.shelfmark.tool.migrate.strimzi.KafkaResource;
+import dev.shelfmark.tool.migrate.importer.SkippedEvents;
 import dev.shelfmark.tool.migrate.setup.RoleOptions;
+import dev.shelfmark.tool.migrate.shared.BrokerInstructions;
+import dev.shelfmark.tool.migrate.shared.Obstacle;
+import dev.shelfmark.tool.migrate.shared.Obstacles;
+import dev.shelfmark.tool.migrate.strimzi.KafkaResource;
+import dev.shelfmark.tool.migrate.strimzi.Manifests;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.cluster.CutoverMarker;

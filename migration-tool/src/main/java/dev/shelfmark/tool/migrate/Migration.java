@@ -1,14 +1,13 @@
 package dev.shelfmark.tool.migrate;
 
-import dev.shelfmark.tool.migrate.importer.TopicImport;
-import dev.shelfmark.tool.migrate.shared.Cancellation;
 import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.migrate.importer.TopicImport;
+import dev.shelfmark.tool.migrate.shared.Cancellation;
 import dev.shelfmark.tool.migrate.strimzi.KafkaResource;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
@@ -21,7 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.errors.RetriableException;
 
 /**
  * The context that all steps of one run of {@code migrate} or {@code rollback} share, such as the Kafka cluster, the

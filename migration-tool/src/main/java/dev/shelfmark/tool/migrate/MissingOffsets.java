@@ -1,13 +1,13 @@
 package dev.shelfmark.tool.migrate;
 
-import dev.shelfmark.tool.migrate.shared.Obstacle;
-import dev.shelfmark.tool.migrate.shared.Obstacles;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.tool.check.BucketComparison;
 import dev.shelfmark.tool.migrate.MissingRecords.Part;
 import dev.shelfmark.tool.migrate.MissingRecords.Place;
+import dev.shelfmark.tool.migrate.shared.Obstacle;
+import dev.shelfmark.tool.migrate.shared.Obstacles;
 import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;

@@ -1,12 +1,12 @@
 package dev.shelfmark.tool.migrate;
 
-import dev.shelfmark.tool.migrate.shared.Obstacles;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.migrate.shared.Obstacles;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.util.List;
 import java.util.Set;

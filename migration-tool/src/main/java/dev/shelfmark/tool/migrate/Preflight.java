@@ -1,7 +1,5 @@
 package dev.shelfmark.tool.migrate;
 
-import dev.shelfmark.tool.migrate.shared.Obstacle;
-import dev.shelfmark.tool.migrate.shared.Obstacles;
 import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.StoreAdministration.SchemaStatus;
@@ -9,7 +7,9 @@ import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
+import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.migrate.shared.Obstacle.Kind;
+import dev.shelfmark.tool.migrate.shared.Obstacles;
 import dev.shelfmark.tool.support.cluster.Statuses;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;

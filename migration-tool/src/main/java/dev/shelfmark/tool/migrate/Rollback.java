@@ -1,7 +1,5 @@
 package dev.shelfmark.tool.migrate;
 
-import dev.shelfmark.tool.migrate.importer.EventDecoder;
-import dev.shelfmark.tool.migrate.importer.TopicImport;
 import dev.shelfmark.catalogue.index.PartitionIndex;
 import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.kafka.KafkaMapping;
@@ -12,6 +10,8 @@ import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.migrate.importer.EventDecoder;
+import dev.shelfmark.tool.migrate.importer.TopicImport;
 import dev.shelfmark.tool.support.cluster.DeletionMarks;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;

@@ -1,11 +1,11 @@
 package dev.shelfmark.tool.migrate;
 
-import dev.shelfmark.tool.migrate.shared.Cancellation;
 import dev.shelfmark.audit.status.StateMeaning;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.migrate.shared.Cancellation;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.ProgressDisplay;

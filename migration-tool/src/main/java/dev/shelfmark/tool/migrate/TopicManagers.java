@@ -1,10 +1,10 @@
 package dev.shelfmark.tool.migrate;
 
-import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerHeartbeat.Mode;
 import dev.shelfmark.store.cluster.TopicManagerStatus;
+import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;

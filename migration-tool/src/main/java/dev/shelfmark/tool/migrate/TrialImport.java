@@ -1,15 +1,15 @@
 package dev.shelfmark.tool.migrate;
 
-import dev.shelfmark.tool.migrate.importer.EventDecoder;
-import dev.shelfmark.tool.migrate.importer.SkippedEvents;
-import dev.shelfmark.tool.migrate.importer.TopicImport;
-import dev.shelfmark.tool.migrate.shared.Obstacle;
-import dev.shelfmark.tool.migrate.shared.Obstacles;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.migrate.importer.EventDecoder;
+import dev.shelfmark.tool.migrate.importer.SkippedEvents;
+import dev.shelfmark.tool.migrate.importer.TopicImport;
+import dev.shelfmark.tool.migrate.shared.Obstacle;
+import dev.shelfmark.tool.migrate.shared.Obstacles;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.cluster.CutoverMarker;

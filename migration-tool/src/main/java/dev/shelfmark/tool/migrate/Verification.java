@@ -1,11 +1,11 @@
 package dev.shelfmark.tool.migrate;
 
-import dev.shelfmark.tool.migrate.importer.EventDecoder;
 import dev.shelfmark.catalogue.index.PartitionIndex;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.ListedPartition;
+import dev.shelfmark.tool.migrate.importer.EventDecoder;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.MetadataReader;

@@ -1,8 +1,5 @@
 package dev.shelfmark.tool.migrate;
 
-import dev.shelfmark.tool.migrate.importer.EventDecoder;
-import dev.shelfmark.tool.migrate.importer.SkippedEvents;
-import dev.shelfmark.tool.migrate.importer.TopicImport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.kafka.KafkaMapping;
@@ -20,6 +17,9 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore.Database;
+import dev.shelfmark.tool.migrate.importer.EventDecoder;
+import dev.shelfmark.tool.migrate.importer.SkippedEvents;
+import dev.shelfmark.tool.migrate.importer.TopicImport;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;

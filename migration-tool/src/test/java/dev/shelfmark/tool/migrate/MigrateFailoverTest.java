@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.migrate;
 
-import dev.shelfmark.tool.migrate.importer.TopicImport;
 import static dev.shelfmark.store.cluster.ClusterState.DRAINING_TO_READY;
 import static dev.shelfmark.store.cluster.ClusterState.IMPORTING;
 import static dev.shelfmark.store.cluster.ClusterState.READY;
@@ -12,6 +11,7 @@ import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.migrate.importer.TopicImport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.migrate;
 
-import dev.shelfmark.tool.migrate.importer.EventDecoder;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +9,7 @@ import dev.shelfmark.tool.BridgedBrokers;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.Tampering;
+import dev.shelfmark.tool.migrate.importer.EventDecoder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;

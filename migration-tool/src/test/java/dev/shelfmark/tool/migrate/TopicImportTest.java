@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.migrate;
 
-import dev.shelfmark.tool.migrate.importer.SkippedEvents;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.PartitionKey;
@@ -9,6 +8,7 @@ import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.LoadResult;
 import dev.shelfmark.store.admin.PartitionLoad;
 import dev.shelfmark.tool.migrate.ImportFixture.Kept;
+import dev.shelfmark.tool.migrate.importer.SkippedEvents;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import java.nio.file.Path;
 import java.util.ArrayList;

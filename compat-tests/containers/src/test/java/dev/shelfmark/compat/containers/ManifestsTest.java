@@ -209,7 +209,7 @@ class ManifestsTest {
     void thePrometheusRuleHasTheShippedAlerts() throws IOException {
         JsonNode alerts = new YAMLMapper()
                 .readTree(Checkout.root()
-                        .resolve("observability/prometheus-alerts.yml")
+                        .resolve("distribution/observability/prometheus-alerts.yml")
                         .toFile());
         String created =
                 kubernetes.run("kubectl create -f monitoring.yaml --dry-run=client -o jsonpath='{.spec.groups}'");

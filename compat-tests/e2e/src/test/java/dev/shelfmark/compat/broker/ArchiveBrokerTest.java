@@ -66,7 +66,7 @@ final class ArchiveBrokerTest {
     @BeforeAll
     void start() throws Exception {
         SkippedBackEnds.abortIfNamed("postgres");
-        String archive = Checkout.built("migration-tool", "shelfmark-") + ".tar.gz";
+        String archive = Checkout.built("cli", "shelfmark-") + ".tar.gz";
         ChildProcess.run(
                 directory.resolve("tar.log"),
                 List.of("tar", "-xzf", archive, "-C", directory.toString(), "--strip-components=1"));

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long-commands")
 final class ObservabilityBrokerTest {
 
-    private static final Path FOLDER = Checkout.root().resolve("observability");
+    private static final Path FOLDER = Checkout.root().resolve("distribution/observability");
     private static final Path RULES = FOLDER.resolve("prometheus-alerts.yml");
     private static final Path AGENT =
             Path.of("target/observability/jmx_prometheus_javaagent.jar").toAbsolutePath();

@@ -33,7 +33,7 @@ final class WatchedCluster implements AutoCloseable {
     }
 
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Path OBSERVABILITY = Checkout.root().resolve("observability");
+    private static final Path OBSERVABILITY = Checkout.root().resolve("distribution/observability");
     private static final Path EXPORTER =
             Path.of("target/observability/jmx_prometheus_javaagent.jar").toAbsolutePath();
     private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required ";

@@ -46,7 +46,7 @@ final class LinksTest {
     @Test
     void pagesNamedInMessagesHelpAndAlertsExist() {
         List<Path> files = new ArrayList<>(Pages.sources());
-        files.addAll(Pages.files("observability", ""));
+        files.addAll(Pages.files("distribution/observability", ""));
         files.addAll(Pages.files("bin", ""));
         files.addAll(Pages.files(".github", ""));
         // The pages quote messages.
@@ -68,7 +68,7 @@ final class LinksTest {
     /** The alerts about findings link to the row of the finding's kind. */
     @Test
     void everyAlertAndEverySeriousKindOfFindingHasItsRow() {
-        String rules = Pages.read(Pages.ROOT.resolve("observability/prometheus-alerts.yml"));
+        String rules = Pages.read(Pages.ROOT.resolve("distribution/observability/prometheus-alerts.yml"));
         Set<String> rows = anchorsOf(Pages.ROOT.resolve("docs/guides/monitoring.md"));
 
         assertThat(List.of(rules.split("- alert: ", -1)).stream().skip(1))

@@ -1,14 +1,11 @@
 package dev.shelfmark.tool.migrate.importer;
 
-import dev.shelfmark.tool.migrate.shared.Cancellation;
-import dev.shelfmark.tool.support.console.ProgressDisplay;
-import dev.shelfmark.tool.support.kafka.Brokers;
-import dev.shelfmark.store.CatalogueStore;
-import dev.shelfmark.kafka.KafkaMapping;
 import com.google.common.collect.Lists;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
+import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.store.BatchVersionReader;
+import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.StoreException;
@@ -17,7 +14,10 @@ import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
 import dev.shelfmark.store.admin.BulkLoader.LoadResult;
 import dev.shelfmark.store.admin.PartitionLoad;
 import dev.shelfmark.tool.migrate.importer.PartitionReplay.Event;
+import dev.shelfmark.tool.migrate.shared.Cancellation;
+import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.MetadataReader;
 import dev.shelfmark.tool.support.kafka.MetadataRecord;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
@@ -73,7 +73,12 @@ public final class TopicImport {
     private long shownLeft = -1;
 
     /** The cluster that an import reads, the store that it fills, and its connection to the operator. */
-    public record Context(String clusterId, Brokers kafka, CatalogueStore store, ProgressDisplay progress, Cancellation cancellation) {}
+    public record Context(
+            String clusterId,
+            Brokers kafka,
+            CatalogueStore store,
+            ProgressDisplay progress,
+            Cancellation cancellation) {}
 
     /**
      * The limits of an import.
@@ -82,7 +87,8 @@ public final class TopicImport {
      * @param pauses the pauses between attempts that make no progress
      */
     public record Limits(int recordsPerWindow, Backoff pauses) {
-        public static final Limits DEFAULT = new Limits(50_000, new Backoff(Duration.ofMillis(200), Duration.ofSeconds(20)));
+        public static final Limits DEFAULT =
+                new Limits(50_000, new Backoff(Duration.ofMillis(200), Duration.ofSeconds(20)));
     }
 
     /** @param topic the topic's state at the start; {@link #run} reads to its end offsets */

@@ -1,12 +1,12 @@
 package dev.shelfmark.tool.migrate.setup;
 
-import dev.shelfmark.tool.migrate.shared.BrokerInstructions;
-import dev.shelfmark.tool.migrate.strimzi.KafkaResource;
 import dev.shelfmark.audit.status.StateMeaning;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.migrate.shared.BrokerInstructions;
+import dev.shelfmark.tool.migrate.strimzi.KafkaResource;
 import dev.shelfmark.tool.storage.bucket.Bucket;
 import dev.shelfmark.tool.storage.bucket.BucketOptions;
 import dev.shelfmark.tool.support.cli.BrokerOptions;

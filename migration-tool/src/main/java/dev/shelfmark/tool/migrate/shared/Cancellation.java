@@ -42,8 +42,7 @@ public final class Cancellation {
             throw CommandException.refused(
                     stopped()
                             ? "stopped; run the same command again to continue"
-                            : "the deadline of " + deadlineOption.toSeconds()
-                                    + " s passed; give a longer --deadline");
+                            : "the deadline of " + deadlineOption.toSeconds() + " s passed; give a longer --deadline");
         }
     }
 

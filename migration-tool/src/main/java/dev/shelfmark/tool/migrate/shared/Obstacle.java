@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.migrate.shared;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import dev.shelfmark.tool.support.failure.CommandException;
 
 /**
@@ -76,6 +77,7 @@ public record Obstacle(Kind kind, Severity severity, String problem, String cure
      * Whether this obstacle is normal during a rolling restart, so that the commands wait for it to clear instead of
      * failing.
      */
+    @JsonIgnore
     public boolean isAwaited() {
         return kind == Kind.BROKER_DOWN || kind == Kind.NOT_IN_BRIDGE_MODE;
     }

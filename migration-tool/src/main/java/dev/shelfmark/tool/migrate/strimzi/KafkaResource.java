@@ -1,8 +1,8 @@
 package dev.shelfmark.tool.migrate.strimzi;
 
-import dev.shelfmark.tool.migrate.shared.BrokerInstructions;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.shelfmark.config.RlmmConfig;
+import dev.shelfmark.tool.migrate.shared.BrokerInstructions;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.nio.file.Path;

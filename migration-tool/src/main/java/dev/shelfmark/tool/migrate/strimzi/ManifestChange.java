@@ -1,7 +1,5 @@
 package dev.shelfmark.tool.migrate.strimzi;
 
-import dev.shelfmark.tool.migrate.shared.Obstacle;
-import dev.shelfmark.tool.migrate.shared.Obstacles;
 import static dev.shelfmark.tool.migrate.strimzi.Manifests.name;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -9,8 +7,10 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Sets;
 import dev.shelfmark.config.RlmmConfig;
-import dev.shelfmark.tool.migrate.shared.Obstacle.Kind;
 import dev.shelfmark.tool.migrate.shared.BrokerInstructions;
+import dev.shelfmark.tool.migrate.shared.Obstacle;
+import dev.shelfmark.tool.migrate.shared.Obstacle.Kind;
+import dev.shelfmark.tool.migrate.shared.Obstacles;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.migrate.importer;
 
-import dev.shelfmark.tool.migrate.ImportFixture;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,6 +15,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.LoadResult;
 import dev.shelfmark.store.admin.PartitionLoad;
+import dev.shelfmark.tool.migrate.ImportFixture;
 import dev.shelfmark.tool.migrate.importer.PartitionReplay.Event;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.MetadataRecord;

@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.migrate.setup;
 
-import dev.shelfmark.tool.migrate.shared.BrokerInstructions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.servers.S3Server;
@@ -9,6 +8,7 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
+import dev.shelfmark.tool.migrate.shared.BrokerInstructions;
 import dev.shelfmark.tool.support.cluster.CutoverMarker;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;

@@ -1,39 +1,13 @@
 package dev.shelfmark.tool.migrate.setup;
 
-import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
-import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
-import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
-import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import dev.shelfmark.store.LeaderEpochs;
-import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.store.StoreException;
-import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.PartitionScan;
-import dev.shelfmark.store.cluster.ClusterRecord;
-import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.tool.AuditFixture;
+
 import dev.shelfmark.tool.Shell;
-import dev.shelfmark.tool.check.finding.FindingCause;
-import dev.shelfmark.tool.check.finding.FindingType;
-import dev.shelfmark.tool.check.snapshot.PartitionRows;
 import dev.shelfmark.tool.check.TieredCluster;
-import dev.shelfmark.tool.support.cluster.CutoverMarker;
-import dev.shelfmark.tool.support.kafka.MemoryBrokers;
-import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
-import java.util.Map;
-import java.util.UUID;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -1,13 +1,13 @@
 package dev.shelfmark.tool.migrate.strimzi;
 
-import dev.shelfmark.tool.migrate.shared.Obstacle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.shelfmark.tool.migrate.shared.BrokerInstructions;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.shelfmark.tool.migrate.shared.BrokerInstructions;
+import dev.shelfmark.tool.migrate.shared.Obstacle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,8 +43,8 @@ final class ManifestChangeTest {
             """;
 
     private final Path path;
-    private final JsonNode lines = yaml(Files.readString(Path.of("../kubernetes/add-to-kafka.yaml")));
-    private final ObjectNode job = (ObjectNode) yaml(Files.readString(Path.of("../kubernetes/job.yaml")));
+    private final JsonNode lines = yaml(Files.readString(Path.of("../distribution/kubernetes/add-to-kafka.yaml")));
+    private final ObjectNode job = (ObjectNode) yaml(Files.readString(Path.of("../distribution/kubernetes/job.yaml")));
     private final ObjectNode running = (ObjectNode) yaml(KAFKA);
     private final ObjectNode edited =
             new ObjectMapper().readerForUpdating(yaml(KAFKA)).readValue(lines);

@@ -1,0 +1,58 @@
+package dev.shelfmark.tool;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.reflect.ClassPath;
+import dev.shelfmark.tool.support.console.Column;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** {@code docs/reference/output.md} has a table for each constant list of columns, with the same fields in the same order. */
+final class OutputFieldsTest {
+
+    private static final Pattern FIELD = Pattern.compile("(?m)^\\| `(\\w+)` \\|");
+
+    @Test
+    void everyFieldOfEveryCommandIsDocumented() throws Exception {
+        List<List<String>> documented = Stream.of(
+                        Files.readString(Path.of("../docs/reference/output.md")).split("\n## ", -1))
+                .skip(1)
+                .map(section -> FIELD.matcher(section)
+                        .results()
+                        .map(row -> row.group(1))
+                        .toList())
+                .toList();
+
+        assertThat(documented).containsExactlyInAnyOrderElementsOf(tablesOfTheCommand());
+    }
+
+    private static List<List<String>> tablesOfTheCommand() throws Exception {
+        List<List<String>> tables = new ArrayList<>();
+        for (ClassPath.ClassInfo type :
+                ClassPath.from(Shelfmark.class.getClassLoader()).getTopLevelClassesRecursive("dev.shelfmark.tool")) {
+            if (type.url().getPath().matches(".*(/test-classes/|-tests[.]jar).*")) {
+                continue;
+            }
+            for (Field field : type.load().getDeclaredFields()) {
+                if (isListOfColumns(field)) {
+                    field.setAccessible(true);
+                    tables.add(((List<?>) field.get(null))
+                            .stream().map(column -> ((Column<?>) column).name()).toList());
+                }
+            }
+        }
+        return tables;
+    }
+
+    private static boolean isListOfColumns(Field field) {
+        return Modifier.isStatic(field.getModifiers())
+                && field.getGenericType().getTypeName().startsWith("java.util.List<" + Column.class.getName() + "<");
+    }
+}

@@ -1,0 +1,156 @@
+package dev.shelfmark.tool.check.outcome;
+
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.admin.Excerpt;
+import dev.shelfmark.tool.check.finding.Finding;
+import dev.shelfmark.tool.check.finding.FindingCause;
+import dev.shelfmark.tool.check.snapshot.CheckOptions;
+import dev.shelfmark.tool.check.snapshot.PartitionRows;
+import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
+import dev.shelfmark.tool.check.snapshot.Sources;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.kafka.PartitionLog;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Finds partitions that keep more than their retention allows, or less than it promises. */
+public final class RetentionCheck {
+
+    /** A partition's size in the remote storage, and that of the records that only the brokers have; -1 if unknown. */
+    public record Sizes(long remoteBytes, long waitingBytes) {}
+
+    /** An overdue partition that may only be waiting while its leader deletes a backlog. */
+    private record Queued(int leader, Finding finding) {}
+
+    private final Sources sources;
+    private final KnownCauses causes;
+    private final CheckOptions options;
+    private final Instant now;
+    private final List<Finding> findings = new ArrayList<>();
+    private final List<Queued> queued = new ArrayList<>();
+    private final Set<Integer> leadersCatchingUp = new HashSet<>();
+    private final List<String> dueForUnknownTime = new ArrayList<>();
+
+    public RetentionCheck(Sources sources, KnownCauses causes, CheckOptions options, Instant now) {
+        this.sources = sources;
+        this.causes = causes;
+        this.options = options;
+        this.now = now;
+    }
+
+    /** Adds a finding if a deletion has been failing or hanging for too long, and returns whether one has. */
+    public boolean addStalledDeletion(
+            PartitionSnapshot snapshot, @Nullable PartitionLog log, List<Finding> ofPartition) {
+        DeletionProgress.Stall stall =
+                deletions(snapshot, log).stall(now, options.stalledAfter).orElse(null);
+        if (stall == null) {
+            return false;
+        }
+        Finding stalled = snapshot.finding(FindingCause.STALLED_DELETION, stall.segment(), stall.detail())
+                .withSince(stall.since());
+        ofPartition.removeIf(finding -> finding.cause() == FindingCause.DANGLING_DELETE
+                && Objects.equals(finding.segmentId(), stalled.segmentId()));
+        ofPartition.add(stalled);
+        return true;
+    }
+
+    private DeletionProgress deletions(PartitionSnapshot snapshot, @Nullable PartitionLog log) {
+        return new DeletionProgress(sources, snapshot.key(), snapshot.rows().all(), log);
+    }
+
+    /**
+     * Returns what is due in a partition now, and notes any findings for {@link #finish}.
+     *
+     * @param isReported whether the partition already has a finding about its deletions
+     */
+    public PartitionOutcome.Retention observe(
+            PartitionSnapshot snapshot, PartitionLog log, Sizes sizes, Backlog earlier, boolean isReported) {
+        RetentionProgress progress =
+                new RetentionProgress(oldestRows(snapshot.rows()), log, sizes.remoteBytes(), sizes.waitingBytes());
+        if (progress.hasExpiredTooEarly(now) && deletions(snapshot, log).isFailingOnKafkasManager()) {
+            findings.add(loss(snapshot.place(), log, progress));
+        }
+        RetentionProgress.Due due = progress.due(now).orElse(null);
+        if (due == null) {
+            return new PartitionOutcome.Retention(
+                    Backlog.NONE, Duration.ZERO, sizes.remoteBytes(), progress.oldestMs());
+        }
+        Backlog backlog = earlier.seen(due.firstEnd(), due.lastEnd(), now);
+        if (backlog.isMoving(now, options.stalledAfter)) {
+            leadersCatchingUp.add(log.leader());
+        }
+        // A retention may have been lowered a moment ago, so only a blocker tells us more than we have seen ourselves.
+        Instant seen = backlog.since().orElseThrow();
+        Instant since = due.blockedSince() != null && due.blockedSince().isBefore(seen) ? due.blockedSince() : seen;
+        Duration overdueFor = Duration.between(since, now);
+        if (!isReported) {
+            judge(overdue(snapshot.place(), log, due).withSince(since), log, due, backlog, overdueFor);
+        }
+        return new PartitionOutcome.Retention(backlog, overdueFor, sizes.remoteBytes(), progress.oldestMs());
+    }
+
+    /** Returns the rows up to the first one that an excerpt omits. */
+    private static Collection<SegmentRecord> oldestRows(PartitionRows rows) {
+        Excerpt excerpt = rows.excerpt();
+        return excerpt == null || excerpt.omittedBefore() <= excerpt.omittedAfter()
+                ? rows.all()
+                : rows.all().stream()
+                        .filter(row -> row.startOffset() <= excerpt.omittedAfter())
+                        .toList();
+    }
+
+    private void judge(
+            Finding finding, PartitionLog log, RetentionProgress.Due due, Backlog backlog, Duration overdueFor) {
+        if (overdueFor.compareTo(options.stalledAfter) <= 0 && !backlog.hasWaited(options.stalledAfter, now)) {
+            dueForUnknownTime.add(log.partition().toString());
+        } else if (due.blocker() != null || overdueFor.compareTo(options.age) > 0) {
+            findings.add(finding);
+        } else {
+            queued.add(new Queued(log.leader(), finding));
+        }
+    }
+
+    private Finding overdue(Finding.Place place, PartitionLog log, RetentionProgress.Due due) {
+        String detail = "at least " + Formats.bytes(due.bytes()) + " in "
+                + Formats.count(due.segments().size(), "segment") + " should have been deleted";
+        SegmentRecord blocker = due.blocker();
+        if (blocker == null) {
+            return Finding.of(FindingCause.OVERDUE_RETENTION, place, detail + " by broker " + log.leader())
+                    .withAdvice(causes.ofBroker(log.leader()).orElse(""));
+        }
+        String cause = ", but a record between offsets " + blocker.startOffset() + " and " + blocker.endOffset()
+                + " is dated " + Formats.time(Instant.ofEpochMilli(blocker.maxTimestampMs()));
+        return Finding.of(FindingCause.OVERDUE_RETENTION, place, detail + cause)
+                .withOffsets(blocker.startOffset(), blocker.endOffset(), null)
+                .withAdvice("A timestamp in the future keeps its segment and all later ones from expiring. If you no"
+                        + " longer need that segment's records, run kafka-delete-records.sh with the offset after its"
+                        + " last. Set message.timestamp.after.max.ms to reject such records.");
+    }
+
+    private static Finding loss(Finding.Place place, PartitionLog log, RetentionProgress progress) {
+        String detail = "deletions fail on broker " + log.leader() + ", and the log start offset has advanced to "
+                + log.start() + ", which leaves " + Formats.bytes(progress.retainedBytes()) + " of the "
+                + Formats.bytes(log.topic().retentionBytes()) + " that retention.bytes should keep";
+        return Finding.of(FindingCause.EXPIRED_TOO_EARLY, place, detail);
+    }
+
+    /** Returns the findings. Call this after all partitions have been observed. */
+    public List<Finding> finish() {
+        queued.stream()
+                .filter(partition -> !leadersCatchingUp.contains(partition.leader()))
+                .forEach(partition -> findings.add(partition.finding()));
+        return findings;
+    }
+
+    /** The partitions in which a segment is due, but not for long as far as we know. */
+    public List<String> dueForUnknownTime() {
+        return dueForUnknownTime;
+    }
+}

@@ -1,0 +1,166 @@
+package dev.shelfmark.tool.check.rules;
+
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentRecord.EpochRange;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.tool.check.finding.Finding;
+import dev.shelfmark.tool.check.finding.FindingCause;
+import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.LogRange;
+import dev.shelfmark.tool.support.kafka.TopicStatus;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Finds offsets that exist only in the segments of an abandoned leader epoch.
+ *
+ * <p>Suppose that offsets 0 to 99 were tiered in epoch 0, and an unclean election then let epoch 1 begin at offset 88.
+ * If the next upload starts at 100, the rows seem to have no gap. However, brokers look for offsets 88 to 99 in epoch
+ * 1, and find nothing. Only the leader knows where an epoch really ended, unless a segment holds both that epoch and a
+ * later one. So while the partitions are read, this check collects the epochs whose end is uncertain, and afterwards
+ * asks the leaders about all of them together.
+ */
+public final class AbandonedEpochCheck {
+
+    /**
+     * An epoch whose end the leader must confirm. According to the rows, it lasts until just before {@code end}.
+     *
+     * @param end the offset after the epoch's last tiered record, or the first offset in a later epoch's segment or on
+     *     the leader's disk, whichever is lowest
+     */
+    private record UnprovedEnd(Finding.Place place, TopicPartition partition, int epoch, long end) {
+        Uuid topicId() {
+            return Uuid.fromString(place.topicId());
+        }
+    }
+
+    private final Brokers brokers;
+
+    /**
+     * The epochs to ask about, with one list per request. A request can name only one epoch per partition, so a
+     * partition's second epoch goes into the second list.
+     */
+    private final List<List<UnprovedEnd>> rounds = new ArrayList<>();
+
+    public AbandonedEpochCheck(Brokers brokers) {
+        this.brokers = brokers;
+    }
+
+    /**
+     * Collects the partition's epochs whose end is uncertain. The snapshot must contain all of the partition's rows.
+     */
+    public void add(PartitionSnapshot snapshot) {
+        if (!snapshot.hasLeaderOffsets() || snapshot.isPaused()) {
+            return;
+        }
+        Map<Integer, Long> starts = new HashMap<>();
+        NavigableMap<Integer, Long> ends = new TreeMap<>();
+        Set<Integer> provedEnds = new HashSet<>();
+        for (SegmentRecord row : snapshot.rows().in(SegmentState.COPY_SEGMENT_FINISHED)) {
+            if (snapshot.whyAbandoned(row).isPresent()) {
+                continue;
+            }
+            for (EpochRange range : row.epochRanges()) {
+                starts.merge(range.epoch(), range.start(), Math::min);
+                ends.merge(range.epoch(), range.end() + 1, Math::max);
+                if (range.epoch() != row.leaderEpochs().lastEpoch()) {
+                    provedEnds.add(range.epoch());
+                }
+            }
+        }
+        long laterRecordsStart = Objects.requireNonNull(snapshot.tiered()).localStart();
+        int round = 0;
+        for (Map.Entry<Integer, Long> epoch : ends.descendingMap().entrySet()) {
+            long end = Math.min(epoch.getValue(), laterRecordsStart);
+            if (!provedEnds.contains(epoch.getKey()) && end > snapshot.log().start()) {
+                if (round == rounds.size()) {
+                    rounds.add(new ArrayList<>());
+                }
+                rounds.get(round++)
+                        .add(new UnprovedEnd(
+                                snapshot.place(), snapshot.partition().topicPartition(), epoch.getKey(), end));
+            }
+            laterRecordsStart = Math.min(laterRecordsStart, Objects.requireNonNull(starts.get(epoch.getKey())));
+        }
+    }
+
+    /** Asks the leaders where the epochs really ended, and reports each gap to the consumer. */
+    public void finish(Consumer<List<Finding>> found) {
+        for (List<UnprovedEnd> round : rounds) {
+            Map<TopicPartition, Long> realEnds = askLeaders(withoutDeletedTopics(round));
+            for (UnprovedEnd doubt : round) {
+                Long realEnd = realEnds.get(doubt.partition());
+                if (realEnd != null) {
+                    gap(doubt, realEnd).ifPresent(gap -> found.accept(List.of(gap)));
+                }
+            }
+        }
+    }
+
+    /**
+     * Returns the real end of each epoch that ended earlier than the rows suggest. If a topic has been deleted in the
+     * meantime, the whole request fails, so we ask again without that topic.
+     */
+    private Map<TopicPartition, Long> askLeaders(List<UnprovedEnd> doubts) {
+        if (doubts.isEmpty()) {
+            return Map.of();
+        }
+        try {
+            return brokers.earlierEpochEnds(doubts.stream()
+                    .collect(Collectors.toMap(
+                            UnprovedEnd::partition,
+                            doubt -> new OffsetAndMetadata(doubt.end(), Optional.of(doubt.epoch()), ""))));
+        } catch (CommandException e) {
+            List<UnprovedEnd> remaining = withoutDeletedTopics(doubts);
+            if (remaining.size() == doubts.size()) {
+                throw e;
+            }
+            return askLeaders(remaining);
+        }
+    }
+
+    private List<UnprovedEnd> withoutDeletedTopics(List<UnprovedEnd> doubts) {
+        Map<Uuid, String> names = new HashMap<>();
+        doubts.forEach(doubt -> names.put(doubt.topicId(), doubt.partition().topic()));
+        Map<Uuid, TopicStatus> statuses = brokers.topicStatuses(names);
+        return doubts.stream()
+                .filter(doubt ->
+                        Objects.requireNonNull(statuses.get(doubt.topicId())).presence() != TopicStatus.Presence.GONE)
+                .toList();
+    }
+
+    private Optional<Finding> gap(UnprovedEnd doubt, long realEnd) {
+        // Retention may have deleted the later epoch's segments while the rows were read.
+        LogRange log = brokers.logRanges(Set.of(doubt.partition())).get(doubt.partition());
+        long start = log == null ? doubt.end() : Math.max(realEnd, log.start());
+        long end = doubt.end() - 1;
+        if (start > end) {
+            return Optional.empty();
+        }
+        String detail = "no readable segment holds offsets " + start + " to " + end
+                + ". They are only in segments of leader epoch " + doubt.epoch()
+                + ", which an unclean election has ended before offset " + realEnd;
+        return Optional.of(Finding.of(FindingCause.GAP, doubt.place(), detail)
+                .withOffsets(start, end, null)
+                .withAction(new Finding.MoveConsumers()));
+    }
+
+    public static String whyNotExamined(CommandException failure) {
+        return "records may be missing after an unclean election: " + failure.getMessage();
+    }
+}

@@ -1,0 +1,136 @@
+package dev.shelfmark.tool.check.rules;
+
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
+
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.tool.check.finding.Finding;
+import dev.shelfmark.tool.check.finding.FindingCause;
+import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
+import dev.shelfmark.tool.check.snapshot.RecordSet;
+import dev.shelfmark.tool.check.snapshot.SegmentCoverage;
+import dev.shelfmark.tool.check.snapshot.SegmentObjects;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Finds the finished rows that should be removed, because their segments have expired, have lost their objects or are
+ * not part of the brokers' log. The remaining finished rows are compared with their objects.
+ */
+final class FinishedRowRules {
+
+    private FinishedRowRules() {}
+
+    static RuleStep evaluate(PartitionSnapshot snapshot) {
+        List<Finding> findings = new ArrayList<>();
+        List<SegmentRecord> readable = new ArrayList<>();
+        for (SegmentRecord row : snapshot.rows().in(COPY_SEGMENT_FINISHED)) {
+            Optional<Finding> finding = reasonToRemove(snapshot, row);
+            if (finding.isEmpty()) {
+                readable.add(row);
+                finding = compareWithObjects(snapshot, row);
+            }
+            if (finding.isPresent()) {
+                findings.add(finding.get());
+            }
+        }
+        List<SegmentRecord> intact = new ArrayList<>(readable);
+        intact.removeIf(row -> snapshot.objects() != null && !snapshot.hasIntactObjects(row));
+        return new RuleStep(findings, new SegmentCoverage(readable, intact));
+    }
+
+    /**
+     * Finds the rows whose objects all exist but cannot be read.
+     *
+     * @param coverage the segments that can be read once the partition is repaired
+     */
+    static List<Finding> damagedObjects(PartitionSnapshot snapshot, SegmentCoverage coverage) {
+        List<SegmentRecord> damaged = new ArrayList<>(coverage.segments());
+        damaged.removeIf(row -> !isDamaged(snapshot, row));
+        if (damaged.isEmpty()) {
+            return List.of();
+        }
+        RecordSet intact = coverage.intactRecords();
+        List<Finding> findings = new ArrayList<>();
+        for (SegmentRecord row : damaged) {
+            String problem = Objects.requireNonNull(snapshot.objectsOf(row)).problem();
+            if (intact.covers(row, snapshot.log().start())) {
+                findings.add(snapshot.finding(
+                        FindingCause.CONTRADICTION, row, problem + "; other segments contain the same records"));
+            } else {
+                findings.add(snapshot.finding(FindingCause.DAMAGED_OBJECT, row, problem));
+            }
+        }
+        return findings;
+    }
+
+    private static boolean isDamaged(PartitionSnapshot snapshot, SegmentRecord row) {
+        SegmentObjects objects = snapshot.objectsOf(row);
+        return objects != null && objects.complete() && objects.hasProblem() && !snapshot.isBelowLogStart(row);
+    }
+
+    private static Optional<Finding> reasonToRemove(PartitionSnapshot snapshot, SegmentRecord row) {
+        if (snapshot.isPaused() && snapshot.isBelowLogStart(row)) {
+            return Optional.of(expired(snapshot, row));
+        }
+        if (snapshot.isInFlight(row) && snapshot.whyAbandoned(row).isEmpty()) {
+            return Optional.empty();
+        }
+        if (snapshot.isLost(row) && snapshot.whyAbandoned(row).isEmpty()) {
+            return Optional.of(withoutObjects(snapshot, row, "").withAction(snapshot.retirementOf(row)));
+        }
+        Optional<String> whyOutside = snapshot.whyOutsideLog(row);
+        if (whyOutside.isEmpty()) {
+            return Optional.empty();
+        }
+        FindingCause cause = snapshot.isSuperseded(row) ? FindingCause.ABANDONED_ROW : FindingCause.ROW_OUTSIDE_LOG;
+        return Optional.of(snapshot.finding(cause, row, whyOutside.get()).withAction(snapshot.retirementOf(row)));
+    }
+
+    private static Finding expired(PartitionSnapshot snapshot, SegmentRecord row) {
+        Finding finding = snapshot.finding(
+                FindingCause.EXPIRED_ROW,
+                row,
+                "the segment has expired, because the log starts at offset "
+                        + snapshot.log().start());
+        if (snapshot.hasNoObjects(row)) {
+            return finding.withAction(snapshot.retirementOf(row));
+        }
+        // We only begin the deletion, so that a broker finishes it and deletes the remaining objects.
+        return finding.withAction(snapshot.transitionOf(row, DELETE_SEGMENT_STARTED));
+    }
+
+    private static Finding withoutObjects(PartitionSnapshot snapshot, SegmentRecord row, String remark) {
+        SegmentObjects objects = snapshot.objectsOf(row);
+        String detail = objects == null ? "none of the segment's objects exists" : objects.problem();
+        return snapshot.finding(FindingCause.ROW_WITHOUT_OBJECT, row, detail + remark);
+    }
+
+    private static Optional<Finding> compareWithObjects(PartitionSnapshot snapshot, SegmentRecord row) {
+        SegmentObjects objects = snapshot.objectsOf(row);
+        if (snapshot.isLost(row)) {
+            // This row was changed within --age, or reasonToRemove would have caught it. Do not retire it yet, because
+            // we may be looking at a replica of the bucket that is lagging behind.
+            return Optional.of(withoutObjects(snapshot, row, "; the segment is more recent than --age"));
+        }
+        if (objects == null || objects.hasProblem() || snapshot.isBelowLogStart(row)) {
+            return Optional.empty();
+        }
+        return objects.row(snapshot.now())
+                .flatMap(described -> ContradictionRule.evaluate(snapshot, row, described)
+                        .or(() -> missingCustomMetadata(snapshot, row, described)));
+    }
+
+    private static Optional<Finding> missingCustomMetadata(
+            PartitionSnapshot snapshot, SegmentRecord row, SegmentRecord described) {
+        if (row.customMetadata() != null || described.customMetadata() == null) {
+            return Optional.empty();
+        }
+        SegmentRecord filled =
+                row.toBuilder().customMetadata(described.customMetadata()).build();
+        return Optional.of(snapshot.finding(FindingCause.MISSING_CUSTOM_METADATA, row, "the row has no custom metadata")
+                .withAction(new Finding.PutRow(row, filled)));
+    }
+}

@@ -1,0 +1,47 @@
+package dev.shelfmark.tool.check.run;
+
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.tool.check.snapshot.CheckOptions;
+import dev.shelfmark.tool.check.snapshot.Sources;
+import dev.shelfmark.tool.support.cli.PartitionFilter;
+import dev.shelfmark.tool.support.cli.StoreHandle;
+import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.cli.TopicCopy;
+import dev.shelfmark.tool.support.console.ProgressDisplay;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds the {@link ConsistencyChecker} for every command.
+ *
+ * @param brokers null if none are configured. They are only asked about their own cluster
+ */
+public record Checkers(
+        PartitionFilter filter,
+        @Nullable Brokers brokers,
+        CheckOptions options,
+        ToolContext context,
+        ProgressDisplay progress) {
+
+    /** Returns a checker for a command's store, which it reads through a listing that the caller may have throttled. */
+    public ConsistencyChecker of(String clusterId, StoreHandle store, CatalogueListing listing) {
+        options.expect(store.retention());
+        return build(clusterId, listing, store.administration(), store.copy().orElse(null));
+    }
+
+    public ConsistencyChecker ofCatalogue(String clusterId, CatalogueListing listing, StoreAdministration store) {
+        return build(clusterId, listing, store, null);
+    }
+
+    public ConsistencyChecker ofCopy(String clusterId, TopicCopy copy) {
+        return build(clusterId, copy, copy.store().administration(), copy);
+    }
+
+    private ConsistencyChecker build(
+            String clusterId, CatalogueListing listing, StoreAdministration store, @Nullable TopicCopy copy) {
+        Brokers own = brokers != null && brokers.clusterId().equals(clusterId) ? brokers : null;
+        Sources sources = new Sources(clusterId, filter, listing, store, own, copy);
+        return new ConsistencyChecker(sources, options, context, progress);
+    }
+}

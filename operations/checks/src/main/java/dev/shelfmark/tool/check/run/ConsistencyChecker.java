@@ -1,0 +1,363 @@
+package dev.shelfmark.tool.check.run;
+
+import dev.shelfmark.audit.status.ClusterStatus;
+import dev.shelfmark.audit.status.QuarantineStatus;
+import dev.shelfmark.audit.status.Refusals;
+import dev.shelfmark.audit.status.StateMeaning;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.check.finding.Advice;
+import dev.shelfmark.tool.check.finding.CheckSummary;
+import dev.shelfmark.tool.check.finding.CheckedPartition;
+import dev.shelfmark.tool.check.finding.Finding;
+import dev.shelfmark.tool.check.finding.FindingCause;
+import dev.shelfmark.tool.check.outcome.Observations;
+import dev.shelfmark.tool.check.rules.ClusterRules;
+import dev.shelfmark.tool.check.rules.GapRules;
+import dev.shelfmark.tool.check.snapshot.CatalogueMode;
+import dev.shelfmark.tool.check.snapshot.CheckOptions;
+import dev.shelfmark.tool.check.snapshot.PartitionRows;
+import dev.shelfmark.tool.check.snapshot.Sources;
+import dev.shelfmark.tool.check.snapshot.Topics;
+import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.cluster.MarkerStatus;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.console.ProgressDisplay;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.MetadataTopic;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that a cluster's catalogue is internally consistent, and that it agrees with the brokers' logs and with the
+ * bucket. Changes nothing.
+ */
+public final class ConsistencyChecker {
+
+    private final Sources sources;
+    private final CheckOptions options;
+    private final ToolContext context;
+    private final ProgressDisplay progress;
+    private final Set<String> notes = new LinkedHashSet<>();
+
+    private Topics topics;
+    private @Nullable BucketIndex index;
+    private @Nullable String whyBucketIsUnlisted;
+    private List<Finding> ofBucket = List.of();
+
+    /** Creates a checker, which immediately reads the cluster's topics from the catalogue and the brokers. */
+    ConsistencyChecker(Sources sources, CheckOptions options, ToolContext context, ProgressDisplay progress) {
+        this.sources = sources;
+        this.options = options;
+        this.context = context;
+        this.progress = progress;
+        this.topics = Topics.read(sources, options, Set.of(), context.now());
+    }
+
+    public String clusterId() {
+        return sources.clusterId();
+    }
+
+    /** Returns the advice that fits this checker's findings. */
+    public Advice advice() {
+        return sources.hasDatabase() ? Advice.WITH_CATALOGUE : Advice.WITHOUT_CATALOGUE;
+    }
+
+    public boolean selectsAllTopics() {
+        return sources.filter().topic() == null;
+    }
+
+    /** Returns a reader of all selected partitions, for a pass that applies no rules. */
+    SnapshotReader newReader(CatalogueMode mode, boolean endsOnly) {
+        return new SnapshotReader(this, sources, CheckScope.all(mode), null, endsOnly);
+    }
+
+    /** The topics as they were last read; see {@link #reloadTopics}. */
+    public Topics topics() {
+        return topics;
+    }
+
+    CheckOptions options() {
+        return options;
+    }
+
+    public Instant now() {
+        return context.now();
+    }
+
+    /** The listing of the bucket, or null if no bucket is being compared. */
+    public @Nullable BucketIndex bucketIndex() {
+        return index;
+    }
+
+    /** Asks the catalogue and the brokers again which topics and partitions exist. */
+    public void reloadTopics() {
+        topics = Topics.read(sources, options, index == null ? Set.of() : index.partitions(), context.now());
+    }
+
+    /** Lists a bucket, so that all later runs compare the catalogue with it. */
+    public void listBucket(BucketIndex bucket) {
+        index = bucket;
+        Map<UUID, String> names = new HashMap<>();
+        topics.selected().forEach(key -> names.put(key.topicId(), topics.name(key)));
+        // If the catalogue is empty, we will need every segment's description, so we start reading during the listing.
+        Predicate<UUID> readNow = topicId -> topics.listed().isEmpty() && topics.isOurs(topicId);
+        bucket.list(names, sources.filter(), topics::version, readNow, progressCounter("segments listed"));
+        if (bucket.partitions().isEmpty() && !bucket.bucket().hasInventory()) {
+            bucket.bucket().keyOfAnotherLayout(names).ifPresent(key -> {
+                index = null;
+                whyBucketIsUnlisted = "cannot list the segments in " + bucket.bucket() + ", because keys such as " + key
+                        + " do not follow this --layout (docs/reference/bucket.md)";
+            });
+        }
+        reloadTopics();
+    }
+
+    /**
+     * For a command that only reads: makes sure that a wrong bucket is not reported as a loss of every segment. If the
+     * bucket may be the wrong one, later runs leave it out and say so, but still report everything else.
+     */
+    public void distrustBucket(CatalogueMode mode) {
+        if (index == null) {
+            return;
+        }
+        WrongBucketCheck.Verdict verdict = new WrongBucketCheck(this, index, mode).judgeByBroker();
+        ofBucket = verdict.findings();
+        if (verdict.doubt() != null) {
+            index = null;
+            whyBucketIsUnlisted =
+                    verdict.doubt() + ". If this is the right bucket, run 'shelfmark check --trust-bucket'";
+        }
+    }
+
+    /** Returns why the bucket passed to {@link #listBucket} is left out of all runs; empty if it is compared. */
+    public Optional<String> whyBucketIsUnlisted() {
+        return Optional.ofNullable(whyBucketIsUnlisted);
+    }
+
+    public void requireRunning() {
+        context.requireRunning();
+    }
+
+    /** Returns a counter that shows progress, and fails when the command is stopped. */
+    Runnable progressCounter(String what) {
+        AtomicLong steps = new AtomicLong();
+        return () -> {
+            context.requireRunning();
+            steps.incrementAndGet();
+            progress.showStatus(() -> what + ": " + Formats.count(steps.get()));
+        };
+    }
+
+    /** Reads the cluster's current status. The status in {@link #topics} may be older. */
+    public ClusterStatus readStatus() {
+        return sources.readStatus(context.now());
+    }
+
+    /** Reads the cluster's current {@linkplain ClusterStatus#state state}. */
+    public ClusterState state() {
+        return readStoredStatus().state();
+    }
+
+    private ClusterStatus readStoredStatus() {
+        return ClusterStatus.read(sources.administration(), sources.clusterId(), context.now());
+    }
+
+    /**
+     * Whether Kafka's metadata topic is the source of truth, judging by the cluster's state, or by the brokers' topics
+     * if the cluster is not registered.
+     */
+    public boolean isTopicSourceOfTruth() {
+        ClusterStatus status = topics.status();
+        boolean topicIsSource = status.record()
+                .map(cluster -> cluster.state().sourceOfTruth() == ClusterState.SourceOfTruth.TOPIC)
+                .orElseGet(this::hasUnmarkedMetadataTopic);
+        // If brokers refuse the catalogue, it may be an old backup, so we cannot trust its state.
+        return topicIsSource && !status.refusals().isCatalogueRefused();
+    }
+
+    /**
+     * Whether the brokers have a metadata topic in which we find no cutover marker. A marker would show that the
+     * cluster once had a catalogue, so an unregistered cluster with a marker must have lost its catalogue.
+     */
+    private boolean hasUnmarkedMetadataTopic() {
+        return topics.all().values().stream().anyMatch(topic -> topic.name().equals(MetadataTopic.NAME))
+                && MarkerStatus.readInAnyState(sources.administration(), sources.clusterId(), sources.brokers())
+                                .kind()
+                        != MarkerStatus.Kind.FINE;
+    }
+
+    /** Reads the brokers' current refusals from the store. */
+    public Refusals refusals() {
+        return readStatus().refusals();
+    }
+
+    /** Whether the cluster was ready when the topics were read, and no broker refused the catalogue. */
+    public boolean isInUse() {
+        return topics.status().state() == ClusterState.READY
+                && !topics.status().refusals().isCatalogueRefused();
+    }
+
+    /** Reads the current quarantines. The quarantines in {@link #topics} may be older. */
+    public QuarantineStatus readQuarantineStatus() {
+        return readStoredStatus().quarantines();
+    }
+
+    public void requireReady() {
+        ClusterState state = state();
+        if (state != ClusterState.READY) {
+            throw CommandException.refused("cluster " + sources.clusterId() + " is " + StateMeaning.name(state)
+                    + ", so its rows cannot be changed. Run 'shelfmark state' to see the next step");
+        }
+    }
+
+    /**
+     * Finds what is now wrong with the cluster as a whole, and with the settings of its topics, for a command that is about
+     * to change something. Fails if the heartbeats cannot be read, because they may show a broker of another cluster.
+     */
+    public List<Finding> clusterFindings() {
+        ClusterStatus status = readStatus();
+        status.whyHeartbeatsAreUnknown().ifPresent(why -> {
+            throw CommandException.store(why + ". Nothing was changed", null);
+        });
+        return clusterFindings(status);
+    }
+
+    private List<Finding> clusterFindings(ClusterStatus status) {
+        return Optional.ofNullable(sources.copy())
+                .map(copy -> ClusterRules.evaluateWithoutCatalogue(sources, topics, copy))
+                .orElseGet(() -> ClusterRules.evaluate(sources, status, topics, notes::add));
+    }
+
+    /** What a check noticed besides its findings, such as an untested Kafka version. */
+    public Set<String> notes() {
+        return notes;
+    }
+
+    /**
+     * Passes all findings to the consumer, first those about the whole cluster, and then those of each partition.
+     *
+     * @throws CommandException if the brokers or the bucket cannot be read, or the command is stopped
+     */
+    public CheckSummary check(Consumer<List<Finding>> reported) {
+        return check(Observations.ofSingleRun(), reported);
+    }
+
+    /** Like {@link #check(Consumer)}, but also judges by what earlier checks have seen, and adds what this one sees. */
+    public CheckSummary check(Observations observations, Consumer<List<Finding>> reported) {
+        Consumer<List<Finding>> found = reporting(reported);
+        List<Finding> ofCluster = clusterFindings(topics.status());
+        if (isTopicSourceOfTruth()) {
+            // Brokers are not meant to use the catalogue in this state, and it lacks their changes since the import.
+            found.accept(ofCluster.stream()
+                    .filter(finding -> finding.cause() != FindingCause.CLOSED)
+                    .toList());
+            String reason = "the rows of cluster " + sources.clusterId()
+                    + " were not examined, because Kafka's metadata topic is its source of truth. 'shelfmark"
+                    + " migrate' compares the rows with that topic. If the catalogue was lost, follow"
+                    + " docs/guides/restore.md";
+            return new CheckSummary(0, 0, Set.of(new CheckSummary.Omission(CheckSummary.Unexamined.COVERAGE, reason)));
+        }
+        found.accept(ofCluster);
+        found.accept(ofBucket);
+        if (ofCluster.stream().anyMatch(Finding::needsRecovery)) {
+            return checkPartitions(CheckScope.all(CatalogueMode.PAUSED), found);
+        }
+        if (topics.status().state() != ClusterState.READY) {
+            // Brokers that do not use the catalogue upload nothing, and do not answer timestamp lookups.
+            return checkPartitions(found);
+        }
+        OutcomeCheck outcomes = new OutcomeCheck(this, sources, observations, notes::add);
+        return run(new CheckRun(this, sources, CheckScope.all(CatalogueMode.IN_USE), outcomes), found);
+    }
+
+    /** Checks all selected partitions of a catalogue that is in use, without looking at outcomes or for abandoned epochs. */
+    public CheckSummary checkPartitions(Consumer<List<Finding>> found) {
+        return checkPartitions(CheckScope.all(CatalogueMode.IN_USE), found);
+    }
+
+    /** Checks the partitions in a scope, without looking at outcomes or for abandoned epochs. */
+    public CheckSummary checkPartitions(CheckScope scope, Consumer<List<Finding>> found) {
+        return run(new CheckRun(this, sources, scope, null), found);
+    }
+
+    /** Passes the result for each partition of a scope to the consumer, even if the partition has no findings. */
+    public void checkEach(CheckScope scope, Consumer<CheckedPartition> checked) {
+        new CheckRun(this, sources, scope, null).forEachPartition((partition, rows) -> checked.accept(partition));
+        progress.end();
+    }
+
+    /**
+     * Checks the partitions of the selected topic as {@link #check} does, but in any state of the cluster, and also passes on
+     * their rows.
+     *
+     * @param keys the topic's partitions, which are examined even if they have never been tiered
+     * @param stoppedLeaders the partitions whose leaders are known not to use the catalogue. We do not look for their
+     *     stalls, because such a leader does not answer requests for offsets by timestamp
+     * @param later receives the findings about the whole topic, and those that are only known at the end
+     */
+    public CheckSummary checkTopic(
+            Set<PartitionKey> keys,
+            Set<PartitionKey> stoppedLeaders,
+            BiConsumer<CheckedPartition, PartitionRows> each,
+            Consumer<List<Finding>> later) {
+        later.accept(ClusterRules.ofTopicSettings(sources, topics));
+        OutcomeCheck outcomes =
+                new OutcomeCheck(this, sources, Observations.ofSingleRun(), notes::add).except(stoppedLeaders);
+        CheckSummary summary = new CheckRun(
+                        this, sources, new CheckScope(CatalogueMode.IN_USE, keys::contains, keys), outcomes)
+                .run(
+                        (partition, rows) ->
+                                each.accept(partition.withFindings(reportable(partition.findings())), rows),
+                        reporting(later));
+        progress.end();
+        return summary;
+    }
+
+    /**
+     * Wraps a consumer so that it gets only the findings that an operator should see. A repair needs the others too.
+     */
+    private Consumer<List<Finding>> reporting(Consumer<List<Finding>> reported) {
+        return findings -> reported.accept(reportable(findings));
+    }
+
+    private List<Finding> reportable(List<Finding> findings) {
+        return GapRules.withoutRepetitions(findings).stream()
+                .filter(this::isWorthReporting)
+                .toList();
+    }
+
+    private CheckSummary run(CheckRun check, Consumer<List<Finding>> found) {
+        CheckSummary summary = check.run(found);
+        progress.end();
+        return summary;
+    }
+
+    /**
+     * Whether to show a finding to the operator. Kafka's metadata topic keeps the segments of a deleted topic forever,
+     * even after an operator has removed their objects. So that the alert can clear, we ignore such segments once the
+     * bucket shows that their objects are gone. A quick check does not list the bucket, so it always ignores them.
+     */
+    private boolean isWorthReporting(Finding finding) {
+        if (sources.hasDatabase()) {
+            return true;
+        }
+        return switch (finding.kind()) {
+            case LEFTOVER_SEGMENT -> index == null ? !options.quick : finding.deletableBytes() > 0;
+            // Nobody purges a copy, however long a monitor keeps it.
+            case PURGE_BACKLOG -> false;
+            default -> true;
+        };
+    }
+}

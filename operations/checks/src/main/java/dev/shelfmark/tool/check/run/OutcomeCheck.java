@@ -1,0 +1,196 @@
+package dev.shelfmark.tool.check.run;
+
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.tool.check.finding.Finding;
+import dev.shelfmark.tool.check.outcome.KnownCauses;
+import dev.shelfmark.tool.check.outcome.Observations;
+import dev.shelfmark.tool.check.outcome.PartitionOutcome;
+import dev.shelfmark.tool.check.outcome.ReadCheck;
+import dev.shelfmark.tool.check.outcome.RetentionCheck;
+import dev.shelfmark.tool.check.outcome.UploadCheck;
+import dev.shelfmark.tool.check.snapshot.CheckOptions;
+import dev.shelfmark.tool.check.snapshot.PartitionRows;
+import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
+import dev.shelfmark.tool.check.snapshot.ProbeOption;
+import dev.shelfmark.tool.check.snapshot.Sources;
+import dev.shelfmark.tool.check.snapshot.Topics;
+import dev.shelfmark.tool.support.cluster.UploadProgress;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.PartitionLog;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicIdPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks the three questions that matter for a tiered topic, whatever may be the reason for a bad answer: can its records
+ * be read, do its uploads keep up, and does it keep what its retention promises and no more?
+ */
+final class OutcomeCheck {
+
+    private final Map<TopicIdPartition, PartitionLog> logs;
+    private final Observations observations;
+    private final UploadCheck uploads;
+    private final RetentionCheck retention;
+    private final @Nullable ReadCheck reads;
+    private final Topics topics;
+    private final CatalogueListing listing;
+    private final Consumer<String> notes;
+    private final Set<PartitionKey> skipped = new HashSet<>();
+
+    /** Creates a check after asking the brokers, if any are configured, about the logs of the selected topics. */
+    OutcomeCheck(ConsistencyChecker checker, Sources sources, Observations observations, Consumer<String> notes) {
+        Brokers brokers = sources.brokers();
+        CheckOptions options = checker.options();
+        this.topics = checker.topics();
+        this.logs = brokers == null ? Map.of() : brokers.logs(topics.selectedNames());
+        this.listing = sources.listing();
+        this.observations = observations;
+        this.notes = notes;
+        // A time before the rows are read. With a later time, a slow check would mistake its own delay for a stall.
+        Instant now = checker.now();
+        KnownCauses causes = new KnownCauses(topics.status(), brokers);
+        this.uploads = new UploadCheck(brokers, causes, options, now);
+        this.retention = new RetentionCheck(sources, causes, options, now);
+        this.reads = brokers != null && probes(brokers, options.probe)
+                ? new ReadCheck(brokers, checker::requireRunning)
+                : null;
+    }
+
+    private boolean probes(Brokers brokers, ProbeOption option) {
+        boolean isOn = option.isOn(brokers);
+        if (!isOn && option.isLeftToUs()) {
+            notes.accept(ProbeOption.OFF_BEFORE_4);
+        }
+        return isOn;
+    }
+
+    /** Leaves out these partitions, and returns this check. */
+    OutcomeCheck except(Set<PartitionKey> keys) {
+        skipped.addAll(keys);
+        return this;
+    }
+
+    Observations observations() {
+        return observations;
+    }
+
+    /** Returns what the leader said about a partition when this check was created, or null. */
+    @Nullable
+    PartitionLog log(TopicIdPartition partition) {
+        return logs.get(partition);
+    }
+
+    /** Returns by how many bytes a leader's log has grown since a check first saw this offset waiting; 0 if none has. */
+    long growthSince(PartitionKey key, PartitionLog log, long waitingOffset) {
+        UploadProgress.FirstWaiting first =
+                observations.earlier(key, log.topic().name()).uploads().firstWaiting();
+        return first == null || first.offset() != waitingOffset || first.logBytes() < 0
+                ? 0
+                : log.bytes() - first.logBytes();
+    }
+
+    /** Returns the partitions that have a leader which did not answer, with that leader. */
+    Map<TopicIdPartition, Integer> unanswered() {
+        return logs.entrySet().stream()
+                .filter(each -> each.getValue().leader() >= 0 && each.getValue().start() < 0)
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, each -> each.getValue().leader()));
+    }
+
+    /**
+     * Returns a partition's findings with those about its outcomes added. A stall replaces the findings about the
+     * unfinished uploads or deletions that are part of it.
+     */
+    List<Finding> add(PartitionSnapshot snapshot, List<Finding> findings) {
+        if (skipped.contains(snapshot.key()) || !snapshot.topic().existence().exists() || snapshot.isTieringOff()) {
+            return findings;
+        }
+        PartitionOutcome earlier =
+                observations.earlier(snapshot.key(), snapshot.topic().name());
+        observations.put(snapshot.key(), earlier.outdated());
+        if (findings.stream().anyMatch(Finding::needsRecovery)) {
+            return findings;
+        }
+        PartitionLog log = logs.get(snapshot.partition());
+        PartitionRows rows = snapshot.rows();
+        UploadProgress progress =
+                new UploadProgress(rows.summary(), rows.all(), log, log == null || rows.hasAllFrom(log.localStart()));
+        List<Finding> all = new ArrayList<>(findings);
+        boolean uploadIsStalled = uploads.addStalledAttempts(snapshot, progress, all);
+        boolean deletionIsStalled = retention.addStalledDeletion(snapshot, log, all);
+        if (log == null || log.start() < 0 || log.end() < 0 || log.localStart() < 0) {
+            return all;
+        }
+        long remoteBytes = remoteBytes(snapshot);
+        UploadProgress certain = progress.withoutExpired(expiredSince(earlier, remoteBytes));
+        observations.put(
+                snapshot.key(),
+                new PartitionOutcome(
+                        snapshot.topic().name(),
+                        true,
+                        uploads.observe(snapshot.place(), log, certain, earlier.uploads(), uploadIsStalled),
+                        retention.observe(
+                                snapshot,
+                                log,
+                                new RetentionCheck.Sizes(remoteBytes, progress.waitingBytes()),
+                                earlier.retention().backlog(),
+                                deletionIsStalled)));
+        if (reads != null) {
+            reads.add(snapshot.place(), log);
+        }
+        return all;
+    }
+
+    /** Returns by how many bytes the remote storage has shrunk since the last check, as far as we know. */
+    private static long expiredSince(PartitionOutcome earlier, long remoteBytes) {
+        return remoteBytes < 0 ? 0 : Math.max(0, earlier.retention().remoteBytes() - remoteBytes);
+    }
+
+    private long remoteBytes(PartitionSnapshot snapshot) {
+        PartitionRows rows = snapshot.rows();
+        return rows.excerpt() == null
+                ? observations.sizes().ofAllRows(snapshot.key(), topics.version(snapshot.key()), rows.all())
+                : observations
+                        .sizes()
+                        .ofExcerpt(snapshot.key(), rows.excerpt(), listing)
+                        .orElse(-1);
+    }
+
+    /** Sends the probes, and returns the findings that are known only once all partitions have been added. */
+    List<Finding> finish() {
+        List<Finding> findings = new ArrayList<>(uploads.finish());
+        findings.addAll(retention.finish());
+        if (observations.isSingleRun()) {
+            noteUnknownWait("closed segments are waiting for their upload", uploads.waitingForUnknownTime());
+            noteUnknownWait("segments are due for deletion", retention.dueForUnknownTime());
+        }
+        if (reads != null) {
+            findings.addAll(reads.finish(notes));
+        }
+        return findings;
+    }
+
+    private void noteUnknownWait(String what, List<String> partitions) {
+        if (!partitions.isEmpty()) {
+            String some = partitions.stream().sorted().limit(3).collect(Collectors.joining(", "));
+            String more = partitions.size() > 3 ? " and " + Formats.count(partitions.size() - 3L) + " more" : "";
+            notes.accept(what + " in " + some + more + ". That is normal for a moment, and a single run cannot tell"
+                    + " for how long. 'shelfmark monitor' can");
+        }
+    }
+
+    /** Returns why we could not look for uploads that never begin; empty if we could. */
+    Optional<String> whyNotExamined() {
+        return uploads.whyNotExamined();
+    }
+}

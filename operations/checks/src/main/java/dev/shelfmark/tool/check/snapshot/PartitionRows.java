@@ -1,0 +1,179 @@
+package dev.shelfmark.tool.check.snapshot;
+
+import dev.shelfmark.catalogue.rules.DeletionMark;
+import dev.shelfmark.store.PartitionSummary;
+import dev.shelfmark.store.SegmentIdOrder;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.admin.Excerpt;
+import dev.shelfmark.store.admin.Pages;
+import dev.shelfmark.store.admin.PartitionScan;
+import dev.shelfmark.tool.check.finding.Finding;
+import dev.shelfmark.tool.check.finding.FindingType;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One partition's summary and rows, as read from the catalogue.
+ *
+ * @param summary read after the rows, so at least as new as the rows
+ * @param summaryError why the summary cannot be read or does not match its last commit, or null. If there is an error,
+ *     {@code summary} contains only a version
+ * @param partialVersion the highest version that is left of a commit that is only partly there, or 0
+ * @param byId the live rows by start offset, then the deleted rows
+ * @param byState the same rows in the same order, grouped by state
+ * @param unreadable the error for each unreadable row, by segment id. An unreadable summary is listed under the empty
+ *     string
+ * @param excerpt the part of the partition that a quick check read; null if the whole partition was read
+ */
+public record PartitionRows(
+        PartitionSummary summary,
+        @Nullable String summaryError,
+        long partialVersion,
+        Map<UUID, SegmentRecord> byId,
+        Map<SegmentState, List<SegmentRecord>> byState,
+        Map<String, String> unreadable,
+        @Nullable Excerpt excerpt) {
+
+    PartitionRows(
+            PartitionSummary summary,
+            @Nullable String summaryError,
+            Map<UUID, SegmentRecord> byId,
+            Map<String, String> unreadable) {
+        this(summary, summaryError, 0, byId, groupByState(byId.values()), unreadable, null);
+    }
+
+    /** Returns the rows of an excerpt. */
+    public static PartitionRows of(Excerpt excerpt) {
+        Map<UUID, SegmentRecord> rows = inOrder(excerpt.segments());
+        rows.replaceAll((id, row) -> DeletionMark.applyTo(row, excerpt.summary()));
+        return new PartitionRows(excerpt.summary(), null, 0, rows, groupByState(rows.values()), Map.of(), excerpt);
+    }
+
+    private static Map<UUID, SegmentRecord> inOrder(Collection<SegmentRecord> segments) {
+        Map<UUID, SegmentRecord> rows = new LinkedHashMap<>();
+        segments.stream()
+                .sorted(Comparator.comparing((SegmentRecord row) -> !row.state().live())
+                        .thenComparingLong(SegmentRecord::startOffset)
+                        .thenComparing(SegmentRecord::segmentId, SegmentIdOrder::compare))
+                .forEach(row -> rows.put(row.segmentId(), row));
+        return rows;
+    }
+
+    private static Map<SegmentState, List<SegmentRecord>> groupByState(Collection<SegmentRecord> rows) {
+        Map<SegmentState, List<SegmentRecord>> groups = new EnumMap<>(SegmentState.class);
+        for (SegmentRecord row : rows) {
+            groups.computeIfAbsent(row.state(), state -> new ArrayList<>()).add(row);
+        }
+        return groups;
+    }
+
+    /**
+     * Reads a partition with the store's listing API. Unlike the reads that brokers use, a listing returns the rows
+     * even if their summary is lost.
+     *
+     * @param listedVersion the partition's version when it was listed, or 0. It is used only if the summary cannot be
+     *     read
+     */
+    public static PartitionRows read(PartitionScan.Partition partition, long listedVersion, Runnable beforeEachPage) {
+        Map<UUID, SegmentRecord> found = new LinkedHashMap<>();
+        Map<String, String> unreadable = new LinkedHashMap<>();
+        for (Pages<SegmentRecord> pages : partition.allSegments()) {
+            pages.beforeEachPage(beforeEachPage)
+                    .onUnreadable(row -> unreadable.put(row.id(), row.reason()))
+                    .forEach(row -> found.put(row.segmentId(), row));
+        }
+        Map<UUID, SegmentRecord> rows = inOrder(found.values());
+        String summaryError = null;
+        long version = listedVersion;
+        long partialVersion = 0;
+        // Try twice, so that we do not mistake a commit in progress for damage.
+        for (int attempt = 0; attempt < 2; attempt++) {
+            try {
+                PartitionSummary summary = partition.summary();
+                rows.replaceAll((id, row) -> DeletionMark.applyTo(row, summary));
+                return new PartitionRows(summary, null, rows, unreadable);
+            } catch (StoreException.PartialCommit e) {
+                summaryError = String.valueOf(e.getMessage());
+                // The listing may lack the partition, if the part that is missing is its entry in that list.
+                version = Math.max(version, e.summaryVersion());
+                partialVersion = e.newestVersion();
+            } catch (StoreException.Corrupt e) {
+                summaryError = String.valueOf(e.getMessage());
+                // Blame the summary only if all rows were readable. A store may read the last commit's segments
+                // together with the summary, so the error can also come from one of those segments.
+                if (unreadable.isEmpty()) {
+                    unreadable.put("", summaryError);
+                }
+            }
+        }
+        PartitionSummary unknown = PartitionSummary.NEW.with(version, new TreeMap<>());
+        return new PartitionRows(
+                unknown, summaryError, partialVersion, rows, groupByState(rows.values()), unreadable, null);
+    }
+
+    /** Whether rows may have been left out, in which case they cannot be compared with the summary's count. */
+    public boolean isExcerpt() {
+        return excerpt != null;
+    }
+
+    /** Whether no row was left out that starts at or after this offset. */
+    public boolean hasAllFrom(long offset) {
+        return excerpt == null || excerpt.omittedBefore() <= Math.max(offset, excerpt.omittedAfter());
+    }
+
+    /** Whether a finding is a false gap, caused by the rows that the excerpt leaves out. */
+    public boolean isDueToOmittedRows(Finding finding) {
+        Long start = finding.startOffset();
+        Long end = finding.endOffset();
+        return excerpt != null
+                && (finding.kind() == FindingType.GAP || finding.kind() == FindingType.ONLY_LOCAL)
+                && start != null
+                && end != null
+                && excerpt.omits(start, end);
+    }
+
+    public Collection<SegmentRecord> all() {
+        return byId.values();
+    }
+
+    public List<SegmentRecord> live() {
+        List<SegmentRecord> live = new ArrayList<>(all());
+        live.removeIf(row -> !row.state().live());
+        return live;
+    }
+
+    public List<SegmentRecord> in(SegmentState state) {
+        return Collections.unmodifiableList(byState.getOrDefault(state, List.of()));
+    }
+
+    @Nullable
+    public SegmentRecord find(UUID segmentId) {
+        return byId.get(segmentId);
+    }
+
+    /** The highest version found anywhere in the partition. */
+    public long newestVersion() {
+        long newest = Math.max(summary.version(), partialVersion);
+        for (SegmentRecord row : all()) {
+            newest = Math.max(newest, row.version());
+        }
+        return newest;
+    }
+
+    /** The highest offset that the summary keeps for its last leader epoch, or -1. */
+    public long highestOffset() {
+        Map.Entry<Integer, Long> ofLastEpoch = summary.highestOffsets().lastEntry();
+        return ofLastEpoch == null ? -1 : ofLastEpoch.getValue();
+    }
+}

@@ -1,0 +1,291 @@
+package dev.shelfmark.tool.check.snapshot;
+
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
+
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.tool.check.finding.Finding;
+import dev.shelfmark.tool.check.finding.FindingCause;
+import dev.shelfmark.tool.support.cluster.Actor;
+import dev.shelfmark.tool.support.cluster.Expiry;
+import dev.shelfmark.tool.support.kafka.LogRange;
+import dev.shelfmark.tool.support.kafka.PartitionLog;
+import dev.shelfmark.tool.support.kafka.TieredOffsets;
+import dev.shelfmark.tool.support.kafka.TopicInfo;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.apache.kafka.common.TopicIdPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the catalogue, the brokers and the bucket say about one partition. The rules see nothing else, which makes them
+ * easy to test.
+ *
+ * @param log where the brokers' log begins and ends; {@link LogRange#UNKNOWN} if no leader has answered
+ * @param tiered the offsets that the leader considers tiered, fetched before the rows were read;
+ *     {@link TieredOffsets#UNKNOWN} if the brokers did not answer, null if they were not asked or do not tier the
+ *     partition
+ * @param onDisk the leader's local log; null if it was not fetched. A check run fetches it only when a finding may
+ *     depend on its size
+ * @param epochEnds where the leader says that an epoch has ended, if that is earlier than its segments claim. For
+ *     example, 0 maps to 250 if an unclean election has removed epoch 0's records from offset 250 on
+ * @param objects the segments in the bucket, listed before the rows were read; null if no bucket is configured
+ * @param mode whether brokers may be writing to the partition
+ */
+public record PartitionSnapshot(
+        PartitionKey key,
+        KnownTopic topic,
+        PartitionRows rows,
+        LogRange log,
+        @Nullable TieredOffsets tiered,
+        @Nullable PartitionLog onDisk,
+        Map<Integer, Long> epochEnds,
+        @Nullable Map<UUID, SegmentObjects> objects,
+        CatalogueMode mode,
+        Instant now,
+        CheckOptions options) {
+
+    public PartitionSnapshot withRows(PartitionRows newRows) {
+        return new PartitionSnapshot(key, topic, newRows, log, tiered, onDisk, epochEnds, objects, mode, now, options);
+    }
+
+    public PartitionSnapshot withLog(LogRange newLog) {
+        return new PartitionSnapshot(key, topic, rows, newLog, tiered, onDisk, epochEnds, objects, mode, now, options);
+    }
+
+    public PartitionSnapshot withOnDisk(@Nullable PartitionLog local) {
+        return new PartitionSnapshot(key, topic, rows, log, tiered, local, epochEnds, objects, mode, now, options);
+    }
+
+    public PartitionSnapshot withEpochEnds(Map<Integer, Long> ends) {
+        return new PartitionSnapshot(key, topic, rows, log, tiered, onDisk, ends, objects, mode, now, options);
+    }
+
+    /**
+     * Returns the range of offsets that should still be readable. It starts after the log start offset if the first
+     * segments are missing only because they have expired.
+     */
+    public LogRange retainedLog(SegmentCoverage coverage) {
+        TopicInfo info = topic.info();
+        if (info == null || tiered == null || !hasLeaderOffsets()) {
+            return log;
+        }
+        List<SegmentRecord> readable = coverage.segments().stream()
+                .filter(segment -> !lacksObjects(segment))
+                .toList();
+        long start = new Expiry(info, log, onDisk, now).firstRetained(rows.all(), readable, tiered.localStart());
+        return new LogRange(start, log.leaderEpoch(), log.end());
+    }
+
+    public boolean isPaused() {
+        return mode == CatalogueMode.PAUSED;
+    }
+
+    public TopicIdPartition partition() {
+        return new TopicIdPartition(KafkaMapping.uuid(key.topicId()), key.partition(), topic.name());
+    }
+
+    public Finding.Place place() {
+        return Finding.Place.of(key, topic.name());
+    }
+
+    /** Whether a timestamp (in epoch milliseconds) is within {@code --age} of now, or in the future. */
+    public boolean isRecent(long timeMs) {
+        return timeMs >= now.minus(options.age).toEpochMilli();
+    }
+
+    /** Whether a broker may still be working on a segment. */
+    public boolean isInFlight(SegmentRecord row) {
+        return !isPaused() && !Actor.isRepair(row.brokerId()) && isRecent(row.eventTimestampMs());
+    }
+
+    public boolean isBelowLogStart(SegmentRecord row) {
+        return row.endOffset() < log.start();
+    }
+
+    /**
+     * Returns why a segment cannot be part of the brokers' current log; empty if it can. Brokers would either delete
+     * such a segment, or confuse its records with newer records at the same offsets.
+     */
+    public Optional<String> whyOutsideLog(SegmentRecord segment) {
+        int lastEpoch = segment.leaderEpochs().lastEpoch();
+        if (!isBelowLogStart(segment) && lastEpoch < log.leaderEpoch()) {
+            return Optional.of("the segment's last leader epoch is " + lastEpoch + ", but the log begins with epoch "
+                    + log.leaderEpoch());
+        }
+        Optional<String> abandoned = whyAbandoned(segment);
+        if (abandoned.isPresent()) {
+            return abandoned;
+        }
+        if (segment.endOffset() >= log.end() && !isCutButNeeded(segment)) {
+            return Optional.of("the segment ends at offset " + segment.endOffset() + ", but the log ends before offset "
+                    + log.end());
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Whether an unclean election has removed only the end of a segment from the log, and its beginning is still needed.
+     * For example, if a segment has offsets 200 to 299 and the log now ends at 250, brokers still read 200 to 249
+     * through its row. Without a row, the segment is needed unless those records can be read elsewhere.
+     */
+    private boolean isCutButNeeded(SegmentRecord segment) {
+        return !isPaused()
+                && epochEnds.containsKey(segment.leaderEpochs().lastEpoch())
+                && (rows.find(segment.segmentId()) != null || !hasOtherCopy(segment));
+    }
+
+    /**
+     * Whether a segment's records before the cut are in finished segments too, or have yet to be uploaded. The same
+     * offsets in another leader epoch are no copy, because the leader may never have had that epoch.
+     */
+    private boolean hasOtherCopy(SegmentRecord segment) {
+        if (tiered == null || !hasLeaderOffsets()) {
+            return false;
+        }
+        long firstUntiered = tiered.end();
+        RecordSet copies = new RecordSet();
+        rows.in(COPY_SEGMENT_FINISHED).stream().filter(this::hasIntactObjects).forEach(copies::add);
+        return segment.epochRanges().stream().allMatch(range -> {
+            long cut = epochEnds.getOrDefault(range.epoch(), Long.MAX_VALUE);
+            return copies.covers(range, log.start(), Math.min(cut, firstUntiered) - 1);
+        });
+    }
+
+    /** Explains that a segment is abandoned, which means that the log was cut before its first record; empty otherwise. */
+    public Optional<String> whyAbandoned(SegmentRecord segment) {
+        if (epochEnds.isEmpty() || isBelowLogStart(segment)) {
+            return Optional.empty();
+        }
+        return segment.epochRanges().stream()
+                .findFirst()
+                .filter(first -> epochEnds.getOrDefault(first.epoch(), Long.MAX_VALUE) <= first.start())
+                .map(first ->
+                        "the segment is abandoned, because an unclean election or a restore of older disks has ended"
+                                + " leader epoch " + first.epoch() + " before offset " + epochEnds.get(first.epoch()));
+    }
+
+    /** Whether new records have taken the offsets of an abandoned segment, so that it is too late to bring it back. */
+    public boolean isSuperseded(SegmentRecord segment) {
+        return whyAbandoned(segment).isPresent() && segment.endOffset() < log.end();
+    }
+
+    /**
+     * Returns the segments in the bucket for which we can safely decide whether to restore their rows or delete their
+     * objects. The list is empty if another cluster may own them, or if we lack information that the decision needs.
+     */
+    public List<SegmentObjects> decidableObjects() {
+        return objects != null && areObjectsDecidable() ? List.copyOf(objects.values()) : List.of();
+    }
+
+    /** Whether a bucket was listed, and enough is known to restore or delete the partition's objects. */
+    public boolean areObjectsDecidable() {
+        return objects != null
+                && !topic.shared()
+                && topic.existence() != TopicExistence.UNCERTAIN
+                && !topic.existence().isRecentlyDeleted()
+                && !isLeaderless()
+                && rows.unreadable().isEmpty();
+    }
+
+    public Finding finding(FindingCause cause, SegmentRecord row, String detail) {
+        return Finding.of(cause, place(), row, detail);
+    }
+
+    /** Creates a finding about a row whose objects {@code clean} deletes once the row is retired. */
+    public Finding leftover(FindingCause cause, SegmentRecord row, String detail) {
+        SegmentObjects found = objectsOf(row);
+        return finding(cause, row, found == null ? detail : detail + ": " + found.firstKey())
+                .withDeletableBytes(storedBytes(row));
+    }
+
+    /** The size of a row's objects; 0 if it has none, or if no bucket is configured. */
+    public long storedBytes(SegmentRecord row) {
+        SegmentObjects found = objectsOf(row);
+        return found == null ? 0 : found.stored().size();
+    }
+
+    @Nullable
+    public SegmentObjects objectsOf(SegmentRecord row) {
+        return objects == null ? null : objects.get(row.segmentId());
+    }
+
+    public boolean hasObjects() {
+        return objects != null && !objects.isEmpty();
+    }
+
+    /** Whether the bucket is known to lack some objects of a segment. */
+    boolean lacksObjects(SegmentRecord row) {
+        SegmentObjects found = objectsOf(row);
+        return objects != null && (found == null || !found.complete());
+    }
+
+    /** Whether the bucket is known to lack all objects of a segment. */
+    public boolean hasNoObjects(SegmentRecord row) {
+        return objects != null && objectsOf(row) == null;
+    }
+
+    /** Whether the bucket has the records that a row claims, as far as its objects were read. */
+    public boolean hasIntactObjects(SegmentRecord row) {
+        SegmentObjects found = objectsOf(row);
+        return found != null
+                && found.complete()
+                && !found.hasProblem()
+                && found.row(now).orElse(row).epochRanges().equals(row.epochRanges());
+    }
+
+    /** Whether a segment that consumers can still ask for is missing some of its objects. */
+    public boolean isLost(SegmentRecord row) {
+        return row.state() == COPY_SEGMENT_FINISHED
+                && !topic.existence().isDeleted()
+                && !isTieringOff()
+                && lacksObjects(row)
+                && !isBelowLogStart(row)
+                && (topic.existence().exists() || !isInFlight(row));
+    }
+
+    public List<SegmentRecord> lostRows() {
+        return rows.all().stream().filter(this::isLost).toList();
+    }
+
+    /** Whether the leader has reported its log start offset, its first local offset and its tiered offsets. */
+    public boolean hasLeaderOffsets() {
+        return tiered != null && tiered.localStart() >= 0 && log.start() >= 0;
+    }
+
+    /**
+     * Whether the topic exists and is not tiered. Kafka allows tiering to be turned off only if all remote segments are
+     * deleted too.
+     */
+    public boolean isTieringOff() {
+        return topic.info() != null && topic.info().isTieringOff();
+    }
+
+    public boolean isLeaderless() {
+        return topic.existence() == TopicExistence.PRESENT && !isTieringOff() && log.start() < 0;
+    }
+
+    /** The action that retires a row, without deleting its objects. */
+    public Finding.PutRow retirementOf(SegmentRecord row) {
+        return transitionOf(row, DELETE_SEGMENT_FINISHED);
+    }
+
+    /**
+     * The action that changes a row's state, and records {@code repair} instead of a broker as the author of the
+     * change.
+     */
+    public Finding.PutRow transitionOf(SegmentRecord row, SegmentState to) {
+        SegmentRecord after = row.toBuilder()
+                .state(to)
+                .brokerId(row.state() == SegmentState.DELETE_SEGMENT_STARTED ? Actor.REPAIR_OF_DELETION : Actor.REPAIR)
+                .eventTimestampMs(now.toEpochMilli())
+                .build();
+        return new Finding.PutRow(row, after);
+    }
+}

@@ -1,0 +1,32 @@
+package dev.shelfmark.tool.repair;
+
+import dev.shelfmark.tool.check.CheckSession;
+import dev.shelfmark.tool.check.run.CheckScope;
+import dev.shelfmark.tool.check.run.ConsistencyChecker;
+import dev.shelfmark.tool.check.snapshot.CatalogueMode;
+import dev.shelfmark.tool.support.failure.ExitCode;
+
+/** Repairs a catalogue that has lost nothing, while brokers keep using it. */
+record OnlineRepair(CheckSession session, ConsistencyChecker checker, RepairPolicy policy) implements Repair {
+
+    @Override
+    public ExitCode preview() {
+        RepairPlan plan = RepairRun.previewing(session, checker, policy).runOnce(CheckScope.all(CatalogueMode.IN_USE));
+        new SummaryRemoval(session, checker).preview();
+        return exitCode(plan);
+    }
+
+    @Override
+    public ExitCode apply() {
+        RepairExecutor executor = new RepairExecutor(session.store().store(), checker::requireReady);
+        RepairPlan plan =
+                RepairRun.applying(session, checker, policy, executor).runOnce(CheckScope.all(CatalogueMode.IN_USE));
+        new SummaryRemoval(session, checker).apply();
+        return exitCode(plan);
+    }
+
+    private ExitCode exitCode(RepairPlan plan) {
+        plan.unfinished().forEach(session::print);
+        return plan.isResolved() ? ExitCode.OK : ExitCode.REFUSED;
+    }
+}

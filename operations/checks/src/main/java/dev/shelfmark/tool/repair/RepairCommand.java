@@ -1,0 +1,184 @@
+package dev.shelfmark.tool.repair;
+
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.check.CheckSession;
+import dev.shelfmark.tool.check.SessionOptions;
+import dev.shelfmark.tool.check.run.BucketIndex;
+import dev.shelfmark.tool.check.run.ConsistencyChecker;
+import dev.shelfmark.tool.repair.RepairPolicy.Permission;
+import dev.shelfmark.tool.support.cli.Confirmation;
+import dev.shelfmark.tool.support.cli.ToolCommand;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.ExitCode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code shelfmark repair}: repairs rows, and recovers a catalogue that is lost or older than the bucket. */
+@Command(
+        name = "repair",
+        description = {
+            "Repairs the problems that 'check' finds in the catalogue. Without --yes, it only shows"
+                    + " what it would do. It also removes the partition summaries that deleted topics leave"
+                    + " behind, and restores a missing cutover marker. It never deletes objects.",
+            "If a partition is quarantined or has lost rows, the command adds the missing rows from"
+                    + " the bucket, verifies that they cover the leader's log, and ends the quarantine. Other"
+                    + " partitions keep working in the meantime. If the whole catalogue is lost or the brokers"
+                    + " refuse it, tiered storage is paused until the recovery is complete"
+                    + " (docs/guides/restore.md). In both cases, the command needs the brokers and the bucket.",
+            "Needs the owner's privileges. If the command is interrupted, run it again. The exit"
+                    + " code is 1 if something needs your decision, if records still cannot be read, or if"
+                    + " something could not be examined."
+        },
+        footer = {
+            "",
+            "Example: preview the repair of a quarantined partition, then apply it",
+            "  shelfmark repair",
+            "  shelfmark repair --yes"
+        })
+public final class RepairCommand extends ToolCommand {
+
+    @Mixin
+    private final SessionOptions options = new SessionOptions();
+
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
+
+    @Option(
+            names = "--retire",
+            paramLabel = "TOPIC",
+            split = ",",
+            description = "Retire the finished rows of these topics (names, patterns or ids) if their objects are"
+                    + " lost, their topic was deleted, or their records are not in the log. Kafka may then"
+                    + " move the log start offset permanently.")
+    private List<String> retire = new ArrayList<>();
+
+    @Option(
+            names = "--rewrite",
+            description = "Rewrite a row from its segment's objects if the row is unreadable or contradicts them."
+                    + " Implies --compare.")
+    private boolean rewrite;
+
+    @Option(
+            names = "--yes-lose-history-of",
+            paramLabel = "CLUSTER",
+            description = "Resume tiered storage even though records are missing. Give the cluster's id to confirm"
+                    + " that you accept their loss.")
+    private @Nullable String loseHistoryOf;
+
+    @Option(
+            names = "--no-bucket-check",
+            description = "Recover without listing the bucket. You confirm that every segment in the bucket is"
+                    + " already in the catalogue.")
+    private boolean noBucketCheck;
+
+    @Option(
+            names = "--unknown-topics",
+            description = "Assume that every topic in the bucket belongs to this cluster. Use this with --cluster"
+                    + " and --bucket when there are no brokers. Tiered storage remains paused afterwards.")
+    private boolean unknownTopics;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "DURATION",
+            defaultValue = "30s",
+            description =
+                    "How long to wait for the brokers to acknowledge the repair lock. The default is ${DEFAULT-VALUE}.")
+    private Duration wait = Duration.ofSeconds(30);
+
+    @Override
+    protected void run() {
+        validate();
+        BucketIndex.Depth depth = rewrite ? BucketIndex.Depth.EVERY_SEGMENT : options.depth();
+        try (CheckSession session = new CheckSession(options, target(), context(), out(), progress())) {
+            ConsistencyChecker checker = session.connectToCluster();
+            RepairPolicy policy = policy(checker.clusterId());
+            BrokerWait brokerWait = new BrokerWait(wait, context()::requireRunning);
+            awaitIdentityOfRefusingProcess(session, checker, brokerWait);
+            session.listBucket(checker, depth);
+            warnIfObjectsMayBeForeign(session, checker);
+            Repair repair = new RepairPlanner(session, checker, policy, brokerWait, unknownTopics).choose();
+            MarkerRepair marker = new MarkerRepair(session, checker, brokerWait);
+            exitWith((confirmation.isGiven() ? repair.apply() : repair.preview()).code());
+            boolean hasExaminedMarker = confirmation.isGiven() ? marker.apply() : marker.preview();
+            if (!hasExaminedMarker) {
+                exitWith(ExitCode.REFUSED.code());
+            }
+        }
+    }
+
+    /**
+     * Waits to find out whether the process that refuses the catalogue really is one of the brokers. It could be a
+     * process outside the cluster that uses a broker's id, in which case the real broker's next poll will reveal it.
+     */
+    private static void awaitIdentityOfRefusingProcess(
+            CheckSession session, ConsistencyChecker checker, BrokerWait brokerWait) {
+        if (checker.state() == ClusterState.READY && checker.refusals().mayBeFromUnregisteredProcess()) {
+            session.print("waiting to see whether the process that refuses the catalogue is one of the brokers");
+            boolean unused = brokerWait.until(() -> !checker.refusals().mayBeFromUnregisteredProcess());
+        }
+    }
+
+    /**
+     * Warns if the bucket's objects may belong to another cluster. A copy of a cluster has the same ids as the
+     * original, so nothing in the bucket tells the two apart.
+     */
+    private static void warnIfObjectsMayBeForeign(CheckSession session, ConsistencyChecker checker) {
+        BucketIndex index = checker.bucketIndex();
+        if (index != null
+                && !index.partitions().isEmpty()
+                && checker.topics().listed().isEmpty()) {
+            session.progress()
+                    .warning("the catalogue has no rows of cluster "
+                            + checker.clusterId() + ", so the command cannot tell who owns the objects in "
+                            + index.bucket()
+                            + ". If this cluster is a copy of one that is still running, they belong to the original,"
+                            + " and this cluster's retention and topic deletions would delete them. A copy needs a"
+                            + " bucket or prefix of its own: see docs/guides/lifecycle.md#copy-a-cluster");
+        }
+    }
+
+    private void validate() {
+        // These options vouch for what is on the command line, so the configuration file must not add brokers or a
+        // bucket.
+        if (unknownTopics) {
+            options.brokers.ignoreFile();
+            options.claimUnknownTopics();
+        }
+        if (unknownTopics || noBucketCheck) {
+            options.bucket.ignoreFile();
+        }
+        options.validate();
+        options.requireBucketOfTheseBrokers();
+        if (rewrite && !options.bucket.given()) {
+            throw CommandException.usage("--rewrite needs --bucket");
+        }
+        if (unknownTopics && options.brokers.connection().isPresent()) {
+            throw CommandException.usage("--unknown-topics is only for a recovery without brokers, so leave it out");
+        }
+    }
+
+    private RepairPolicy policy(String clusterId) {
+        Set<Permission> permissions = EnumSet.noneOf(Permission.class);
+        if (rewrite) {
+            permissions.add(Permission.REWRITE_ROWS);
+        }
+        if (noBucketCheck) {
+            permissions.add(Permission.SKIP_BUCKET);
+        }
+        if (loseHistoryOf != null) {
+            if (!loseHistoryOf.equals(clusterId)) {
+                throw CommandException.usage(
+                        "--yes-lose-history-of: the cluster is " + clusterId + ", not " + loseHistoryOf);
+            }
+            permissions.add(Permission.LOSE_HISTORY);
+        }
+        return new RepairPolicy(retire, permissions);
+    }
+}

@@ -1,0 +1,95 @@
+package dev.shelfmark.tool.repair;
+
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.check.CheckSession;
+import dev.shelfmark.tool.check.finding.CheckSummary;
+import dev.shelfmark.tool.check.finding.Finding;
+import dev.shelfmark.tool.check.finding.FindingCause;
+import dev.shelfmark.tool.check.run.ConsistencyChecker;
+import dev.shelfmark.tool.check.snapshot.CatalogueMode;
+import dev.shelfmark.tool.repair.RepairPolicy.Permission;
+import dev.shelfmark.tool.support.cluster.SharedTopics;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Chooses the kind of {@link Repair} that a catalogue needs, or fails if it cannot be repaired. The planner itself
+ * changes nothing.
+ *
+ * @param brokerWait waits for the brokers to acknowledge a repair lock, or that tiered storage is paused
+ * @param unknownTopics whether {@code --unknown-topics} was given
+ */
+record RepairPlanner(
+        CheckSession session,
+        ConsistencyChecker checker,
+        RepairPolicy policy,
+        BrokerWait brokerWait,
+        boolean unknownTopics) {
+
+    Repair choose() {
+        List<Finding> ofCluster = checker.clusterFindings();
+        requireRepairable(ofCluster);
+        Optional<Finding> alreadyPaused =
+                ofCluster.stream().filter(Finding::needsRecovery).findFirst();
+        if (alreadyPaused.isPresent()) {
+            requireRecoverable(alreadyPaused.get(), CatalogueMode.PAUSED);
+            return new OfflineRepair(session, checker, policy, brokerWait, alreadyPaused.get(), CatalogueMode.PAUSED);
+        }
+
+        // Check everything first, because rows that were lost must not be repaired while brokers are using them.
+        RepairPlan.Builder builder = new RepairPlan.Builder(policy);
+        Set<PartitionKey> damaged = new LinkedHashSet<>();
+        CheckSummary summary = checker.checkPartitions(findings -> {
+            builder.add(findings);
+            findings.stream()
+                    .filter(policy::needsRecovery)
+                    .filter(finding -> finding.place().partition() != null)
+                    .forEach(finding -> damaged.add(finding.place().key()));
+        });
+        RepairPlan plan = builder.build(summary);
+        if (plan.reasonToRecover() == null) {
+            session.requireRightBucket(checker, CatalogueMode.IN_USE);
+            return new OnlineRepair(session, checker, policy);
+        }
+        // A repair lock needs a catalogue id and brokers. With --unknown-topics there are no brokers.
+        if (checker.topics().quarantineStatus().hasCatalogueId() && !unknownTopics) {
+            requireRecoverable(plan.reasonToRecover(), CatalogueMode.IN_USE);
+            return new PartitionRepair(session, checker, policy, brokerWait, damaged);
+        }
+        requireRecoverable(plan.reasonToRecover(), CatalogueMode.PAUSED);
+        return new OfflineRepair(session, checker, policy, brokerWait, plan.reasonToRecover(), CatalogueMode.IN_USE);
+    }
+
+    private void requireRepairable(List<Finding> ofCluster) {
+        // If brokers refuse the catalogue, it may have come from a backup, so the state that it records means nothing.
+        if (!checker.refusals().isCatalogueRefused() && checker.state() != ClusterState.RESTORING) {
+            checker.requireReady();
+        }
+        for (Finding finding : ofCluster) {
+            if (finding.cause() == FindingCause.FOREIGN_BROKER) {
+                throw finding.toRefusal(finding.cause().kind().advice() + " Nothing was changed");
+            }
+        }
+    }
+
+    private void requireRecoverable(Finding reason, CatalogueMode ofCatalogue) {
+        session.requireRightBucket(checker, ofCatalogue);
+        Brokers brokers = session.brokers();
+        // Without brokers we cannot verify the catalogue, so only go ahead if the operator expects it to stay paused.
+        boolean mayStayPaused = unknownTopics || checker.state() == ClusterState.RESTORING;
+        boolean lacksBrokers = brokers == null && !mayStayPaused;
+        boolean lacksBucket = checker.bucketIndex() == null && !policy.permits(Permission.SKIP_BUCKET);
+        if (lacksBrokers || lacksBucket) {
+            throw reason.toRefusal(
+                    "A recovery needs --bootstrap-server and --bucket, or both in the configuration file (docs/guides/restore.md). Nothing was changed");
+        }
+        if (brokers != null) {
+            SharedTopics.requireNone(
+                    session.listing(), checker.clusterId(), brokers.topics().keySet());
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package dev.shelfmark.tool.repair;
+
+import dev.shelfmark.tool.check.finding.Finding;
+import dev.shelfmark.tool.check.finding.FindingCause;
+import dev.shelfmark.tool.check.finding.FindingCause.Remedy;
+import dev.shelfmark.tool.check.snapshot.CatalogueMode;
+import dev.shelfmark.tool.support.cli.PartitionFilter;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Decides which findings are repaired, based on what the operator has permitted.
+ *
+ * @param retirableTopics the topics given in {@code --retire}, as names, patterns or ids
+ */
+record RepairPolicy(List<String> retirableTopics, Set<Permission> permissions) {
+
+    /** Things that {@code repair} only does when explicitly asked. */
+    enum Permission {
+        /** Overwrite rows that are unreadable or contradict their objects: {@code --rewrite}. */
+        REWRITE_ROWS,
+        /** Resume tiered storage although the catalogue lacks records: {@code --yes-lose-history-of}. */
+        LOSE_HISTORY,
+        /** Recover without listing the bucket: {@code --no-bucket-check}. */
+        SKIP_BUCKET
+    }
+
+    RepairPolicy {
+        retirableTopics = List.copyOf(retirableTopics);
+        permissions = Set.copyOf(permissions);
+    }
+
+    boolean permits(Permission permission) {
+        return permissions.contains(permission);
+    }
+
+    RepairPolicy without(Permission permission) {
+        Set<Permission> remaining = new HashSet<>(permissions);
+        remaining.remove(permission);
+        return new RepairPolicy(retirableTopics, remaining);
+    }
+
+    /** Returns those of a partition's findings that should be repaired. */
+    List<Finding> select(List<Finding> findings, CatalogueMode mode) {
+        if (findings.stream().anyMatch(finding -> finding.cause() == FindingCause.UNREADABLE_ROW)) {
+            // The store accepts no other changes to a partition until its unreadable rows are gone.
+            return findings.stream().filter(this::rewrites).toList();
+        }
+        return findings.stream()
+                .filter(finding -> finding.action() != null && repairs(finding, mode))
+                .toList();
+    }
+
+    private boolean repairs(Finding finding, CatalogueMode mode) {
+        return switch (finding.cause().remedy()) {
+            case REPAIR -> true;
+            case RECOVER -> mode == CatalogueMode.PAUSED;
+            case RETIRE -> !needsRetireOption(finding);
+            case REWRITE -> rewrites(finding);
+            case CLEAN, CLEAN_IF_NAMED, BY_HAND -> false;
+        };
+    }
+
+    /** Whether a finding can only be repaired while its partition is locked or tiered storage is paused. */
+    boolean needsRecovery(Finding finding) {
+        return finding.needsRecovery() || rewrites(finding);
+    }
+
+    /** Whether a finding's row will be removed and then restored from its objects. */
+    boolean rewrites(Finding finding) {
+        return permits(Permission.REWRITE_ROWS)
+                && finding.cause().remedy() == Remedy.REWRITE
+                && finding.action() != null;
+    }
+
+    /** Whether a finding's row would be retired if the operator named its topic. */
+    boolean needsRetireOption(Finding finding) {
+        return finding.cause().remedy() == Remedy.RETIRE && finding.action() != null && !isRetirable(finding.place());
+    }
+
+    /** Whether a finding's row will be retired, because the operator has named its topic. */
+    boolean retires(Finding finding) {
+        return finding.cause().remedy() == Remedy.RETIRE && finding.action() != null && isRetirable(finding.place());
+    }
+
+    boolean isRetirable(Finding.Place place) {
+        return retirableTopics.stream()
+                .map(topic -> new PartitionFilter(null, topic, Set.of()))
+                .anyMatch(filter -> filter.selects(place.key(), place.topic()));
+    }
+}

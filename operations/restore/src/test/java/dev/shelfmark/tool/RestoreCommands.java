@@ -1,0 +1,14 @@
+package dev.shelfmark.tool;
+
+import dev.shelfmark.tool.restore.BackupCommand;
+import dev.shelfmark.tool.restore.RestoreCommand;
+import java.util.List;
+
+/** The commands of this module. */
+public final class RestoreCommands implements Commands {
+
+    @Override
+    public List<Class<?>> list() {
+        return List.of(BackupCommand.class, RestoreCommand.class);
+    }
+}
