@@ -17,6 +17,7 @@ final class DocumentedClassesTest {
 
     private static final List<String> PAGES = List.of(
             "ARCHITECTURE.md",
+            "design/internals.md",
             "design/why-the-bridge-is-safe.md",
             "design/unknown-outcomes.md",
             "design/reliability.md");
