@@ -39,6 +39,7 @@ class MigrateCommandTest extends MigratingCluster {
     @Test
     void waitsForTheLastBrokerThenCutsOverAndWritesTheMarker() {
         brokers.modes.put(2, Mode.CATALOGUE);
+        brokers.beat();
         whileWaitingForBrokers(() -> {
             history.write(50);
             brokers.modes.put(2, Mode.BRIDGE);
@@ -208,11 +209,15 @@ class MigrateCommandTest extends MigratingCluster {
     void nothingIsChangedUntilEveryBrokerRunsThePlugin() {
         brokers.modes.put(2, Mode.CATALOGUE);
         brokers.modes.remove(3);
+        brokers.beat();
         minutes = "0";
         shell.brokers.registered.put(4, true);
         shell.brokers.registered.put(5, false);
-        shell.brokers.onRegistered = () ->
-                brokers.topicManagers.put(1, Map.of(ClusterState.IMPORTING, TopicManagerStatus.WRONG_PARTITION_COUNT));
+        // Any earlier, and the checks before the import would refuse broker 1 on its own.
+        whileWaitingForBrokers(() -> {
+            brokers.topicManagers.put(1, Map.of(ClusterState.IMPORTING, TopicManagerStatus.WRONG_PARTITION_COUNT));
+            brokers.beat();
+        });
 
         assertThat(migrate().exits(1).err())
                 .contains("broker 1 cannot start Kafka's own manager", "topic.num.partitions")
