@@ -219,7 +219,8 @@ abstract class RepairContract extends StoreContract {
         key = new PartitionKey(key.clusterId(), UUID.randomUUID(), 0);
         upload(segment(0));
         assertThat(run(1, "check CONFIG --output csv --cluster=" + key.clusterId()))
-                .contains("OUTDATED_ROWS", TextualId.of(torn.topicId()));
+                .contains("OUTDATED_ROWS", TextualId.of(torn.topicId()))
+                .containsAnyOf("the partition summary counts", "the last commit is only partly visible");
         close();
 
         assertThat(repair(0)).contains("3 x OUTDATED_ROWS");

@@ -264,7 +264,8 @@ abstract class AuditScenarios {
                     .noneMatch(row -> row.startsWith(FindingType.ORPHAN.name()));
             assertThat(check("0s"))
                     // Whether records are lost depends on what both leaders have uploaded.
-                    .filteredOn(row -> !row.matches("(GAP|OUTDATED_ROWS|UNREADABLE_TOPIC),kept,.*"))
+                    .filteredOn(row -> !row.matches("(GAP|UNREADABLE_TOPIC),kept,.*"))
+                    .filteredOn(row -> !row.matches("OUTDATED_ROWS,kept,.*in the bucket, but .*"))
                     .hasSize(3)
                     .anyMatch(row -> row.startsWith("MISSING_OBJECT,kept," + live.get(0)))
                     .anyMatch(row -> row.matches("MISSING_OBJECT,kept," + live.get(1) + ",.*indexes.*"))
