@@ -235,7 +235,8 @@ final class SafeguardsTest extends TieredCluster {
     void stateWorksWhileTheBrokersAreAway() {
         shell.brokers.away = true;
 
-        assertThat(warningsOfState()).contains("the cutover marker could not be examined", "no answer");
+        assertThat(warningsOfState())
+                .contains("the cutover marker could not be examined", "no answer", "[NOT_EXAMINED]");
     }
 
     @Test

@@ -314,7 +314,8 @@ final class StandstillTest extends TieredCluster {
 
         assertThat(explain().findValuesAsText("kind")).startsWith("NOT_EXAMINED");
         assertThat(check(" --topic " + TOPIC).exits(1).out()).contains("NOT_EXAMINED", "any partition may be affected");
-        assertThat(shell.runConfigured("state").err()).contains("brokers have quarantined at least 1 partition");
+        assertThat(shell.runConfigured("state").err())
+                .contains("brokers have quarantined at least 1 partition", "[NOT_EXAMINED]");
     }
 
     @Test

@@ -8,6 +8,7 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.check.rules.ClusterRules;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.StoreHandle;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -143,7 +145,8 @@ public final class StateCommand extends ToolCommand {
             return statuses.stream()
                     .collect(Collectors.toMap(ClusterStatus::clusterId, status -> problemsWith(connected, status)));
         } catch (CommandException e) {
-            err().warning("Kafka's list of brokers and the cutover marker could not be examined: " + e.getMessage());
+            err().warning("Kafka's list of brokers and the cutover marker could not be examined: " + e.getMessage()
+                    + " [" + FindingType.NOT_EXAMINED + "]");
             return statuses.stream().collect(Collectors.toMap(ClusterStatus::clusterId, this::problemsOf));
         }
     }
@@ -162,7 +165,9 @@ public final class StateCommand extends ToolCommand {
         List<Problem> problems = new ArrayList<>(status.problems());
         // The recovery that ends a refusal or the state restoring also ends the quarantines.
         if (status.state() == ClusterState.READY && !status.refusals().stopsBrokers()) {
-            status.quarantines().problem(target().listing()).ifPresent(problems::add);
+            Optional<Problem> found = status.quarantines().problem(target().listing());
+            boolean areAllUnlisted = found.equals(status.quarantines().unlisted());
+            (areAllUnlisted ? ClusterRules.unlistedQuarantines(status) : found).ifPresent(problems::add);
         }
         return problems;
     }
