@@ -40,6 +40,7 @@ final class Cutover implements Switchover.Work {
     private Deadline renewal = Deadline.in(RENEWAL);
     private boolean resumed;
     private boolean isMarked;
+    private Set<String> untieredTopics = Set.of();
 
     /**
      * Prepares a cutover without changing anything.
@@ -137,8 +138,15 @@ final class Cutover implements Switchover.Work {
         try (BulkLoader loader = run.state.claim()) {
             imported = catchUp(loader);
         }
-        new UntieredTopics(run).makeSafe();
+        UntieredTopics untiered = new UntieredTopics(run);
+        untiered.makeSafe();
+        untieredTopics = untiered.names();
         requireDurable(imported);
+    }
+
+    /** The topics whose tiering is off, and about which {@link #commit} has warned. */
+    Set<String> untieredTopics() {
+        return untieredTopics;
     }
 
     /**

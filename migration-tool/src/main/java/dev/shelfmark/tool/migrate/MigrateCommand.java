@@ -218,6 +218,10 @@ public final class MigrateCommand extends ToolCommand {
                 // writing a cutover marker would break their tiered storage.
                 switchover.confirmAgain();
                 checkMarker(run);
+                // An accepted loss is not recorded, so a look for missing offsets would refuse it again.
+                progress()
+                        .next(
+                                "run 'shelfmark check', because this run has not looked for missing or endangered records");
                 return;
             }
             default -> throw run.state.wrongState();
@@ -225,6 +229,11 @@ public final class MigrateCommand extends ToolCommand {
         switchover.confirm();
         MissingOffsets.requireNoneAfterCutover(run);
         progress().line("done: the migration is complete, and the brokers do not need another restart");
+        if (!work.untieredTopics().isEmpty()) {
+            progress()
+                    .warning("leave tiering off for " + String.join(", ", work.untieredTopics())
+                            + " until you have followed the warnings above, or records on disk may be lost");
+        }
     }
 
     /**
@@ -233,7 +242,7 @@ public final class MigrateCommand extends ToolCommand {
      */
     private void begin(Migration run, boolean hasSchema) {
         Optional<ClusterState> stored = hasSchema ? run.state.stored() : Optional.empty();
-        if (stored.isPresent()) {
+        if (hasSchema) {
             target().warnOfRefusals();
         }
         if (stored.equals(Optional.of(ClusterState.DRAINING_TO_READY))) {

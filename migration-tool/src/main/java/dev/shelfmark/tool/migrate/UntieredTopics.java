@@ -53,10 +53,15 @@ final class UntieredTopics {
                 });
     }
 
-    /** Asks the operator to leave tiering off, because only the cutover can make these topics safe. */
-    void warnBeforeCutover() {
+    Set<String> names() {
         Set<String> names = new TreeSet<>(withLeftovers);
         names.addAll(stale.values());
+        return names;
+    }
+
+    /** Asks the operator to leave tiering off, because only the cutover can make these topics safe. */
+    void warnBeforeCutover() {
+        Set<String> names = names();
         if (!names.isEmpty()) {
             run.progress.note("leave tiering off for " + String.join(", ", names) + " until the migration is complete,"
                     + " because Kafka's own manager would not upload the records that are on disk");

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.BridgedBrokers;
 import dev.shelfmark.tool.Shell;
@@ -21,6 +22,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -157,10 +159,22 @@ final class UntidyHistoryTest extends TieredCluster {
         configure(OFF);
 
         Result migrated = migrate(" --yes").exits(0);
+        assertThat(migrated.err().lines()).last().asString().contains("leave tiering off for orders");
         assertThat(orders.summary().highestOffsets()).containsEntry(2, 99L);
 
         shell.runConfigured(advice(migrated, "leave tiering off").get(0)).exits(0);
         assertThat(orders.summary().highestOffsets()).isEmpty();
+    }
+
+    @Test
+    void aDeletionThatKafkasManagerHasJustBegunIsNoFinding() {
+        shell.brokers.report(partition, at(Shell.NOW.minusSeconds(1), tier(0, 99)), DELETE_SEGMENT_STARTED);
+        configure(OFF);
+
+        assertThat(shell.run("check", "--bootstrap-server", "broker:9092")
+                        .exits(0)
+                        .err())
+                .contains("1 segment");
     }
 
     @Test
@@ -249,6 +263,30 @@ final class UntidyHistoryTest extends TieredCluster {
                         .exits(1)
                         .out())
                 .contains("ONLY_LOCAL");
+
+        assertThat(migrate(" --yes").exits(0).err().lines()).last().asString().contains("'shelfmark check'");
+    }
+
+    @Test
+    void anOldBrokerOfAnotherClusterStopsTheFirstRun() {
+        shell.registered("other");
+        shell.store()
+                .heartbeat(new BrokerHeartbeat(
+                        "other",
+                        2,
+                        "start",
+                        1,
+                        BrokerHeartbeat.Mode.CATALOGUE,
+                        "0.5.0",
+                        null,
+                        0,
+                        Duration.ZERO,
+                        Shell.NOW,
+                        ""));
+        tier(0, 99);
+
+        assertThat(migrate(" --import-only").exits(1).err()).contains("0.5.0, which runs on broker 2");
+        assertThat(shell.provider.database.clusters()).hasSize(1);
     }
 
     @Test
