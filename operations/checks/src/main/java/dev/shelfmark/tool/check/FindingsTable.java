@@ -159,7 +159,9 @@ public final class FindingsTable implements AutoCloseable {
      */
     private boolean hasCommand(Finding finding) {
         boolean isPremature = finding.cause().remedy() == FindingCause.Remedy.RETIRE && finding.action() == null;
-        return !isPremature && !advice.command(finding.cause()).isEmpty();
+        return !isPremature
+                && !finding.isDamagedDuplicate()
+                && !advice.command(finding.cause()).isEmpty();
     }
 
     /** The number of findings so far, by cause. */

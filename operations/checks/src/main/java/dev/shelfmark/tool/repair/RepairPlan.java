@@ -121,13 +121,14 @@ record RepairPlan(
 
         private void addRemaining(Finding finding) {
             String topic = finding.place().topic();
-            if (finding.cause() == FindingCause.TIERING_OFF) {
+            if (finding.cause() == FindingCause.TIERING_OFF || finding.cause() == FindingCause.DELETING_WITH_OFFSETS) {
                 unfinished.add(StaleOffsets.leaveTieringOff(topic));
             } else if (policy.needsRetireOption(finding)) {
                 topicsToRetire.add(topic);
             } else if (finding.cause().remedy() == Remedy.RETIRE && policy.isRetirable(finding.place())) {
                 unfinished.add("some rows of " + topic + " can only be retired once they are older than --age");
-            } else if (finding.cause().remedy() == Remedy.REWRITE && !policy.permits(Permission.REWRITE_ROWS)) {
+            } else if (finding.isDamagedDuplicate()
+                    || (finding.cause().remedy() == Remedy.REWRITE && !policy.permits(Permission.REWRITE_ROWS))) {
                 unfinished.add("lookups in " + topic + " may fail until you follow the advice for " + finding.kind());
             }
             if (finding.cause().severity() == Severity.LOSS) {

@@ -230,7 +230,10 @@ final class RepairRun implements AutoCloseable {
             session.progress().warning("a topic's tiering is off. " + StaleOffsets.KEEP_LOCAL_RECORDS);
         }
         if (!topicsToRetire.isEmpty()) {
-            session.print("to give up the segments that are marked 'needs --retire', add --retire "
+            String rescue = table.counts().containsKey(FindingCause.DELETED_TOPIC)
+                    ? "if a topic was lost rather than deleted, first save its records with 'shelfmark restore topic'; "
+                    : "";
+            session.print(rescue + "to give up the segments that are marked 'needs --retire', add --retire "
                     + String.join(",", topicsToRetire));
         }
     }

@@ -15,9 +15,11 @@ import dev.shelfmark.tool.repair.RandomHistory.Trouble;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +50,10 @@ final class LastCopyTest {
             List.of(TIERING_OFF_AND_ON, RESTORED_BACKUPS),
             List.of(Trouble.values()));
 
+    private static final AtomicInteger PLAYED = new AtomicInteger();
+    private static final AtomicInteger REPAIRED = new AtomicInteger();
+    private static final AtomicInteger CLEANED = new AtomicInteger();
+
     private final ModelCluster cluster;
     private final Operator operator;
 
@@ -75,6 +81,18 @@ final class LastCopyTest {
         if (seed % 3 == 0) {
             history.play(2);
             followAdviceNextDay();
+        }
+        PLAYED.incrementAndGet();
+        REPAIRED.addAndGet(operator.hasRepaired ? 1 : 0);
+        CLEANED.addAndGet(operator.hasDeleted ? 1 : 0);
+    }
+
+    /** Commands that always refuse would satisfy the judge too. A few histories on their own prove nothing. */
+    @AfterAll
+    static void enoughHistoriesWereRepairedAndCleaned() {
+        if (PLAYED.get() >= 100) {
+            assertThat(REPAIRED).as("histories with a successful repair").hasValueGreaterThan(PLAYED.get() / 2);
+            assertThat(CLEANED).as("histories in which objects were deleted").hasValueGreaterThan(PLAYED.get() / 3);
         }
     }
 
@@ -108,6 +126,21 @@ final class LastCopyTest {
         cluster.loseRow(cut);
 
         assertSurvivesTheAdvice(cut);
+    }
+
+    @Test
+    void theRowOfACutSegmentComesBackOnceTheLogHasGrown() {
+        Upload cut = produceAndUpload(0, 9);
+        cluster.elect(cluster.log.records(0, 5));
+        cluster.applyLocalRetention();
+        cluster.loseRow(cut);
+        cluster.letADayPass();
+        cluster.run("repair --yes --wait 0s").exits(1);
+        assertThat(cluster.run("check").exits(1).out()).contains("once the log has reached offset 9");
+
+        cluster.produce(10 - cluster.log.end());
+        cluster.run("repair --yes --wait 0s").exits(0);
+        assertThat(cluster.uploadsWhoseRow(row -> row.state().live())).contains(cut);
     }
 
     @Test

@@ -39,6 +39,12 @@ final class Operator {
     private final ModelCluster cluster;
     private final Judge judge;
 
+    /** Whether a repair has changed something and succeeded. */
+    boolean hasRepaired;
+
+    /** Whether {@code clean} has deleted a segment's objects. */
+    boolean hasDeleted;
+
     Operator(ModelCluster cluster) {
         this.cluster = cluster;
         this.judge = new Judge(cluster.log, cluster.bucket);
@@ -73,7 +79,9 @@ final class Operator {
                     .filter(row -> NAMED_LOSSES.contains(row.kind()) && options.contains(row.kind()))
                     .flatMap(row -> row.upload().stream())
                     .toList();
+            int before = cluster.bucket.stored().size();
             watch(() -> run(command + " --yes").exits(0), sacrificed);
+            hasDeleted |= cluster.bucket.stored().size() < before;
         }
     }
 
@@ -81,7 +89,10 @@ final class Operator {
     void repair(String options) {
         Set<Upload> doomedAnyway = Sets.union(Set.copyOf(cluster.dueForDeletion()), markedForDeletion());
         Runnable repairAndCarryOn = () -> {
-            boolean hasSucceeded = insistOn("repair --yes --wait 0s" + options).exit() == 0;
+            Result repair = insistOn("repair --yes --wait 0s" + options);
+            boolean hasSucceeded = repair.exit() == 0;
+            hasRepaired |= hasSucceeded
+                    && rowsOf(repair).stream().anyMatch(row -> row.result().equals("repaired"));
             Sets.difference(markedForDeletion(), doomedAnyway).forEach(upload -> cluster.delete(upload, FILES));
             if (hasSucceeded && !cluster.isTiered()) {
                 // The worst order, because the leader's disk is then the only copy of the records.

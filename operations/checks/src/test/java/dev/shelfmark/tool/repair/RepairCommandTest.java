@@ -212,6 +212,18 @@ final class RepairCommandTest extends TieredCluster {
     }
 
     @Test
+    void theHintToRetireADeletedTopicFirstSaysHowToSaveIt() {
+        AuditFixture gone = AuditFixture.of(shell.store(), "gone", 0);
+        gone.put(upload(gone, segment(0, 99)));
+
+        assertThat(repair(" --yes").exits(1).err().lines())
+                .filteredOn(line -> line.contains("add --retire gone"))
+                .singleElement()
+                .asString()
+                .containsSubsequence("'shelfmark restore topic'", "add --retire gone");
+    }
+
+    @Test
     void rowsThatAreTooRecentToRetireFailTheRepair() {
         AuditFixture gone = AuditFixture.of(shell.store(), "gone", 0);
         gone.put(upload(gone, at(Shell.NOW.minus(Duration.ofHours(3)), segment(0, 99))));
@@ -294,6 +306,22 @@ final class RepairCommandTest extends TieredCluster {
         assertThat(check("").exits(1).out())
                 .contains("DAMAGED_SEGMENT", ",loss,", "its .log has 2355 bytes, but its manifest says 4711");
         repair(" --yes").exits(1);
+    }
+
+    @Test
+    void aDamagedDuplicateIsBlamedOnItsObjects() {
+        SegmentRecord damaged = whole(segment(100, 199));
+        write(object(orders, damaged, "log"), new byte[2355], MONTH_AGO);
+        whole(segment(100, 199));
+
+        for (String options : List.of(" --rewrite", " --rewrite --yes")) {
+            assertThat(repair(options).exits(1).err()).contains("The objects are at fault");
+        }
+        assertThat(offline("check --output json").exits(1).values("command"))
+                .noneMatch(command -> command.contains("--rewrite"));
+
+        upload(damaged);
+        check("").exits(0);
     }
 
     @Test
@@ -469,6 +497,7 @@ final class RepairCommandTest extends TieredCluster {
         Shell.Result found =
                 shell.runConfigured("check --output json" + BROKERS).exits(1);
         assertThat(found.values("kind")).containsExactly("STALE_OFFSETS");
+        assertThat(shell.runConfigured("check" + BROKERS).err()).contains("local.retention.bytes to -2");
         shell.runConfigured("check --quick" + BROKERS).exits(1);
 
         String advised = found.values("command").get(0).replace("shelfmark ", "");

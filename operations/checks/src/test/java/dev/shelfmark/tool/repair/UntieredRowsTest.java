@@ -2,7 +2,9 @@ package dev.shelfmark.tool.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.check.TieredCluster;
@@ -11,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -66,6 +69,16 @@ final class UntieredRowsTest extends TieredCluster {
         assertThat(orders.summary().liveSegments()).isEqualTo(1);
 
         assertTieringMayComeBack(repair(last.replaceFirst(".*'shelfmark repair(.*?)'.*", "$1")));
+    }
+
+    @Test
+    void aDeletionThatHasJustBegunIsReportedUnlessItsOffsetsAreWithdrawn() {
+        row(in(SegmentState.DELETE_SEGMENT_STARTED, upload(recent)));
+        assertThat(kinds()).containsExactly("LEFTOVER_SEGMENT");
+        assertThat(repair(" --yes").exits(1).err()).contains("leave tiering off for orders");
+
+        orders.summaryOf(1, 99, Map.of(2, PartitionSummary.WITHDRAWN));
+        check("").exits(0);
     }
 
     private void assertTieringMayComeBack(Shell.Result repaired) {

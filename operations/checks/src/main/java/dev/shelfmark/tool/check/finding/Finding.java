@@ -120,6 +120,11 @@ public record Finding(
                 .withAdvice(NextSteps.asSentence(NextSteps.forQuarantine(place.clusterId())));
     }
 
+    /** Whether the objects are at fault rather than the row, so that {@code --rewrite} cannot help. */
+    public boolean isDamagedDuplicate() {
+        return cause == FindingCause.CONTRADICTION && action == null;
+    }
+
     public boolean isQuarantine() {
         return cause == FindingCause.QUARANTINED;
     }

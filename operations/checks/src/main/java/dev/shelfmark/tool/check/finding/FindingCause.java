@@ -102,6 +102,8 @@ public enum FindingCause {
     DELETED_TOPIC(FindingType.LEFTOVER_SEGMENT, Severity.WARNING, Remedy.RETIRE),
     /** The topic's tiering was turned off. */
     TIERING_OFF(FindingType.LEFTOVER_SEGMENT, Severity.WARNING, Remedy.RETIRE),
+    /** Like {@link #TIERING_OFF}, but the deletion has only just begun, and has left the highest offsets standing. */
+    DELETING_WITH_OFFSETS(FindingType.LEFTOVER_SEGMENT, Severity.WARNING, Remedy.RETIRE),
     /** Like {@link #TIERING_OFF}, but a recovery has found that the segment's objects are gone. */
     DELETED_WITH_TIERING(FindingType.LEFTOVER_SEGMENT, Severity.WARNING, Remedy.RECOVER),
     /** The topic's tiering is off, but the partition summary still has the highest offsets of records on disk. */

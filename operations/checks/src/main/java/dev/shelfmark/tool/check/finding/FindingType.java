@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.check.finding;
 
 import dev.shelfmark.audit.status.NextSteps;
+import dev.shelfmark.tool.support.cluster.StaleOffsets;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -133,7 +134,7 @@ public enum FindingType {
     STALE_OFFSETS(
             "A topic's tiering is off and its segments are gone, but their offsets still count as tiered. If tiering is"
                     + " turned on again, the leader skips the records on its disk, and local retention deletes them.",
-            "Run a repair before you turn tiering on."),
+            "Leave tiering off until you have run a repair. " + StaleOffsets.KEEP_LOCAL_RECORDS + "."),
     INCOMPLETE_ROW(
             "An upload or deletion was never finished, or a segment's metadata lacks a value that can"
                     + " be recomputed.",

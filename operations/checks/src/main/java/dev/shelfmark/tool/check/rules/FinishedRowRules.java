@@ -6,6 +6,7 @@ import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
+import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.check.snapshot.RecordSet;
 import dev.shelfmark.tool.check.snapshot.SegmentCoverage;
@@ -58,7 +59,8 @@ final class FinishedRowRules {
             String problem = Objects.requireNonNull(snapshot.objectsOf(row)).problem();
             if (intact.covers(row, snapshot.log().start())) {
                 findings.add(snapshot.finding(
-                        FindingCause.CONTRADICTION, row, problem + "; other segments contain the same records"));
+                                FindingCause.CONTRADICTION, row, problem + "; other segments contain the same records")
+                        .withAdvice("The objects are at fault, not the row. " + FindingType.DAMAGED_SEGMENT.advice()));
             } else {
                 findings.add(snapshot.finding(FindingCause.DAMAGED_OBJECT, row, problem));
             }

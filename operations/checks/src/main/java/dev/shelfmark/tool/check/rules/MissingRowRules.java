@@ -183,7 +183,10 @@ public final class MissingRowRules {
 
     private static Finding missingRow(PartitionSnapshot snapshot, SegmentRecord segment) {
         SegmentRecord row = snapshot.rows().find(segment.segmentId());
-        return snapshot.finding(FindingCause.MISSING_ROW, segment, describe(row))
+        String ifCut = segment.endOffset() >= snapshot.log().end()
+                ? "; a repair can only restore the row once the log has reached offset " + segment.endOffset()
+                : "";
+        return snapshot.finding(FindingCause.MISSING_ROW, segment, describe(row) + ifCut)
                 .withAction(new Finding.PutRow(row, segment));
     }
 

@@ -81,6 +81,9 @@ public final class SegmentRules {
             } else if (row.state() != SegmentState.DELETE_SEGMENT_STARTED || row.eventTimestampMs() < stalledMs) {
                 findings.add(snapshot.leftover(
                         FindingCause.TIERING_OFF, row, detail + "; the segment is more recent than --age"));
+            } else if (!snapshot.rows().summary().highestOffsets().isEmpty()) {
+                findings.add(snapshot.leftover(
+                        FindingCause.DELETING_WITH_OFFSETS, row, detail + ", but its offsets still count as tiered"));
             }
         }
         staleOffsets(snapshot).ifPresent(findings::add);

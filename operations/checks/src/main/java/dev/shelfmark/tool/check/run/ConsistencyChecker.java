@@ -354,7 +354,10 @@ public final class ConsistencyChecker {
             return true;
         }
         return switch (finding.kind()) {
-            case LEFTOVER_SEGMENT -> index == null ? !options.quick : finding.deletableBytes() > 0;
+            // Kafka's own manager keeps the highest offsets even in a healthy deletion.
+            case LEFTOVER_SEGMENT ->
+                finding.cause() != FindingCause.DELETING_WITH_OFFSETS
+                        && (index == null ? !options.quick : finding.deletableBytes() > 0);
             // Nobody purges a copy, however long a monitor keeps it.
             case PURGE_BACKLOG -> false;
             default -> true;
