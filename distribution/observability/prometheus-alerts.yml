@@ -12,6 +12,7 @@ groups:
       # An operation on a topic keeps failing if a broker has run for seven minutes, and in that time
       # - it has never been free of errors for three minutes, or
       # - it was asked to fetch, early and late, and has not read a byte. Kafka counts no error when all its readers hang.
+      # From then on, any broker's errors keep it failing, so that a restart or a new leader does not page again.
       # A topic's counter only appears with its first event, which increase() would miss.
       - record: shelfmark:keeps_failing
         expr: >-
@@ -29,6 +30,8 @@ groups:
               "operation", "fetch", "", "")
           )
           unless ignoring (topic, operation) changes(process_start_time_seconds[7m]) > 0
+          or (shelfmark:remote_errors > 0 unless shelfmark:remote_errors == shelfmark:remote_errors offset 3m)
+          and on (namespace, topic, operation) last_over_time(shelfmark:keeps_failing[5m])
       # The next three rules join what the brokers and the monitor report, so that a topic pages once. Both have already waited.
       # Brokers do not export their cluster's id, so the label "namespace" tells clusters apart.
       - alert: ShelfmarkTopicUnreadable
@@ -65,18 +68,25 @@ groups:
           description: "With Kafka's own manager, first set retention.bytes=-1. Then look for the storage's error in the leader's log."
           runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#stalled_deletion"
       - alert: ShelfmarkRemoteFetchesExpire
-        # A stuck consumer loses two fetches a second, or a large share if it retries slowly. If no read ends at all, the topic's alert fires.
+        # A stuck consumer loses two fetches a second, one in three seconds with the wait that we advise, or a large share if it retries slowly.
+        # If no read of the broker or of a busy topic ends at all, the topic's alert fires instead.
         expr: >-
           (
             rate(kafka_server_delayedremotefetchmetrics_expires_total[3m]) > 1
+            or (rate(kafka_server_delayedremotefetchmetrics_expires_total[3m]) > 0.25) > 0.02 * rate(kafka_server_brokertopicmetrics_remotefetchrequests_total[3m])
             or rate(kafka_server_delayedremotefetchmetrics_expires_total[4m]) > 0.1 * rate(kafka_server_brokertopicmetrics_remotefetchrequests_total[4m])
           )
           and rate(kafka_server_brokertopicmetrics_remotefetchbytes_total[4m]) > 0
           unless (rate(kafka_server_delayedremotefetchmetrics_expires_total[2m]) == 0 and rate(kafka_server_brokertopicmetrics_remotefetchrequests_total[2m]) > 0)
+          unless ignoring (topic) (
+            rate(kafka_server_brokertopicmetrics_remotefetchrequests_total[4m]) > 0.25
+            unless rate(kafka_server_brokertopicmetrics_remotefetchbytes_total[4m]) > 0
+            unless rate(kafka_server_brokertopicmetrics_remotefetcherrors_total[4m]) > 0
+          )
         for: 6m
         labels: {severity: critical}
         annotations:
-          summary: "Broker {{ $labels.instance }}: the remote storage answers too late, so consumers get few tiered records or none"
+          summary: "Broker {{ $labels.instance }}: remote fetches keep expiring, so a consumer may be stuck"
           description: "Raise remote.fetch.max.wait.ms on the brokers, for example to 3000, and turn on the storage plugin's cache."
           runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkremotefetchesexpire"
       - alert: ShelfmarkTopicBehind

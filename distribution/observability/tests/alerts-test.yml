@@ -255,6 +255,53 @@ tests:
         exp_samples:
           - {labels: '{alertname="ShelfmarkRemoteFetchesExpire",instance="1"}', value: 1}
           - {labels: '{alertname="ShelfmarkRemoteFetchesExpire",instance="2"}', value: 1}
+  - name: a stuck consumer whose fetches wait three seconds, beside ten healthy fetches a second
+    interval: 1m
+    input_series:
+      - {series: 'kafka_server_delayedremotefetchmetrics_expires_total{instance="1"}', values: 0x10 20+20x10}
+      - {series: 'kafka_server_brokertopicmetrics_remotefetchrequests_total{instance="1"}', values: 0+620x20}
+      - {series: 'kafka_server_brokertopicmetrics_remotefetchbytes_total{instance="1"}', values: 0+999x20}
+    promql_expr_test:
+      - eval_time: 20m
+        expr: *now
+        exp_samples:
+          - {labels: '{alertname="ShelfmarkRemoteFetchesExpire",instance="1"}', value: 1}
+  - name: a hanging topic beside a readable one pages once, and a refused topic hides no slow bucket
+    interval: 1m
+    input_series:
+      - {series: 'kafka_server_delayedremotefetchmetrics_expires_total{instance="1"}', values: 0x10 120+120x20}
+      - {series: 'kafka_server_brokertopicmetrics_remotefetchrequests_total{instance="1"}', values: 0+600x30}
+      - {series: 'kafka_server_brokertopicmetrics_remotefetchbytes_total{instance="1"}', values: 0+999x30}
+      - {series: 'kafka_server_brokertopicmetrics_remotefetchrequests_total{instance="1",topic="hanging"}', values: 5x10 125+120x20}
+      - {series: 'kafka_server_brokertopicmetrics_remotefetchbytes_total{instance="1",topic="hanging"}', values: 9x30}
+      - {series: 'kafka_server_delayedremotefetchmetrics_expires_total{instance="2"}', values: 0x10 120+120x20}
+      - {series: 'kafka_server_brokertopicmetrics_remotefetchrequests_total{instance="2"}', values: 0+600x30}
+      - {series: 'kafka_server_brokertopicmetrics_remotefetchbytes_total{instance="2"}', values: 0+999x30}
+      - {series: 'kafka_server_brokertopicmetrics_remotefetchrequests_total{instance="2",topic="denied"}', values: _x10 120+120x20}
+      - {series: 'kafka_server_brokertopicmetrics_remotefetcherrors_total{instance="2",topic="denied"}', values: _x10 120+120x20}
+    promql_expr_test:
+      - eval_time: 30m
+        expr: *ever
+        exp_samples:
+          - {labels: '{alertname="ShelfmarkTopicUnreadable",topic="hanging"}', value: 1}
+          - {labels: '{alertname="ShelfmarkTopicUnreadable",topic="denied"}', value: 1}
+          - {labels: '{alertname="ShelfmarkRemoteFetchesExpire",instance="2"}', value: 1}
+  - name: a page lasts through a restart or a change of leader, and ends after the errors do
+    interval: 1m
+    input_series:
+      - {series: 'process_start_time_seconds{instance="1"}', values: 0x14 stale 950x24}
+      - {series: 'kafka_server_brokertopicmetrics_remotefetcherrors_total{instance="1",topic="restarted"}', values: 1+100x14 stale 10+100x14 1410x9}
+      - {series: 'kafka_server_brokertopicmetrics_remotefetcherrors_total{instance="1",topic="moved"}', values: 1+100x14 stale}
+      - {series: 'kafka_server_brokertopicmetrics_remotefetcherrors_total{instance="2",topic="moved"}', values: _x16 10+100x14 1410x9}
+    promql_expr_test:
+      - eval_time: 30m
+        expr: sum by (topic) (count_over_time(ALERTS{alertname="ShelfmarkTopicUnreadable"}[1170s]))
+        exp_samples:
+          - {labels: '{topic="restarted"}', value: 20}
+          - {labels: '{topic="moved"}', value: 20}
+      - eval_time: 40m
+        expr: *now
+        exp_samples: []
   - name: uploads and deletions page once, whoever reports them, until they are cured
     interval: 1m
     input_series:
