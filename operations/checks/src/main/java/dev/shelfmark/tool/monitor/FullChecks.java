@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.monitor;
 
+import com.google.common.collect.Comparators;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.check.BucketComparison;
 import dev.shelfmark.tool.check.finding.Advice;
@@ -158,8 +159,8 @@ final class FullChecks implements Job {
         Instant ended = connections.now();
         recheckedAt.clear();
         nextRecheckAt = ended.plus(rounds.interval());
-        earliestFullAt = later(nextRecheckAt, ended.plus(rest(segments, began)));
-        nextFullAt = later(nextRecheckAt, began.plus(interval));
+        earliestFullAt = Comparators.max(nextRecheckAt, ended.plus(rest(segments, began)));
+        nextFullAt = Comparators.max(nextRecheckAt, began.plus(interval));
         if (!health.succeeded() || open.containsKey(CLUSTER)) {
             bringFullCheckForward();
         }
@@ -177,11 +178,7 @@ final class FullChecks implements Job {
     }
 
     private void bringFullCheckForward() {
-        nextFullAt = Collections.min(List.of(nextFullAt, earliestFullAt));
-    }
-
-    private static Instant later(Instant one, Instant other) {
-        return Collections.max(List.of(one, other));
+        nextFullAt = Comparators.min(nextFullAt, earliestFullAt);
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.restore;
 
+import com.google.common.collect.Iterables;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.ConfigOption;
 import dev.shelfmark.tool.support.cli.ResultFile;
@@ -139,7 +140,7 @@ public final class BackupCommand implements Runnable {
             }
         }
         List<Backup.Topic> topics = new ArrayList<>();
-        for (List<String> batch : KafkaClients.batches(names, KafkaClients.PER_REQUEST)) {
+        for (List<String> batch : Iterables.partition(names, KafkaClients.PER_REQUEST)) {
             List<TopicDescription> described = kafka.describe(batch);
             if (described.size() < batch.size()) {
                 throw CommandException.kafka("topics are being created or deleted; try again", null);
@@ -243,7 +244,7 @@ public final class BackupCommand implements Runnable {
                 .map(GroupListing::groupId)
                 .toList();
         Map<String, List<Backup.Position>> groups = new TreeMap<>();
-        for (List<String> batch : KafkaClients.batches(ids, KafkaClients.PER_REQUEST)) {
+        for (List<String> batch : Iterables.partition(ids, KafkaClients.PER_REQUEST)) {
             var asked = batch.stream().collect(Collectors.toMap(id -> id, id -> new ListConsumerGroupOffsetsSpec()));
             kafka.get(
                             "read the groups' offsets",

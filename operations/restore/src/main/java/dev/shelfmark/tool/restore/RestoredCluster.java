@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.restore;
 
+import com.google.common.collect.Lists;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
@@ -283,7 +284,7 @@ final class RestoredCluster {
      * coordinator would ever complete them.
      */
     void abortOpenTransactions(Consumer<String> report) {
-        for (List<Plan.Partition> batch : KafkaClients.batches(plan.tiered(), KafkaClients.PER_REQUEST)) {
+        for (List<Plan.Partition> batch : Lists.partition(plan.tiered(), KafkaClients.PER_REQUEST)) {
             List<TopicPartition> names =
                     batch.stream().map(Plan.Partition::name).toList();
             var producers = callWithRetries(
@@ -319,7 +320,7 @@ final class RestoredCluster {
                         starts.apply(partition).offset() < partition.log().end())
                 .toList();
         kafka.consume("serve the tiered records", READER, consumer -> {
-            for (List<Plan.Partition> batch : KafkaClients.batches(partitions, READS_AT_ONCE)) {
+            for (List<Plan.Partition> batch : Lists.partition(partitions, READS_AT_ONCE)) {
                 read(consumer, batch, partition -> starts.apply(partition).offset());
                 read(consumer, batch, partition -> partition.log().end() - 1);
             }
@@ -390,7 +391,7 @@ final class RestoredCluster {
                             + " topic; run this again");
         }
         List<Map<ConfigResource, Collection<AlterConfigOp>>> requests =
-                KafkaClients.batches(planned, KafkaClients.PER_REQUEST).stream()
+                Lists.partition(planned, KafkaClients.PER_REQUEST).stream()
                         .map(this::acceptedOperations)
                         .toList();
         for (Map<ConfigResource, Collection<AlterConfigOp>> request : requests) {

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.restore;
 
+import com.google.common.collect.Lists;
 import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.audit.status.Problem;
 import dev.shelfmark.audit.status.StateMeaning;
@@ -32,7 +33,6 @@ import dev.shelfmark.tool.support.cluster.ClusterRecords;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.failure.CommandException;
-import dev.shelfmark.tool.support.kafka.KafkaClients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -337,7 +337,7 @@ final class RowTransfer {
         }
         PartitionKey key = new PartitionKey(plan.clusterId(), topicId, partition.number());
         for (List<MetadataEvent> batch :
-                KafkaClients.batches(events, Math.min(EVENTS_PER_COMMIT, store.maxSegmentsPerCommit()))) {
+                Lists.partition(events, Math.min(EVENTS_PER_COMMIT, store.maxSegmentsPerCommit()))) {
             catalogue.writer().write(key, partition.topic(), batch, Deadline.in(COMMIT_LIMIT));
         }
         return log.plan().equals(partition.log())

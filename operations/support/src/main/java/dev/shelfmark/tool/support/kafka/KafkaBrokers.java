@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.support.kafka;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.tool.support.console.Messages;
@@ -187,7 +188,7 @@ public final class KafkaBrokers implements Brokers {
         known.values().removeAll(withoutSettings);
         Map<Uuid, TopicStatus> statuses = new HashMap<>();
         names.keySet().forEach(id -> statuses.put(id, TopicStatus.of(Presence.HIDDEN)));
-        for (List<Map.Entry<Uuid, String>> batch : KafkaClients.batches(known.entrySet(), KafkaClients.PER_REQUEST)) {
+        for (List<Map.Entry<Uuid, String>> batch : Iterables.partition(known.entrySet(), KafkaClients.PER_REQUEST)) {
             var answers = admin.describeTopics(
                             batch.stream().map(Map.Entry::getValue).distinct().toList())
                     .topicNameValues();

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.support.kafka;
 
+import com.google.common.collect.Iterables;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -167,7 +168,7 @@ public final class KafkaClients implements AutoCloseable {
     /** Like {@link #settings(Collection)}, but calls {@code denied} for each topic whose settings we may not read. */
     Function<String, TopicInfo> settings(Collection<String> topics, BiConsumer<String, CommandException> denied) {
         Map<String, Config> configs = new HashMap<>();
-        for (List<String> batch : batches(topics, PER_REQUEST)) {
+        for (List<String> batch : Iterables.partition(topics, PER_REQUEST)) {
             List<ConfigResource> resources = batch.stream()
                     .map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic))
                     .toList();
@@ -246,16 +247,6 @@ public final class KafkaClients implements AutoCloseable {
         return leaders;
     }
 
-    /** Splits items into parts of at most {@code size}. */
-    public static <T> List<List<T>> batches(Collection<T> items, int size) {
-        List<T> all = List.copyOf(items);
-        List<List<T>> batches = new ArrayList<>();
-        for (int from = 0; from < all.size(); from += size) {
-            batches.add(all.subList(from, Math.min(all.size(), from + size)));
-        }
-        return batches;
-    }
-
     /** Runs {@code reading} with a new consumer that has no group, and uses the additional settings in {@code more}. */
     public void consume(String action, Map<String, Object> more, Consumer<KafkaConsumer<byte[], byte[]>> reading) {
         try (KafkaConsumer<byte[], byte[]> consumer = connection.consumer(more)) {
@@ -269,7 +260,7 @@ public final class KafkaClients implements AutoCloseable {
     public void produce(String action, List<ProducerRecord<byte[], byte[]>> records) {
         KafkaProducer<byte[], byte[]> producer = connection.producer(Duration.ofNanos(nanosLeft()));
         try {
-            for (List<ProducerRecord<byte[], byte[]>> batch : batches(records, PER_REQUEST)) {
+            for (List<ProducerRecord<byte[], byte[]>> batch : Iterables.partition(records, PER_REQUEST)) {
                 List<Future<?>> sent = new ArrayList<>();
                 for (ProducerRecord<byte[], byte[]> record : batch) {
                     Future<?> answer = producer.send(record);

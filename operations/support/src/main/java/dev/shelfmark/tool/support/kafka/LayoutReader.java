@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.support.kafka;
 
+import com.google.common.collect.Iterables;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
 import java.util.ArrayList;
@@ -84,7 +85,7 @@ final class LayoutReader {
                         .listTopics(new ListTopicsOptions().listInternal(true))
                         .names());
         List<TopicDescription> described = new ArrayList<>();
-        for (List<String> batch : KafkaClients.batches(new TreeSet<>(names), KafkaClients.PER_REQUEST)) {
+        for (List<String> batch : Iterables.partition(new TreeSet<>(names), KafkaClients.PER_REQUEST)) {
             kafka.admin()
                     .describeTopics(batch, new DescribeTopicsOptions().includeAuthorizedOperations(true))
                     .topicNameValues()
