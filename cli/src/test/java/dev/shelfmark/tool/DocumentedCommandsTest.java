@@ -131,7 +131,8 @@ class DocumentedCommandsTest {
                 Map.of(),
                 "nobody",
                 false,
-                () -> false);
+                () -> false,
+                Optional.empty());
         PrintWriter nothing = new PrintWriter(Writer.nullWriter());
         return Shelfmark.commandLine(nowhere, nothing, nothing);
     }

@@ -38,6 +38,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -146,7 +147,8 @@ final class AuditApiAgreesTest {
                 Map.of(),
                 "ada",
                 false,
-                () -> false);
+                () -> false,
+                Optional.empty());
         List<String> arguments = new ArrayList<>(List.of(line.split(" ")));
         arguments.addAll(List.of("--output", "csv", "--config", file.toString()));
         StringWriter out = new StringWriter();

@@ -52,6 +52,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -144,7 +145,8 @@ abstract class RepairContract extends StoreContract {
                 Map.of(),
                 "ada",
                 false,
-                () -> false);
+                () -> false,
+                Optional.empty());
         StringWriter output = new StringWriter();
         PrintWriter printer = new PrintWriter(output);
         int code = Shelfmark.commandLine(context, printer, printer)

@@ -14,6 +14,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** What {@code shelfmark check} finds in a catalogue by itself, segment by segment. */
 final class Surveys {
@@ -30,7 +31,8 @@ final class Surveys {
                 Map.of(),
                 "ada",
                 false,
-                () -> false);
+                () -> false,
+                Optional.empty());
         ProgressDisplay silent = new ProgressDisplay(new PrintWriter(Writer.nullWriter()), false, System::nanoTime);
         List<Finding> findings = new ArrayList<>();
         new Checkers(PartitionFilter.ALL, null, new CheckOptions(), context, silent)

@@ -37,6 +37,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicIdPartition;
@@ -122,7 +123,14 @@ public final class ImportFixture {
                 new MigrationOptions(),
                 new ProgressDisplay(new PrintWriter(Writer.nullWriter()), false, System::nanoTime),
                 new ToolContext(
-                        List.of(), connection -> kafka, Clock.systemUTC(), Map.of(), "test", false, () -> false));
+                        List.of(),
+                        connection -> kafka,
+                        Clock.systemUTC(),
+                        Map.of(),
+                        "test",
+                        false,
+                        () -> false,
+                        Optional.empty()));
     }
 
     Verification verification(MemoryBrokers kafka) {

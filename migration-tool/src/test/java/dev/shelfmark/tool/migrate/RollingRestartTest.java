@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,7 +41,14 @@ final class RollingRestartTest {
         runs(2, "kafka.OwnManager");
         runs(3, "kafka.OwnManager");
         ToolContext context = new ToolContext(
-                List.of(), unused -> shell.brokers, Clock.systemUTC(), Map.of(), "ada", false, () -> false);
+                List.of(),
+                unused -> shell.brokers,
+                Clock.systemUTC(),
+                Map.of(),
+                "ada",
+                false,
+                () -> false,
+                Optional.empty());
         ProgressDisplay progress = new ProgressDisplay(new PrintWriter(new StringWriter()), false, System::nanoTime);
         restart = new RollingRestart(new Migration(
                 shell.brokers,

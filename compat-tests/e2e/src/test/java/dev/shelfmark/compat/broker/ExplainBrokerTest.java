@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.awaitility.Awaitility;
@@ -127,7 +128,8 @@ final class ExplainBrokerTest {
                 Map.of(),
                 "test",
                 false,
-                () -> false);
+                () -> false,
+                Optional.empty());
         List<String> arguments = new ArrayList<>(List.of(command.split(" ")));
         arguments.addAll(List.of(
                 "--config=" + directory.resolve(ShelfmarkCommand.CONFIG), "--bootstrap-server=" + bootstrapServers));

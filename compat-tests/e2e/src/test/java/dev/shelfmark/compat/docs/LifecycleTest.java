@@ -253,7 +253,8 @@ final class LifecycleTest {
                         directory.resolve("owner.properties").toString()),
                 "ada",
                 false,
-                () -> false);
+                () -> false,
+                Optional.empty());
         StringWriter printed = new StringWriter();
         int exit = Shelfmark.commandLine(context, new PrintWriter(printed), new PrintWriter(printed))
                 .execute(arguments);

@@ -32,7 +32,8 @@ final class SegmentLayoutsTest {
                     "",
                     new AivenLayout(),
                     Set.of(AivenCustomMetadata.REMOTE_SIZE, AivenCustomMetadata.OBJECT_KEY),
-                    null);
+                    null,
+                    Path.of(System.getProperty("java.io.tmpdir")));
         }
 
         @Override

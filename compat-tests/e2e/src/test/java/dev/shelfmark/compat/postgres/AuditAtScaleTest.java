@@ -36,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -270,7 +271,8 @@ final class AuditAtScaleTest {
                 Map.of(),
                 "test",
                 false,
-                () -> false);
+                () -> false,
+                Optional.empty());
     }
 
     private static ProgressDisplay noProgress() {

@@ -140,7 +140,8 @@ class ReleasedNamesTest {
                 Map.of(),
                 "nobody",
                 false,
-                () -> false);
+                () -> false,
+                Optional.empty());
         return Shelfmark.commandLine(nowhere, new PrintWriter(output), new PrintWriter(output));
     }
 

@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.audit;
 
-import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.TextualId;
@@ -24,12 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param damaged whether the summary's count of live segments differs from the rows, so that brokers refuse the partition
  */
 record PartitionFacts(
-        int number,
-        @Nullable PartitionLog log,
-        PartitionSummary summary,
-        List<SegmentRecord> live,
-        UploadProgress uploads,
-        boolean damaged) {
+        int number, @Nullable PartitionLog log, List<SegmentRecord> live, UploadProgress uploads, boolean damaged) {
 
     static PartitionFacts of(int number, @Nullable PartitionLog log, PartitionRows rows, List<Finding> findings) {
         boolean damaged = findings.stream()
@@ -42,8 +36,7 @@ record PartitionFacts(
         List<SegmentRecord> live = rows.live().stream()
                 .filter(segment -> outsideLog.isEmpty() || !outsideLog.contains(TextualId.of(segment.segmentId())))
                 .toList();
-        return new PartitionFacts(
-                number, log, rows.summary(), live, new UploadProgress(rows.summary(), rows.all(), log), damaged);
+        return new PartitionFacts(number, log, live, new UploadProgress(rows.summary(), rows.all(), log), damaged);
     }
 
     /** Returns the live segments in a state, by start offset. */

@@ -48,10 +48,6 @@ final class Tally {
         return Collections.unmodifiableMap(entries);
     }
 
-    boolean isEmpty() {
-        return entries.isEmpty();
-    }
-
     /** Whether a finding is more than a warning. */
     boolean isSerious() {
         return entries.keySet().stream().anyMatch(key -> key.severity() != Severity.WARNING);

@@ -33,6 +33,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
@@ -108,13 +109,15 @@ final class LargeBucketTest extends TieredCluster implements ObjectStorage {
                                 Map.of(),
                                 "ada",
                                 false,
-                                () -> false),
+                                () -> false,
+                                Optional.empty()),
                         new ProgressDisplay(new PrintWriter(Writer.nullWriter()), false, System::nanoTime))
                 .ofCatalogue(Shell.CLUSTER, shell.store().listing(), shell.provider.administration());
         AtomicLong missing = new AtomicLong();
         try (Workers requests = new Workers(32, 100, () -> false);
                 BucketIndex index = new BucketIndex(
-                        new Bucket(this, "", new AivenLayout(), null, null),
+                        new Bucket(
+                                this, "", new AivenLayout(), null, null, Path.of(System.getProperty("java.io.tmpdir"))),
                         Shell.CLUSTER,
                         requests,
                         BucketIndex.Depth.AS_NEEDED,

@@ -45,14 +45,6 @@ public record PartitionRows(
         Map<String, String> unreadable,
         @Nullable Excerpt excerpt) {
 
-    PartitionRows(
-            PartitionSummary summary,
-            @Nullable String summaryError,
-            Map<UUID, SegmentRecord> byId,
-            Map<String, String> unreadable) {
-        this(summary, summaryError, 0, byId, groupByState(byId.values()), unreadable, null);
-    }
-
     /** Returns the rows of an excerpt. */
     public static PartitionRows of(Excerpt excerpt) {
         Map<UUID, SegmentRecord> rows = inOrder(excerpt.segments());
@@ -102,7 +94,7 @@ public record PartitionRows(
             try {
                 PartitionSummary summary = partition.summary();
                 rows.replaceAll((id, row) -> DeletionMark.applyTo(row, summary));
-                return new PartitionRows(summary, null, rows, unreadable);
+                return new PartitionRows(summary, null, 0, rows, groupByState(rows.values()), unreadable, null);
             } catch (StoreException.PartialCommit e) {
                 summaryError = String.valueOf(e.getMessage());
                 // The listing may lack the partition, if the part that is missing is its entry in that list.

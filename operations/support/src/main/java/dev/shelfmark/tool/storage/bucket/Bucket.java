@@ -42,22 +42,13 @@ public final class Bucket implements AutoCloseable {
     private volatile @Nullable Set<AivenCustomMetadata> aivenFields;
 
     /**
-     * Creates a bucket that owns the storage, and keeps temporary files in Java's temporary directory.
+     * Creates a bucket that owns the storage, and keeps temporary files in {@code workDirectory}.
      *
      * @param prefix the exact prefix that the RemoteStorageManager puts before every key
      * @param aivenFields the plugin's {@code custom.metadata.fields.include}, or null if it is unknown
      * @param inventory an inventory to read instead of listing the storage, or null
      */
     public Bucket(
-            ObjectStorage storage,
-            String prefix,
-            SegmentLayout layout,
-            @Nullable Set<AivenCustomMetadata> aivenFields,
-            @Nullable Inventory inventory) {
-        this(storage, prefix, layout, aivenFields, inventory, SpillFile.DEFAULT_DIRECTORY);
-    }
-
-    Bucket(
             ObjectStorage storage,
             String prefix,
             SegmentLayout layout,

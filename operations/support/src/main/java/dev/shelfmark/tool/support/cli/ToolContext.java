@@ -34,18 +34,6 @@ public record ToolContext(
         BooleanSupplier stopped,
         Optional<Keyboard> keyboard) {
 
-    /** Creates the context of a command that cannot ask questions. */
-    public ToolContext(
-            List<StoreProvider> providers,
-            Brokers.Connector brokers,
-            Clock clock,
-            Map<String, String> environment,
-            String user,
-            boolean terminal,
-            BooleanSupplier stopped) {
-        this(providers, brokers, clock, environment, user, terminal, stopped, Optional.empty());
-    }
-
     /** The context of a running command. */
     public static ToolContext of(CommandSpec command) {
         return ((RootCommand) command.root().userObject()).context();
