@@ -71,12 +71,13 @@ final class ProbesTest extends WatchedTopic {
     }
 
     @ParameterizedTest
-    @CsvSource({"PT0S", "P30D"})
-    void probesFindALossInTheMiddleAndStayThereUntilItHasExpired(Duration pause) {
+    @CsvSource({"PT0S, true", "P30D, true", "P30D, false"})
+    void probesFindALossInTheMiddleAndStayThereUntilItHasExpired(Duration pause, boolean kafka4) {
+        shell.brokers.kafka4 = kafka4;
         dateRecords(pause);
         shell.brokers.lostOffsets = offset -> offset >= 200 && offset < 1_800;
-        watch(Manager.SHELFMARK, " --topic orders");
-        for (int round = 0; round < 100 && findings().isEmpty(); round++) {
+        watch(Manager.SHELFMARK, " --topic orders --probe");
+        for (int round = 0; round < 300 && findings().isEmpty(); round++) {
             rounds(1);
         }
         rounds(3);

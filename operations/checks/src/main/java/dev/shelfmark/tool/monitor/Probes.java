@@ -248,12 +248,14 @@ final class Probes implements Job, AutoCloseable {
                 ? LongStream.of(failure.sinceMs()).filter(sinceMs -> sinceMs != ReadProbe.FIRST)
                 : positions.getOrDefault(partition, ProbePositions.NONE).next(target.log(), now);
         Brokers cluster = Objects.requireNonNull(brokers);
-        for (long sinceMs : timestamps.limit(kafka4 ? TIMESTAMPS_PER_PROBE : 1).toArray()) {
+        long[] tries = timestamps.limit(kafka4 ? TIMESTAMPS_PER_PROBE : 1).toArray();
+        for (long sinceMs : tries) {
             ReadProbe probe = cluster.probe(partition, sinceMs, sparedUntil.keySet());
             if (probe.result() != ReadProbe.Result.NOT_FOUND) {
                 return probe;
             }
         }
+        positions.computeIfPresent(partition, (unused, known) -> known.withMiss(!kafka4 && tries.length > 0));
         return cluster.probe(partition, ReadProbe.FIRST, sparedUntil.keySet());
     }
 
