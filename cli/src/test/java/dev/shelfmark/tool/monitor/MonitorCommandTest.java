@@ -196,11 +196,13 @@ final class MonitorCommandTest extends WatchedTopic {
         watch(Manager.KAFKA, "");
 
         shell.brokers.truncate(shell.brokers.records().get(0).partition(), 20);
+        partition.size = 2 * SEGMENT;
+        partition.tier(10);
         rounds(2);
 
         assertThat(kindsOf(Manager.KAFKA, "check --quick")).contains("GAP");
         assertThat(findings()).contains("GAP orders");
-        assertThat(gauge("topic_remote_size_bytes", TOPIC)).contains(40.0 * SEGMENT);
+        assertThat(gauge("topic_remote_size_bytes", TOPIC)).contains(60.0 * SEGMENT);
     }
 
     @Test

@@ -106,13 +106,13 @@ final class ProbesTest extends WatchedTopic {
     }
 
     @Test
-    void aTopicWithoutTimestampsGetsOneProbeAndOneNote() {
+    void aTopicWithoutTimestampsIsLeftAloneOnceASecondProbeAgrees() {
         new Partition(TOPIC, 0, 3).tier(1);
         ordersAnswers(Result.NOT_FOUND);
         watch(Manager.SHELFMARK, " --topic orders");
         rounds(12);
 
-        assertThat(probes).hasSize(1);
+        assertThat(probes).hasSize(2);
         assertThat(log()).containsOnlyOnce("no timestamps");
         assertThat(findings()).isEmpty();
         assertThat(gauge("topic_readable", TOPIC)).isEmpty();

@@ -129,9 +129,8 @@ final class HealthyLoad implements AutoCloseable {
                         watched.monitor().log())
                 .hasSize(1);
         softly.assertThat(watched.monitor().log().lines().filter(line -> line.contains("no timestamps")))
-                .singleElement()
-                .asString()
-                .contains("undated");
+                .hasSize(1)
+                .allMatch(line -> line.contains("undated"));
         softly.assertThat(watched.prometheus().fired())
                 .as("the alerts of the healthy cluster")
                 .isEmpty();

@@ -64,6 +64,7 @@ final class Probes implements Job, AutoCloseable {
     private final Map<TopicPartition, Instant> partitionProbedAt = new HashMap<>();
     private final Map<Integer, Instant> leaderProbedAt = new HashMap<>();
     private final Map<String, Instant> skippedUntil = new HashMap<>();
+    private final Set<String> foundNothing = new HashSet<>();
     private final Set<Integer> silentLeaders = new HashSet<>();
     private @Nullable Brokers brokers;
     private Instant nextRefreshAt = Instant.MIN;
@@ -122,6 +123,7 @@ final class Probes implements Job, AutoCloseable {
         partitionProbedAt.keySet().retainAll(found.keySet());
         topics.keySet()
                 .retainAll(found.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet()));
+        foundNothing.retainAll(topics.keySet());
         topics.replaceAll((name, reads) ->
                 reads.failure() == null || found.containsKey(reads.failure().partition())
                         ? reads
@@ -229,11 +231,16 @@ final class Probes implements Job, AutoCloseable {
             log.warning("broker " + probe.leader() + " did not answer a probe of " + partition
                     + ", and will not be probed for " + Formats.duration(spare.toMillis()));
         } else if (probe.result() == ReadProbe.Result.READ) {
+            foundNothing.remove(partition.topic());
             silentLeaders.remove(probe.leader());
             positions.put(
                     partition,
                     positions.getOrDefault(partition, ProbePositions.NONE).after(probe));
         } else if (probe.result() == ReadProbe.Result.NOT_FOUND) {
+            if (foundNothing.add(partition.topic())) {
+                // This can also happen once to a healthy topic, while retention deletes its segments.
+                return;
+            }
             skippedUntil.put(partition.topic(), began.plus(SKIP_WITHOUT_TIMESTAMPS));
             log.note(ReadCheck.cannotProbe(probe));
         }
