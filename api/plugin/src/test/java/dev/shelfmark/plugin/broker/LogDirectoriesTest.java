@@ -120,8 +120,10 @@ class LogDirectoriesTest {
         for (Map.Entry<String, GaugeMXBean> gauge : gauges.entrySet()) {
             ObjectName name =
                     new ObjectName("kafka.log:type=Log,name=" + gauge.getKey() + ",topic=" + topic + ",partition=0");
+            // JMX refuses to register one object twice, and a lambda that captures nothing is always the same object.
+            GaugeMXBean own = () -> gauge.getValue().getValue();
             ManagementFactory.getPlatformMBeanServer()
-                    .registerMBean(new StandardMBean(gauge.getValue()::getValue, GaugeMXBean.class, true), name);
+                    .registerMBean(new StandardMBean(own, GaugeMXBean.class, true), name);
             registered.add(name);
         }
     }
