@@ -27,6 +27,7 @@ import org.assertj.core.api.SoftAssertions;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * fire nothing.
  */
 @Tag("long-commands")
+@Order(1) // It takes longest, and would otherwise run on its own at the end.
 @Timeout(1800)
 final class AccidentDrillTest {
 
