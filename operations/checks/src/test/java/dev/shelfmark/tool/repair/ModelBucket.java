@@ -145,7 +145,7 @@ final class ModelBucket {
 
         @Override
         public String toString() {
-            return "#%d (%d-%d, epochs %s)"
+            return "#%s (%s-%s, epochs %s)"
                     .formatted(
                             uploads.indexOf(this),
                             segment.startOffset(),

@@ -7,7 +7,6 @@ import static dev.shelfmark.tool.repair.ModelBucket.FILES;
 import static dev.shelfmark.tool.repair.ModelCatalogue.KEY;
 import static dev.shelfmark.tool.repair.ModelCatalogue.TOPIC;
 
-import com.google.common.collect.Iterables;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.LeaderEpochs;
@@ -88,7 +87,7 @@ final class ModelCluster {
         // Ids are repeatable, but their order says nothing about the order of the uploads.
         UUID id = UUID.nameUUIDFromBytes((shell.now + " " + last).getBytes(StandardCharsets.UTF_8));
         SegmentRecord segment = SegmentRecord.builder(id, first, last, epochsOf(records))
-                .maxTimestampMs(Iterables.getLast(records).produced().toEpochMilli())
+                .maxTimestampMs(records.get(records.size() - 1).produced().toEpochMilli())
                 .sizeInBytes(records.size() * ModelLog.RECORD_BYTES)
                 .txnIndexEmpty(last % 2 == 0)
                 .brokerId(leader)
@@ -166,7 +165,7 @@ final class ModelCluster {
 
     void applyRetention() {
         for (Upload upload : uploadsWhoseRow(SegmentRecord::finished)) {
-            Message last = Iterables.getLast(upload.records);
+            Message last = upload.records.get(upload.records.size() - 1);
             if (log.contains(last) && log.hasExpired(last)) {
                 deleteRecordsBefore(last.offset() + 1);
             }
