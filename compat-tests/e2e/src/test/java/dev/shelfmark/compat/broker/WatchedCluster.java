@@ -60,6 +60,8 @@ final class WatchedCluster implements AutoCloseable {
         try {
             List<Integer> targets = new ArrayList<>(List.of(Ports.free()));
             String rules = Files.readString(OBSERVABILITY.resolve("prometheus-alerts.yml"))
+                    // A busy broker can have a write in progress at five scrapes in a row.
+                    .replace("waiting_writes[5m]", "waiting_writes[30m]")
                     // Once shortened, these rules would fire before the first scrape of a busy machine.
                     .replaceAll("(expr: absent.*\\n +for:) \\w+", "$1 60m");
             TestCluster.Builder builder = TestCluster.builder().brokers(brokers);
