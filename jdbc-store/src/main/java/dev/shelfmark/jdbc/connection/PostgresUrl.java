@@ -21,7 +21,7 @@ import org.postgresql.ssl.NonValidatingFactory;
  * {@code DescribeConfigs}, so they must not contain secrets. We also reject parameters for which Shelfmark has a
  * setting, because the URL would silently override the setting.
  */
-record PostgresUrl(Properties parsed) {
+record PostgresUrl(String text, Properties parsed) {
 
     /** The first version that can refuse to send a password in clear text. */
     private static final String OLDEST_DRIVER = "42.7.11";
@@ -116,7 +116,7 @@ record PostgresUrl(Properties parsed) {
                     + " must be primary or left out: a standby lags behind, and a"
                     + " catalogue read from it may lack segments that exist");
         }
-        return new PostgresUrl(parsed);
+        return new PostgresUrl(url, parsed);
     }
 
     /**

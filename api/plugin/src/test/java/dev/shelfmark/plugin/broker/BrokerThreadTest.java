@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The table of broker threads in {@code docs/ARCHITECTURE.md}: the names that Kafka gives, and the longest wait of each. */
+/** The table of broker threads in {@code docs/design/internals.md}: the names that Kafka gives, and the longest wait of each. */
 class BrokerThreadTest {
 
     /** As Kafka 4.0 to 4.4 name them; the last three are threads of requests, of schedules, and of an embedded broker's tests. */
@@ -79,7 +79,7 @@ class BrokerThreadTest {
     }
 
     private static String row(String thread) throws IOException {
-        try (Stream<String> lines = Files.lines(Path.of("..", "..", "docs", "ARCHITECTURE.md"))) {
+        try (Stream<String> lines = Files.lines(Path.of("..", "..", "docs", "design/internals.md"))) {
             List<String> rows =
                     lines.filter(line -> line.startsWith("| " + thread)).toList();
             assertThat(rows).as("rows of " + thread).hasSize(1);
