@@ -179,6 +179,16 @@ final class ProbesTest extends WatchedTopic {
     }
 
     @Test
+    void anErrorConfirmsATimeoutSoThatTheTwoCannotAlternateUnreported() {
+        AtomicInteger asked = new AtomicInteger();
+        shell.brokers.probeResults = unused -> asked.getAndIncrement() % 2 == 0 ? Result.TIMED_OUT : Result.FAILED;
+        watch(Manager.SHELFMARK, " --topic orders");
+        minutes(8);
+
+        assertThat(findings()).containsExactly("UNREADABLE_TOPIC orders");
+    }
+
+    @Test
     void aBucketThatKeepsHangingGetsTwoProbesInAnHour() {
         shell.brokers.probeResults = unused -> Result.TIMED_OUT;
         watch(Manager.SHELFMARK, "");

@@ -124,6 +124,7 @@ final class Probes implements Job, AutoCloseable {
         topics.keySet()
                 .retainAll(found.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet()));
         foundNothing.retainAll(topics.keySet());
+        skippedUntil.keySet().retainAll(topics.keySet());
         topics.replaceAll((name, reads) ->
                 reads.failure() == null || found.containsKey(reads.failure().partition())
                         ? reads

@@ -65,7 +65,8 @@ record TopicReads(
     private TopicReads afterError(ReadProbe probe, Instant now, Duration stalledAfter) {
         ReadProbe last = failure;
         if (last == null || !last.isError() || (!confirmed && last.leader() != probe.leader())) {
-            return new TopicReads(now, readAt, probe, now, now, false, confirmed);
+            boolean failsSecondTry = hasTimedOut() && probe.result() == ReadProbe.Result.FAILED;
+            return new TopicReads(now, readAt, probe, now, now, false, confirmed || failsSecondTry);
         }
         // An old error says nothing about the time since, in which the leader may have restarted. But we do not start
         // over twice in a row, because the pauses are also long when many topics fail slowly.
