@@ -993,6 +993,7 @@
         <compiler.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -Xep:DefaultLocale:ERROR -XepOpt:NullAway:OnlyNullMarked=true</compiler.checks>
       </properties>
       <modules>
+        <module>compat-tests/kafka-integration-suite</module>
         <module>compat-tests/kafka-unit-suite</module>
       </modules>
       <build>

@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Runs an import's writes in the background, one at a time and in order. A write begins as soon as the one before it
- * has succeeded, so the store need not wait for the caller. After a failure, no further write begins.
+ * has succeeded, so the store need not wait for the caller. After a failure, no queued write begins.
  *
  * <p>If a write has failed, the methods that wait rethrow its exception and clear the queue. An interrupt does not end
  * a wait, because the write may still be applied. Not thread-safe.

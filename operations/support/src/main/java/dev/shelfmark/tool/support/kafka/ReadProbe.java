@@ -34,7 +34,7 @@ public record ReadProbe(
         LEADER_LOST,
         /** The timestamp leads to none of the records that only the remote storage has. */
         NOT_FOUND,
-        /** The leader was not asked, for example because all records are on the disk, or it has changed meanwhile. */
+        /** The probe shows nothing, for example because all records are on the disk, or the leader has changed. */
         NOTHING_TO_READ
     }
 

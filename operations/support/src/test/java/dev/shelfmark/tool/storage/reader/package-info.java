@@ -1,4 +1,4 @@
-/** Tests of the commands that read records. */
+/** Fixtures for the commands that read records. */
 @NullMarked
 package dev.shelfmark.tool.storage.reader;
 
