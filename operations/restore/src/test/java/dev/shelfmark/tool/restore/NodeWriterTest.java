@@ -91,7 +91,10 @@ class NodeWriterTest {
     /** Of Shelfmark's own code, the process gets only what the command gives it. */
     private static String classPath() {
         return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                .filter(entry -> Path.of(entry).getFileName().toString().matches("test-classes|(?!shelfmark-).*\\.jar"))
+                .filter(entry -> Path.of(entry)
+                        .getFileName()
+                        .toString()
+                        .matches("test-classes|.*-tests[.]jar|(?!shelfmark-).*[.]jar"))
                 .collect(Collectors.joining(File.pathSeparator, "", File.pathSeparator + KafkaHome.ownJars()));
     }
 
