@@ -10,6 +10,10 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -83,6 +87,15 @@ class DamagedTopicBrokerTest {
 
         /** Kafka 3.9 does not list the broker any more, and it has never run the plugin. */
         void loseTheSecondBroker() {
+            // If the first broker was quicker to start, it has all partitions of the topic.
+            Admin admin = cluster().admin();
+            var move = Map.of(new TopicPartition(METADATA, 0), Optional.of(new NewPartitionReassignment(List.of(2))));
+            Kafka.answer(admin.alterPartitionReassignments(move).all(), "moving a partition of " + METADATA);
+            TwoBrokers.eventually(
+                    "the move to end",
+                    () -> assertThat(Kafka.answer(
+                                    admin.listPartitionReassignments().reassignments(), "listing the moves"))
+                            .isEmpty());
             cluster().broker(2).kill();
             cluster().awaitDown(cluster().broker(2));
 
