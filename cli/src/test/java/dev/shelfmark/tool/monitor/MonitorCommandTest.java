@@ -394,6 +394,17 @@ final class MonitorCommandTest extends WatchedTopic {
     }
 
     @Test
+    void aTopicThatIsDeletedDuringTheCheckIsNoSilentLeader() {
+        Partition gone = new Partition("payments", 0, 4);
+        gone.tier(1);
+        PartitionLog log = Objects.requireNonNull(shell.brokers.logs.get(gone.id));
+        shell.brokers.logs.put(gone.id, new PartitionLog(log.partition(), log.topic(), 4, -1, -1, -1, -1, -1, -1));
+        shell.brokers.onLogs = () -> shell.brokers.topics.remove(gone.id.topicId());
+
+        assertThat(kindsOf(Manager.SHELFMARK, "check --quick")).isEmpty();
+    }
+
+    @Test
     void aLeaderThatDoesNotAnswerHidesOnlyItsOwnPartitions() {
         Partition silent = new Partition("payments", 0, 4);
         silent.tier(1);

@@ -170,7 +170,11 @@ public final class CheckRun {
             for (TopicIdPartition id : leaderless) {
                 if (isExamined(id)) {
                     offsets.put(keyOf(id), TieredOffsets.UNKNOWN);
-                    omit(Unexamined.COVERAGE, noLeader(id));
+                    // A leader also gives no offsets for a topic that is being deleted.
+                    if (!unanswered.containsKey(id)
+                            || !topics.wasDeletedSince(keyOf(id).topicId())) {
+                        omit(Unexamined.COVERAGE, noLeader(id));
+                    }
                 }
             }
             brokers.tieredOffsets(id -> isExamined(id) && !leaderless.contains(id))

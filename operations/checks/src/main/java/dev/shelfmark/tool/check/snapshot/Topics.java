@@ -372,6 +372,9 @@ public final class Topics {
 
     /** Asks the brokers whether a topic was deleted since it was listed. The answer is cached. */
     public boolean wasDeletedSince(UUID id) {
+        if (!topics.containsKey(id)) {
+            return false;
+        }
         return deletedSince.computeIfAbsent(id, unused -> {
             Uuid uuid = KafkaMapping.uuid(id);
             String name = Objects.requireNonNull(topics.get(id)).name();

@@ -91,6 +91,8 @@ public final class MemoryBrokers implements Brokers {
     /** Runs before each answer about where logs begin and end. */
     public Runnable onLogRanges = () -> {};
 
+    public Runnable onLogs = () -> {};
+
     public Runnable onEpochEnds = () -> {};
 
     /** Runs whenever the leaders are asked which offsets are tiered. */
@@ -334,6 +336,7 @@ public final class MemoryBrokers implements Brokers {
 
     @Override
     public Map<TopicIdPartition, PartitionLog> logs(Collection<String> names) {
+        onLogs.run();
         Map<TopicIdPartition, PartitionLog> asked = new HashMap<>(logs);
         asked.keySet().removeIf(partition -> !names.contains(partition.topic()));
         return asked;
