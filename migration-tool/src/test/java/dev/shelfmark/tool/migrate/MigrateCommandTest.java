@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
@@ -92,6 +93,19 @@ class MigrateCommandTest extends MigratingCluster {
         migrate().exits(0);
         assertThat(now().state()).isEqualTo(ClusterState.READY);
         assertThat(fenced()).hasSize(3);
+    }
+
+    @Test
+    void aMarkerWhoseWriteTimesOutKeepsTheClusterDraining() {
+        atChange(ClusterState.DRAINING_TO_READY, 2, () -> {
+            throw CommandException.kafka("no answer from the brokers", new TimeoutException("late"));
+        });
+
+        assertThat(migrate().exits(4).err()).contains("run 'shelfmark migrate' again");
+
+        assertThat(fenced()).hasSize(1);
+        assertThat(now().state()).isEqualTo(ClusterState.DRAINING_TO_READY);
+        migrate().exits(0);
     }
 
     @Test
@@ -189,6 +203,8 @@ class MigrateCommandTest extends MigratingCluster {
     void brokerThatNeverAcknowledgesIsNamedAndNothingChanges() {
         brokers.deaf.add(2);
         deadline = "2";
+        Set<ClusterState> readIn = ConcurrentHashMap.newKeySet();
+        shell.brokers.onPoll = () -> readIn.add(now().state());
 
         Result result = migrate().exits(1);
 
@@ -200,6 +216,7 @@ class MigrateCommandTest extends MigratingCluster {
                 .contains("is waiting for 2 writes that are under way");
         assertThat(now().state()).isEqualTo(ClusterState.IMPORTING);
         assertThat(now().note()).contains("gave up");
+        assertThat(readIn).as("the last comparison waits for every writer").containsExactly(ClusterState.IMPORTING);
         brokers.deaf.clear();
         deadline = "60";
         migrate().exits(0);
