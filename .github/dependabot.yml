@@ -11,6 +11,9 @@ updates:
       # The supported brokers decide these versions; tests pin older ones on purpose.
       - dependency-name: 'org.apache.kafka:*'
       - dependency-name: 'org.slf4j:*'
+      # Kafka's own suites need JUnit 5.
+      - dependency-name: 'org.junit*'
+        update-types: ['version-update:semver-major']
       # Newer versions need Java 21.
       - dependency-name: com.google.errorprone:error_prone_core
       - dependency-name: com.puppycrawl.tools:checkstyle
