@@ -30,6 +30,7 @@ import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The histories in which Kafka's sum of sizes is wrong. In each, the log start offset must end up exactly where the limit puts it. */
 @Tag("long-kafka")
+@Order(1) // It takes longest, and would otherwise run on its own at the end.
 @Timeout(1500)
 final class RetentionCasesBrokerTest {
 
