@@ -530,6 +530,10 @@ class RestoreBrokerTest {
                             .entities()
                             .get())
                     .isEqualTo(Map.of(EVERY_USER, Map.of(quota.key(), quota.value())));
+
+            var marker = Map.of(new TopicPartition(MetadataTopic.NAME, 0), RecordsToDelete.beforeOffset(1));
+            cluster.admin().deleteRecords(marker).all().get();
+            assertThat(lost.run(Step.FINISH).exits(1).output()).contains("cutover marker", "Run 'shelfmark repair'");
         }
     }
 
