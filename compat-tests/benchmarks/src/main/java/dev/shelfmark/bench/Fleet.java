@@ -62,7 +62,7 @@ final class Fleet {
         }
 
         Layout layout() {
-            return Layout.measured(brokers * led, 0, segments);
+            return Layout.measured(brokers * led, segments);
         }
 
         List<TopicIdPartition> ledBy(int broker) {

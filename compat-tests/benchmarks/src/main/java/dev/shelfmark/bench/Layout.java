@@ -27,30 +27,15 @@ record Layout(String topic, int partitions, int deleted, int live) {
 
     static final int OFFSETS = 1_000;
     static final int EPOCH = 5;
-    private static final int BROKER = 1;
-    private static final int BYTES = 256 * 1024 * 1024;
+    static final int BROKER = 1;
+    static final int BYTES = 256 * 1024 * 1024;
 
     private static final long FIRST_TIMESTAMP_MS = 1_700_000_000_000L;
     private static final long MIX = 0x9E3779B97F4A7C15L;
 
     /** The catalogue that both sides are measured with. */
-    static Layout measured(int partitions, int deleted, int live) {
-        return new Layout("measured", partitions, deleted, live);
-    }
-
-    /** The same live segments, after so many times as many deleted ones. */
-    Layout aged(int factor) {
-        return new Layout(topic, partitions, factor * live, live);
-    }
-
-    /** The first offset of each partition's live segments. */
-    long firstOffset() {
-        return startOffset(deleted);
-    }
-
-    /** The total number of deleted segments. */
-    long deletedSegments() {
-        return (long) partitions * deleted;
+    static Layout measured(int partitions, int live) {
+        return new Layout("measured", partitions, 0, live);
     }
 
     /** The total number of live segments. */
@@ -81,7 +66,7 @@ record Layout(String topic, int partitions, int deleted, int live) {
         return startOffset(segment) + OFFSETS - 1;
     }
 
-    private static long timestampMs(long segment) {
+    static long timestampMs(long segment) {
         return FIRST_TIMESTAMP_MS + segment * 60_000;
     }
 

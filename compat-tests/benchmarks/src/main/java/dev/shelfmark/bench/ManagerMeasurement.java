@@ -46,7 +46,6 @@ final class ManagerMeasurement {
 
     static final String PARTITIONS = "partitions";
     static final String SEGMENTS = "segments";
-    static final String HISTORY = "history";
     static final String LOOKUPS = "lookups";
 
     static final String WRITE_SECONDS = "write.seconds";
@@ -82,7 +81,7 @@ final class ManagerMeasurement {
 
     ManagerMeasurement(Map<String, ?> settings) {
         this.settings = settings;
-        this.layout = Layout.measured(number(PARTITIONS), number(HISTORY), number(SEGMENTS));
+        this.layout = Layout.measured(number(PARTITIONS), number(SEGMENTS));
         this.partitions = layout.all();
         this.lookups = number(LOOKUPS);
     }
@@ -194,7 +193,7 @@ final class ManagerMeasurement {
         long deadline = System.nanoTime() + LIMIT.toNanos();
         while (true) {
             try {
-                long offset = layout.firstOffset();
+                long offset = 0;
                 layout.check(manager.remoteLogSegmentMetadata(partition, Layout.EPOCH, offset), partition, offset);
                 return;
             } catch (KafkaException | RemoteStorageException | IllegalStateException e) {
@@ -224,7 +223,7 @@ final class ManagerMeasurement {
         for (int i = 0; i < 2 * count; i++) {
             long question = questions.applyAsLong(i);
             TopicIdPartition partition = partitions.get((int) (question / perPartition));
-            long offset = layout.firstOffset() + question % perPartition * (Layout.OFFSETS / LOOKUPS_PER_SEGMENT);
+            long offset = question % perPartition * (Layout.OFFSETS / LOOKUPS_PER_SEGMENT);
             long begin = System.nanoTime();
             var answer = manager.remoteLogSegmentMetadata(partition, Layout.EPOCH, offset);
             nanos[i % count] = System.nanoTime() - begin;
@@ -277,7 +276,7 @@ final class ManagerMeasurement {
             }
             RemoteLogSegmentMetadata first =
                     manager.listRemoteLogSegments(partition, Layout.EPOCH).next();
-            layout.checkListed(first, partition, layout.firstOffset());
+            layout.checkListed(first, partition, 0);
         }
     }
 

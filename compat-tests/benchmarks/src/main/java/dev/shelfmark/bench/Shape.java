@@ -12,8 +12,7 @@ enum Shape {
 
     /** A single partition. */
     DEEP,
-    /** Like {@link #STANDARD}, but measured at several ages, at which most segments have been deleted again. */
-    AGED,
+
     /** A {@link LoadedCatalogue}, which can be far larger than the others because it has no metadata topic. */
     LOADED;
 
@@ -22,12 +21,12 @@ enum Shape {
     /** Returns a catalogue of this shape with about so many live segments, and no deleted ones. */
     Layout layout(int segments) {
         int partitions = switch (this) {
-            case STANDARD, AGED -> Math.min(1_000, segments / FEWEST_SEGMENTS);
+            case STANDARD -> Math.min(1_000, segments / FEWEST_SEGMENTS);
             case WIDE -> segments / FEWEST_SEGMENTS;
             case DEEP -> 1;
             case LOADED -> throw new IllegalStateException("a loaded catalogue has many topics, so it has no layout");
         };
-        return Layout.measured(partitions, 0, segments / partitions);
+        return Layout.measured(partitions, segments / partitions);
     }
 
     @Override

@@ -4,6 +4,8 @@ import dev.shelfmark.compat.broker.Kafka;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -11,10 +13,14 @@ import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.server.log.remote.metadata.storage.RemoteLogMetadataTopicPartitioner;
 import org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteLogMetadataSerde;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +29,11 @@ final class TopicFiller implements AutoCloseable {
 
     static final String TOPIC = "__remote_log_metadata";
     static final int PARTITIONS = 50;
+
+    private static final List<RemoteLogSegmentState> LATER_STATES = List.of(
+            RemoteLogSegmentState.COPY_SEGMENT_FINISHED,
+            RemoteLogSegmentState.DELETE_SEGMENT_STARTED,
+            RemoteLogSegmentState.DELETE_SEGMENT_FINISHED);
 
     private final RemoteLogMetadataSerde serde = new RemoteLogMetadataSerde();
     private final RemoteLogMetadataTopicPartitioner partitioner = new RemoteLogMetadataTopicPartitioner(PARTITIONS);
@@ -70,6 +81,31 @@ final class TopicFiller implements AutoCloseable {
                 }
             }
         }
+        flush();
+    }
+
+    /** Writes the upload and the deletion of each partition's first offsets, as one segment each in leader epoch 0. */
+    void fillWithDeleted(List<TopicIdPartition> partitions, int segments) {
+        SplittableRandom random = new SplittableRandom(1);
+        for (long offset = 0; offset < segments; offset++) {
+            long time = Layout.timestampMs(offset);
+            for (TopicIdPartition partition : partitions) {
+                var id = new RemoteLogSegmentId(partition, new Uuid(random.nextLong(), random.nextLong()));
+                send(
+                        partition,
+                        new RemoteLogSegmentMetadata(
+                                id, offset, offset, time, Layout.BROKER, time, Layout.BYTES, Map.of(0, offset)));
+                for (RemoteLogSegmentState state : LATER_STATES) {
+                    send(
+                            partition,
+                            new RemoteLogSegmentMetadataUpdate(id, time, Optional.empty(), state, Layout.BROKER));
+                }
+            }
+        }
+        flush();
+    }
+
+    private void flush() {
         producer.flush();
         Exception failed = failure;
         if (failed != null) {

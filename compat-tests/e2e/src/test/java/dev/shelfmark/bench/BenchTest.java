@@ -31,11 +31,11 @@ final class BenchTest {
     }
 
     @Test
-    void theAgedShapeIsMeasuredAtThreeAges() {
-        assertThat(rowsOf("--quick", "--shape", "aged"))
-                .filteredOn(row -> row.contains("until every partition answers"))
-                .map(row -> row.replaceAll(".*aged, |: .*", ""))
-                .containsExactly("10 live and 0 deleted", "10 live and 100 deleted", "10 live and 1000 deleted");
+    void theRestartIsMeasuredWithLocalAndTieredRecords() {
+        assertThat(rowsOf("--quick", "--restart"))
+                .satisfiesExactly(
+                        row -> assertThat(row).contains("1000 deleted: a local record"),
+                        row -> assertThat(row).contains("1000 deleted: a tiered record"));
     }
 
     @Test

@@ -33,12 +33,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** The views for SQL users: the queries of docs/guides/audit.md, run as an auditor. */
+/** The views for SQL users: the queries of the README and docs/guides/audit.md, run as an auditor. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("integration")
 final class AuditViewsTest {
 
     private static final Pattern QUERY = Pattern.compile("### ([^\\n]*)\\n```sql\\n(.*?)```", Pattern.DOTALL);
+    private static final Pattern QUERY_AND_RESULT = Pattern.compile("(?s)```sql\\n(.*?)```\\s*```text\\n(.*?)```");
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
     private final TestDatabase database = TestServer.shared().database();
@@ -50,6 +51,7 @@ final class AuditViewsTest {
     private final SegmentRecord answering =
             AuditFixture.segment(COPY_SEGMENT_FINISHED, 84_000, 84_999, Map.of(3, 84_000L, 4, 84_100L), MINUTE);
     private final SegmentRecord gone = AuditFixture.segment(DELETE_SEGMENT_FINISHED, 0, 81_999, Map.of(3, 0L), MINUTE);
+    private final SegmentRecord inTheReadme = AuditFixture.finished(3, 83_000, 83_999);
 
     @BeforeAll
     void fill() {
@@ -57,7 +59,7 @@ final class AuditViewsTest {
                 .put(
                         gone,
                         AuditFixture.segment(DELETE_SEGMENT_STARTED, 82_000, 82_999, Map.of(3, 82_000L), MINUTE),
-                        AuditFixture.finished(3, 83_000, 83_999),
+                        inTheReadme,
                         AuditFixture.finished(4, 84_100, 84_999),
                         answering,
                         AuditFixture.segment(COPY_SEGMENT_STARTED, 85_000, 85_999, Map.of(4, 85_000L), MINUTE));
@@ -125,6 +127,23 @@ final class AuditViewsTest {
         } catch (SQLException e) {
             throw new AssertionError(sql, e);
         }
+    }
+
+    @Test
+    void theReadmesQueryGivesThePrintedResult() throws IOException {
+        Matcher example = QUERY_AND_RESULT.matcher(Files.readString(Path.of("..", "README.md")));
+        assertThat(example.find()).isTrue();
+        List<List<String>> printed = example.group(2)
+                .replace("Xq3vT0mKQ9aZ7cLw1RbNpA", TextualId.of(inTheReadme.segmentId()))
+                .lines()
+                .filter(line -> line.contains("|"))
+                .map(line -> List.of(line.strip().split(" *\\| *", -1)))
+                .toList();
+
+        assertThat(ask(example.group(1)))
+                .singleElement()
+                .satisfies(row ->
+                        assertThat(printed).containsExactly(List.copyOf(row.keySet()), List.copyOf(row.values())));
     }
 
     @Test

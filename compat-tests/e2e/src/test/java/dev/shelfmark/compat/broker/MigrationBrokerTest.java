@@ -1,5 +1,7 @@
 package dev.shelfmark.compat.broker;
 
+import static dev.shelfmark.compat.broker.MigrationPage.GUIDE;
+import static dev.shelfmark.compat.broker.MigrationPage.README;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
@@ -40,6 +42,13 @@ class MigrationBrokerTest {
     private static final List<String> UNATTENDED = List.of("--yes", "--deadline", "5m");
 
     @Test
+    void theReadmeShowsTheStepsThatAreRunHere() {
+        assertThat(README.commandAfter("### Migrate")).isEqualTo(GUIDE.commandAfter("## 3. "));
+        assertThat(README.fileAfter("### Configure")).isEqualTo(GUIDE.fileAfter("## 4. "));
+        assertThat(README.commandAfter("--import-only")).isEqualTo(GUIDE.commandAfter("## 5. "));
+    }
+
+    @Test
     void threeBrokersOfTheNewestKafkaOnPostgres() {
         SkippedBackEnds.abortIfNamed("postgres");
         try (LocalPostgres server = LocalPostgres.startTemporary()) {
@@ -73,7 +82,7 @@ class MigrationBrokerTest {
 
     /** Runs the page's steps up to the edit of the brokers' files, as written but for addresses, paths and SASL. */
     private static Imported importAsAdministrator(TestCluster cluster, String url) {
-        Map<String, String> owner = MigrationPage.fileAfter("## 2. ");
+        Map<String, String> owner = GUIDE.fileAfter("## 2. ");
         owner.keySet().removeIf(key -> key.startsWith("kafka."));
         owner.replace("jdbc.url", url);
         // Three brokers leave a new JVM little time for its first login.
@@ -82,11 +91,11 @@ class MigrationBrokerTest {
         Map<String, String> environment = new HashMap<>(shelfmark.environment());
         environment.put("SHELFMARK_PASSWORD", "secret");
         String printed = new ShelfmarkCommand(shelfmark.directory(), shelfmark.bootstrapServers(), environment)
-                .run(MigrationPage.commandAfter("## 3. ").toArray(String[]::new))
+                .run(GUIDE.commandAfter("## 3. ").toArray(String[]::new))
                 .exits(0)
                 .output();
 
-        Map<String, String> lines = MigrationPage.fileAfter("## 4. ");
+        Map<String, String> lines = GUIDE.fileAfter("## 4. ");
         lines.replace("rlmm.config.jdbc.url", url);
         lines.keySet().forEach(key -> assertThat(printed).contains(key + "="));
         lines.replace("remote.log.metadata.manager.class.path", Checkout.built("jdbc-store", "shelfmark-jdbc-") + "/*");
@@ -164,7 +173,7 @@ class MigrationBrokerTest {
             rollBackWithoutTheManagersSettings();
 
             restart(1, edited);
-            finishUnderLoad(start(MigrationPage.commandAfter("## Roll back")));
+            finishUnderLoad(start(GUIDE.commandAfter("## Roll back")));
             restart(1, old);
             topic.lead(0, 1, replicas);
             tierMore();
@@ -173,7 +182,7 @@ class MigrationBrokerTest {
         private void migrateWithOneRestart() {
             Path file = shelfmark.directory().resolve("server.properties");
             FileTrees.writeProperties(file, topic.cluster().broker(1).propertiesWith(edited));
-            ShelfmarkCommand.Run migration = start(MigrationPage.commandAfter("## 5. ").stream()
+            ShelfmarkCommand.Run migration = start(GUIDE.commandAfter("## 5. ").stream()
                     .map(argument -> argument.replace("/etc/kafka/server.properties", file.toString()))
                     .toList());
             try {
@@ -184,7 +193,7 @@ class MigrationBrokerTest {
                 migration.kill();
             }
             String brokers = shelfmark
-                    .ask(MigrationPage.commandAfter("## 6. ").toArray(String[]::new))
+                    .ask(GUIDE.commandAfter("## 6. ").toArray(String[]::new))
                     .exits(0)
                     .output();
             assertThat(brokers)
@@ -195,7 +204,7 @@ class MigrationBrokerTest {
         /** A frozen broker holds the long lease, so the rollback must wait until it is back. */
         private void rollBack() {
             Optional<Broker> frozen = freezeAFollower();
-            ShelfmarkCommand.Run rollback = start(MigrationPage.commandAfter("## Roll back"));
+            ShelfmarkCommand.Run rollback = start(GUIDE.commandAfter("## Roll back"));
             try {
                 frozen.ifPresent(broker -> {
                     rollback.awaitOutput("broker " + broker.id() + " is down or frozen");

@@ -11,21 +11,27 @@ import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The commands and files of docs/guides/migration.md, so that a test follows the page as an operator does. */
-final class MigrationPage {
+/** The commands and files of a page about the migration, so that a test follows the page as an operator does. */
+enum MigrationPage {
+    README("README.md"),
+    GUIDE("docs/guides/migration.md");
 
     private static final Pattern COMMAND = Pattern.compile("(?m)^(?:\\w+=\\S+ )?shelfmark (.*)$");
     private static final Pattern FILE = Pattern.compile("(?s)```properties\n(.*?)```");
 
-    private MigrationPage() {}
+    private final String path;
+
+    MigrationPage(String path) {
+        this.path = path;
+    }
 
     /** Returns the arguments of the first {@code shelfmark} command after a text. */
-    static List<String> commandAfter(String text) {
+    List<String> commandAfter(String text) {
         return List.of(firstAfter(text, COMMAND).split(" ", -1));
     }
 
     /** Returns the first properties file after a text. */
-    static Map<String, String> fileAfter(String text) {
+    Map<String, String> fileAfter(String text) {
         Properties file = new Properties();
         try {
             file.load(new StringReader(firstAfter(text, FILE)));
@@ -37,16 +43,16 @@ final class MigrationPage {
         return settings;
     }
 
-    private static String firstAfter(String text, Pattern pattern) {
+    private String firstAfter(String text, Pattern pattern) {
         String page;
         try {
-            page = Files.readString(Checkout.root().resolve("docs/guides/migration.md"));
+            page = Files.readString(Checkout.root().resolve(path));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         Matcher found = pattern.matcher(page);
         if (!page.contains(text) || !found.find(page.indexOf(text))) {
-            throw new IllegalStateException("docs/guides/migration.md has no " + pattern + " after '" + text + "'");
+            throw new IllegalStateException(path + " has no " + pattern + " after '" + text + "'");
         }
         return found.group(1);
     }

@@ -16,13 +16,13 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /**
- * The chart in performance.md and the README's row show the saved output of {@code bin/bench --shape aged --output json}.
+ * The README's chart and its figures for the heap show one saved output of {@code bin/bench --restart --output json}.
  * After a new run, {@code -Dshelfmark.docs=write} draws the chart again.
  */
-final class AgedChartTest {
+final class RestartChartTest {
     private static final Path IMAGES = Checkout.root().resolve("docs/images");
-    private static final Pattern ROW = Pattern.compile(
-            "aged, (\\d+) live and (\\d+) deleted: from opening the manager until every partition answers, ms");
+    private static final Pattern ROW =
+            Pattern.compile("restart, .*, (\\d+) deleted: a tiered record of each partition, s");
 
     private static final int LEFT = 170;
     private static final int LONGEST_BAR = 400;
@@ -31,12 +31,12 @@ final class AgedChartTest {
     private static final String KAFKA = "#8c959f";
     private static final String SHELFMARK = "#0969da";
 
-    private record Start(long live, long deleted, double kafkaSeconds, double shelfmarkSeconds) {}
+    private record Start(long deleted, double kafkaSeconds, double shelfmarkSeconds) {}
 
     @Test
     void theChartShowsTheSavedResults() throws IOException {
         String chart = draw(starts());
-        Path file = IMAGES.resolve("aged.svg");
+        Path file = IMAGES.resolve("restart.svg");
         if ("write".equals(System.getProperty("shelfmark.docs"))) {
             Files.writeString(file, chart);
         }
@@ -47,23 +47,31 @@ final class AgedChartTest {
     }
 
     @Test
-    void theReadmeQuotesTheLongestHistory() throws IOException {
-        Start oldest = starts().get(2);
+    void theReadmeQuotesTheHeapOfTheSameRun() throws IOException {
+        String readme = Pages.read(Pages.ROOT.resolve("README.md"));
 
-        assertThat(Files.readString(Checkout.root().resolve("README.md")))
-                .contains(format("| %.1f s | **%.1f s** |", oldest.kafkaSeconds(), oldest.shelfmarkSeconds()));
+        assertThat(results())
+                .filteredOn(row -> row.get("name").asText().endsWith("heap per segment, bytes"))
+                .singleElement()
+                .satisfies(heap -> assertThat(readme)
+                        .contains(
+                                format("%.0f bytes", heap.get("kafka").asDouble()),
+                                format("%.0f bytes", heap.get("shelfmark").asDouble())));
+    }
+
+    private static JsonNode results() throws IOException {
+        return Json.MAPPER.readTree(IMAGES.resolve("restart.json").toFile());
     }
 
     private static List<Start> starts() throws IOException {
         List<Start> starts = new ArrayList<>();
-        for (JsonNode row : Json.MAPPER.readTree(IMAGES.resolve("aged.json").toFile())) {
+        for (JsonNode row : results()) {
             Matcher name = ROW.matcher(row.get("name").asText());
             if (name.matches()) {
                 starts.add(new Start(
                         Long.parseLong(name.group(1)),
-                        Long.parseLong(name.group(2)),
-                        row.get("kafka").asDouble() / 1000,
-                        row.get("shelfmark").asDouble() / 1000));
+                        row.get("kafka").asDouble(),
+                        row.get("shelfmark").asDouble()));
             }
         }
         assertThat(starts).hasSize(3);
@@ -75,9 +83,7 @@ final class AgedChartTest {
                 .mapToDouble(start -> Math.max(start.kafkaSeconds(), start.shelfmarkSeconds()))
                 .max()
                 .orElseThrow();
-        String title = format(
-                "Time until every partition answers, with %,d live segments",
-                starts.get(0).live());
+        String title = "From a broker's start until a waiting consumer has its tiered records";
         int height = TOP + GROUP_HEIGHT * starts.size();
         StringBuilder svg = new StringBuilder(format(
                 "<svg xmlns='http://www.w3.org/2000/svg' width='640' height='%d' viewBox='0 0 640 %d'"
