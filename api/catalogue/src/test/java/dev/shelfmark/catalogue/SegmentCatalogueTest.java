@@ -54,6 +54,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class SegmentCatalogueTest {
 
+    private static final Executor OWN_THREAD = task -> new Thread(task).start();
     private static final Duration LONG = Duration.ofHours(1);
     private static final CatalogueSettings PATIENT =
             new CatalogueSettings(1_000_000, LONG, Duration.ZERO, LONG, Duration.ofSeconds(10));
@@ -415,7 +416,7 @@ class SegmentCatalogueTest {
             };
             SegmentCatalogue fresh = bothHeld(half, large);
             slow.set(true);
-            CompletableFuture<Long> reader = CompletableFuture.supplyAsync(() -> count(fresh, large));
+            CompletableFuture<Long> reader = CompletableFuture.supplyAsync(() -> count(fresh, large), OWN_THREAD);
             assertThat(reading.await(10, TimeUnit.SECONDS)).isTrue();
             write(otherBroker, add(3, 20, 29));
 
@@ -431,7 +432,7 @@ class SegmentCatalogueTest {
             PartitionKey other = new PartitionKey(PARTITION.clusterId(), PARTITION.topicId(), 99);
             CountDownLatch reading = new CountDownLatch(1);
             CountDownLatch end = new CountDownLatch(1);
-            SegmentCatalogue fresh = bothHeld(store, other, task -> new Thread(task).start());
+            SegmentCatalogue fresh = bothHeld(store, other, OWN_THREAD);
             store.beforeRead = () -> {
                 reading.countDown();
                 try {
@@ -440,11 +441,11 @@ class SegmentCatalogueTest {
                     throw new IllegalStateException(e);
                 }
             };
-            CompletableFuture<Long> reader = CompletableFuture.supplyAsync(() -> count(fresh, other));
+            CompletableFuture<Long> reader = CompletableFuture.supplyAsync(() -> count(fresh, other), OWN_THREAD);
             assertThat(reading.await(10, TimeUnit.SECONDS)).isTrue();
             assertThat(count(fresh, other)).isOne();
 
-            CompletableFuture<List<UUID>> spared = CompletableFuture.supplyAsync(() -> list(fresh));
+            CompletableFuture<List<UUID>> spared = CompletableFuture.supplyAsync(() -> list(fresh), OWN_THREAD);
             assertThat(spared.get(10, TimeUnit.SECONDS)).containsExactly(id(1), id(2));
             end.countDown();
             assertThat(reader.get(10, TimeUnit.SECONDS)).isOne();
@@ -552,7 +553,7 @@ class SegmentCatalogueTest {
             store.beforeRead = () -> {
                 if (Thread.currentThread() == writer) {
                     if (decided[0]) {
-                        loads.add(CompletableFuture.supplyAsync(() -> list(broker)));
+                        loads.add(CompletableFuture.supplyAsync(() -> list(broker), OWN_THREAD));
                         await(half);
                         // The delayed commit now reaches the store.
                         write(otherBroker, finish(2));
@@ -1030,7 +1031,7 @@ class SegmentCatalogueTest {
                 throw new IllegalStateException(e);
             }
         };
-        CompletableFuture<List<UUID>> slow = CompletableFuture.supplyAsync(() -> list(impatient));
+        CompletableFuture<List<UUID>> slow = CompletableFuture.supplyAsync(() -> list(impatient), OWN_THREAD);
         assertThat(reading.await(10, TimeUnit.SECONDS)).isTrue();
 
         assertThatThrownBy(() -> list(impatient)).isInstanceOf(CatalogueException.TimedOut.class);

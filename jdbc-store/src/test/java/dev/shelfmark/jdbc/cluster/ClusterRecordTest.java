@@ -3,6 +3,7 @@ package dev.shelfmark.jdbc.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.shelfmark.compat.harness.Concurrently;
 import dev.shelfmark.jdbc.connection.Database;
 import dev.shelfmark.jdbc.connection.JdbcStoreConfig;
 import dev.shelfmark.jdbc.fixture.TestDatabase;
@@ -17,8 +18,9 @@ import dev.shelfmark.store.cluster.ClusterState;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
-import java.util.stream.IntStream;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 
 /** Cluster records on PostgreSQL: revisions, timestamps and unknown states. */
@@ -56,10 +58,8 @@ final class ClusterRecordTest {
         try (StoreAdministration administration = database.administration()) {
             for (long revision = 1; revision < 10; revision++) {
                 ClusterRecord next = record(ClusterState.READY, revision);
-                List<Boolean> won = IntStream.range(0, 4)
-                        .parallel()
-                        .mapToObj(i -> administration.putCluster(next))
-                        .toList();
+                Callable<Boolean> put = () -> administration.putCluster(next);
+                List<Boolean> won = Concurrently.run(Collections.nCopies(4, put));
                 assertThat(won).containsOnlyOnce(true);
             }
         }

@@ -295,24 +295,26 @@ final class ConnectingTest {
     @Test
     void anUnverifiedServerGetsNoClearTextPassword() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            CompletableFuture<Integer> answered = CompletableFuture.supplyAsync(() -> {
-                try (Socket client = server.accept()) {
-                    DataInputStream in = new DataInputStream(client.getInputStream());
-                    DataOutputStream out = new DataOutputStream(client.getOutputStream());
-                    int length = in.readInt();
-                    while (in.readInt() >= ENCRYPTION_REQUESTS) {
-                        out.writeByte('N');
-                        length = in.readInt();
-                    }
-                    in.readNBytes(length - 2 * Integer.BYTES);
-                    out.writeByte('R');
-                    out.writeInt(2 * Integer.BYTES);
-                    out.writeInt(3);
-                    return in.read();
-                } catch (IOException e) {
-                    return -1;
-                }
-            });
+            CompletableFuture<Integer> answered = CompletableFuture.supplyAsync(
+                    () -> {
+                        try (Socket client = server.accept()) {
+                            DataInputStream in = new DataInputStream(client.getInputStream());
+                            DataOutputStream out = new DataOutputStream(client.getOutputStream());
+                            int length = in.readInt();
+                            while (in.readInt() >= ENCRYPTION_REQUESTS) {
+                                out.writeByte('N');
+                                length = in.readInt();
+                            }
+                            in.readNBytes(length - 2 * Integer.BYTES);
+                            out.writeByte('R');
+                            out.writeInt(2 * Integer.BYTES);
+                            out.writeInt(3);
+                            return in.read();
+                        } catch (IOException e) {
+                            return -1;
+                        }
+                    },
+                    task -> new Thread(task).start());
             String url = "jdbc:postgresql://localhost:" + server.getLocalPort() + "/none";
             try (CatalogueStore store = database.store(
                     JdbcStoreConfig.URL, url, JdbcStoreConfig.PASSWORD, "secret", JdbcStoreConfig.POOL_WAIT, "1000")) {

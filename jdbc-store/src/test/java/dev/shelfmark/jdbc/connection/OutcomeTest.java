@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -42,6 +43,8 @@ import org.postgresql.util.PSQLState;
 @Timeout(60)
 @Tag("integration")
 final class OutcomeTest {
+
+    private static final Executor OWN_THREAD = task -> new Thread(task).start();
 
     private final TestDatabase database = TestServer.shared().database();
     private final PartitionKey key = Fixtures.partition();
@@ -118,8 +121,8 @@ final class OutcomeTest {
     void aServerThatEndsTheSessionLeavesTheOutcomeUnknown() throws Throwable {
         try (CatalogueStore store = database.store()) {
             whileLocked(() -> {
-                CompletableFuture<Throwable> failure =
-                        CompletableFuture.supplyAsync(() -> catchThrowable(() -> Fixtures.commit(store, key, 1)));
+                CompletableFuture<Throwable> failure = CompletableFuture.supplyAsync(
+                        () -> catchThrowable(() -> Fixtures.commit(store, key, 1)), OWN_THREAD);
                 awaitBlocked();
                 terminate();
                 assertThat(failure.join()).isInstanceOf(StoreException.OutcomeUnknown.class);
@@ -137,7 +140,7 @@ final class OutcomeTest {
             other.setAutoCommit(false);
             statement.execute("lock table shelfmark.topic_partition");
             CompletableFuture<Throwable> failure = CompletableFuture.supplyAsync(
-                    () -> catchThrowable(() -> store.read(key, new Selection.SummaryOnly(), unused -> {})));
+                    () -> catchThrowable(() -> store.read(key, new Selection.SummaryOnly(), unused -> {})), OWN_THREAD);
             awaitBlocked();
             terminate();
             assertThat(failure.join()).isInstanceOf(StoreException.Unavailable.class);
@@ -203,8 +206,9 @@ final class OutcomeTest {
             other.setAutoCommit(false);
             statement.execute("set deadlock_timeout = '1h'");
             statement.execute("select from shelfmark.segment for update");
-            CompletableFuture<CommitResult> commit = CompletableFuture.supplyAsync(() ->
-                    Fixtures.commit(store, key, 2, Fixtures.with(segment, SegmentState.COPY_SEGMENT_FINISHED, 3)));
+            CompletableFuture<CommitResult> commit = CompletableFuture.supplyAsync(
+                    () -> Fixtures.commit(store, key, 2, Fixtures.with(segment, SegmentState.COPY_SEGMENT_FINISHED, 3)),
+                    OWN_THREAD);
             awaitBlocked();
             statement.execute("select from shelfmark.topic_partition for update");
             await().until(() -> !listener.retries.isEmpty());
@@ -228,7 +232,7 @@ final class OutcomeTest {
                 StoreListener.NONE))) {
             whileLocked(() -> {
                 CompletableFuture<CommitResult> first =
-                        CompletableFuture.supplyAsync(() -> Fixtures.commit(store, key, 1));
+                        CompletableFuture.supplyAsync(() -> Fixtures.commit(store, key, 1), OWN_THREAD);
                 awaitBlocked();
                 assertThatThrownBy(() -> Fixtures.commit(store, Fixtures.partition(), 0))
                         .isInstanceOf(StoreException.Unavailable.class)
@@ -247,7 +251,7 @@ final class OutcomeTest {
                 database.store(JdbcStoreConfig.POOL_MAX_SIZE, "1", JdbcStoreConfig.POOL_WAIT, "3000")) {
             whileLocked(() -> {
                 CompletableFuture<CommitResult> first =
-                        CompletableFuture.supplyAsync(() -> Fixtures.commit(store, key, 1));
+                        CompletableFuture.supplyAsync(() -> Fixtures.commit(store, key, 1), OWN_THREAD);
                 awaitBlocked();
                 assertThatThrownBy(() -> Fixtures.commit(store, Fixtures.partition(), 0))
                         .isInstanceOf(StoreException.Unavailable.class)
@@ -264,7 +268,7 @@ final class OutcomeTest {
         try (CatalogueStore store = database.store(JdbcStoreConfig.POOL_MAX_SIZE, "1")) {
             whileLocked(() -> {
                 CompletableFuture<CommitResult> first =
-                        CompletableFuture.supplyAsync(() -> Fixtures.commit(store, key, 1));
+                        CompletableFuture.supplyAsync(() -> Fixtures.commit(store, key, 1), OWN_THREAD);
                 awaitBlocked();
                 Thread.currentThread().interrupt();
                 Throwable failure = catchThrowable(() -> store.read(key, new Selection.SummaryOnly(), unused -> {}));

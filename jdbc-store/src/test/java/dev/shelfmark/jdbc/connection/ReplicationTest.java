@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import dev.shelfmark.compat.harness.Concurrently;
 import dev.shelfmark.jdbc.fixture.Fixtures;
 import dev.shelfmark.jdbc.fixture.TestDatabase;
 import dev.shelfmark.jdbc.fixture.TestServer;
@@ -25,7 +26,6 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -131,9 +131,9 @@ final class ReplicationTest {
 
                 assertThatThrownBy(() -> Fixtures.commit(store, key, 1))
                         .isInstanceOf(StoreException.OutcomeUnknown.class);
-                IntStream.range(0, 6)
-                        .parallel()
-                        .forEach(request -> assertThatThrownBy(() -> summary(store))
+                Concurrently.run(
+                        6,
+                        request -> assertThatThrownBy(() -> summary(store))
                                 .hasMessageContaining("synchronous_standby_names"));
                 assertThat(database.query("select pid from pg_stat_activity where usename = 'broker'"))
                         .hasSizeLessThanOrEqualTo(2);
@@ -172,7 +172,8 @@ final class ReplicationTest {
     }
 
     private static Throwable ended(TestDatabase database, String function, ThrowingCallable change) throws Exception {
-        CompletableFuture<Throwable> end = CompletableFuture.supplyAsync(() -> catchThrowable(change));
+        CompletableFuture<Throwable> end =
+                CompletableFuture.supplyAsync(() -> catchThrowable(change), task -> new Thread(task).start());
         await().atMost(Duration.ofSeconds(60)).until(() -> {
             database.query("select " + function + "(pid) from pg_stat_activity where wait_event = 'SyncRep'");
             return end.isDone();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.atIndex;
 
+import dev.shelfmark.compat.harness.Concurrently;
 import dev.shelfmark.jdbc.fixture.Fixtures;
 import dev.shelfmark.jdbc.fixture.RecordingListener;
 import dev.shelfmark.jdbc.fixture.TestDatabase;
@@ -20,9 +21,10 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
-import java.util.stream.IntStream;
+import java.util.concurrent.Callable;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -173,9 +175,9 @@ final class HistoryTest {
                 change(store, key, 3 * i + 1, 2);
             }
             age();
-            int purged = IntStream.range(0, 8)
-                    .parallel()
-                    .map(i -> store.purgeHistory(50))
+            Callable<Integer> purge = () -> store.purgeHistory(50);
+            int purged = Concurrently.run(Collections.nCopies(8, purge)).stream()
+                    .mapToInt(Integer::intValue)
                     .sum();
             int left = database.query("select 1 from shelfmark.state_change").size() + groups();
             assertThat(purged + left).isEqualTo(200);

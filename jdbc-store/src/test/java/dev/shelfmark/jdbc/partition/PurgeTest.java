@@ -2,6 +2,7 @@ package dev.shelfmark.jdbc.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.compat.harness.Concurrently;
 import dev.shelfmark.compat.store.Segments;
 import dev.shelfmark.compat.store.TestPartition;
 import dev.shelfmark.jdbc.fixture.Fixtures;
@@ -20,11 +21,12 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
@@ -181,9 +183,9 @@ final class PurgeTest {
     void concurrentPurgesShareTheWork() {
         put(key, SegmentState.DELETE_SEGMENT_FINISHED, 400);
         age("8 days");
-        int purged = IntStream.range(0, 8)
-                .parallel()
-                .map(i -> store.purgeDeleted(key.clusterId(), 100))
+        Callable<Integer> purge = () -> store.purgeDeleted(key.clusterId(), 100);
+        int purged = Concurrently.run(Collections.nCopies(8, purge)).stream()
+                .mapToInt(Integer::intValue)
                 .sum();
         assertThat(purged + all(key).size()).isEqualTo(400);
         assertThat(purged).isGreaterThanOrEqualTo(100);

@@ -2,6 +2,7 @@ package dev.shelfmark.jdbc.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.compat.harness.Concurrently;
 import dev.shelfmark.jdbc.fixture.Fixtures;
 import dev.shelfmark.jdbc.fixture.TestDatabase;
 import dev.shelfmark.jdbc.fixture.TestServer;
@@ -20,11 +21,12 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StateChange;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.stream.IntStream;
+import java.util.concurrent.Callable;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -202,14 +204,12 @@ final class RoundTripTest {
         PartitionKey key = Fixtures.partition();
         for (long version = 0; version < 20; version++) {
             long expected = version;
-            List<CommitResult> results = IntStream.range(0, 8)
-                    .parallel()
-                    .mapToObj(i -> Fixtures.commit(
-                            store,
-                            key,
-                            expected,
-                            Fixtures.segment(100 * expected, SegmentState.COPY_SEGMENT_STARTED, expected + 1)))
-                    .toList();
+            Callable<CommitResult> commit = () -> Fixtures.commit(
+                    store,
+                    key,
+                    expected,
+                    Fixtures.segment(100 * expected, SegmentState.COPY_SEGMENT_STARTED, expected + 1));
+            List<CommitResult> results = Concurrently.run(Collections.nCopies(8, commit));
             assertThat(results)
                     .filteredOn(CommitResult.Committed.class::isInstance)
                     .hasSize(1);

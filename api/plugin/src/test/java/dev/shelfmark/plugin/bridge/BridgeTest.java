@@ -1137,7 +1137,8 @@ final class BridgeTest {
         topic.beforeClose = shutdown::join;
 
         try {
-            assertThat(CompletableFuture.runAsync(broker::close)).succeedsWithin(SOON.multipliedBy(2));
+            assertThat(CompletableFuture.runAsync(broker::close, task -> new Thread(task).start()))
+                    .succeedsWithin(SOON.multipliedBy(2));
             assertThat(topic.managers).singleElement().matches(manager -> !manager.closed);
         } finally {
             shutdown.complete(null);

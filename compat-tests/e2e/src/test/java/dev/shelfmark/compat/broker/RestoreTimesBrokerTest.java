@@ -91,8 +91,8 @@ class RestoreTimesBrokerTest {
             lost.startNodes();
             cluster.awaitUp(node);
             took("start");
-            var finish =
-                    CompletableFuture.supplyAsync(() -> lost.run(Step.FINISH).exits(0));
+            var finish = CompletableFuture.supplyAsync(
+                    () -> lost.run(Step.FINISH).exits(0), task -> new Thread(task).start());
             assertThat(firstRecord(cluster, finish)).isEqualTo("topic-0-0 at " + START);
             took("finish, to the first record");
             lastNanos = gone;

@@ -76,12 +76,14 @@ final class WithoutDatabaseBrokerTest {
 
             AtomicBoolean writing = new AtomicBoolean(true);
             try (Ledger ledger = new Ledger(topic, 0)) {
-                CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
-                    while (writing.get()) {
-                        ledger.write(100);
-                        Backoff.sleep(Duration.ofMillis(200));
-                    }
-                });
+                CompletableFuture<Void> writer = CompletableFuture.runAsync(
+                        () -> {
+                            while (writing.get()) {
+                                ledger.write(100);
+                                Backoff.sleep(Duration.ofMillis(200));
+                            }
+                        },
+                        task -> new Thread(task).start());
                 try {
                     long start =
                             topic.await(0, "shortened", now -> now.start() > 0).start();

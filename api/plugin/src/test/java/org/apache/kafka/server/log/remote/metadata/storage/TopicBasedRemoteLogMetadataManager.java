@@ -90,15 +90,17 @@ public final class TopicBasedRemoteLogMetadataManager implements RemoteLogMetada
         }
         change.run();
         CountDownLatch acknowledgement = topic.acknowledgement;
-        return CompletableFuture.runAsync(() -> {
-            try {
-                if (!acknowledgement.await(60, TimeUnit.SECONDS)) {
-                    throw new IllegalArgumentException("not acknowledged");
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        });
+        return CompletableFuture.runAsync(
+                () -> {
+                    try {
+                        if (!acknowledgement.await(60, TimeUnit.SECONDS)) {
+                            throw new IllegalArgumentException("not acknowledged");
+                        }
+                    } catch (InterruptedException e) {
+                        Thread.currentThread().interrupt();
+                    }
+                },
+                task -> new Thread(task).start());
     }
 
     @Override
