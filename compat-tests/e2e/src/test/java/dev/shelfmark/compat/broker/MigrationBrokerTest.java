@@ -275,6 +275,8 @@ class MigrationBrokerTest {
             Broker broker = topic.cluster().broker(1);
             String refusal = "unknown frame version 83";
             int before = broker.logLines(refusal).size();
+            // The repair has raised the revision, and the broker's last heartbeat decides what 'migrate' says about it.
+            awaitAcknowledged();
             restart(1, old);
             topic.lead(0, 1, replicas);
 
@@ -288,6 +290,26 @@ class MigrationBrokerTest {
                     .contains("not every broker uses the catalogue", "broker 1 has acknowledged");
             assertThat(ledger.attempt(0, Duration.ofSeconds(2))).isZero();
             assertThat(topic.offsets(0).start()).isZero();
+        }
+
+        private void awaitAcknowledged() {
+            List<String> current = revisions("state");
+            assertThat(current).hasSize(1);
+            TwoBrokers.eventually(
+                    "every broker to acknowledge the cluster's revision",
+                    () -> assertThat(revisions("state --brokers"))
+                            .hasSameSizeAs(replicas)
+                            .containsOnly(current.get(0)));
+        }
+
+        private List<String> revisions(String command) {
+            return shelfmark
+                    .ask((command + " --output csv --columns revision").split(" ", -1))
+                    .exits(0)
+                    .output()
+                    .lines()
+                    .filter(line -> line.matches("[0-9]+"))
+                    .toList();
         }
 
         /** Kafka's manager would expect 50 partitions, find 3, and end the broker's process. */
