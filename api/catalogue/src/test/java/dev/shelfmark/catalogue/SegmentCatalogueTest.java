@@ -539,6 +539,29 @@ class SegmentCatalogueTest {
             assertThat(lookup(broker, 0, 15)).contains(id(2));
         }
 
+        /** The load holds the partition's lock, and its result would count as fresh for an hour. */
+        @Test
+        void showsItsOwnCommitThatWasAcknowledgedDuringALoad() throws Exception {
+            CountDownLatch half = new CountDownLatch(1);
+            CountDownLatch goOn = new CountDownLatch(1);
+            List<CompletableFuture<List<UUID>>> loads = new ArrayList<>();
+            store.beforeCommit = () -> {
+                store.beforeNextSegment = () -> {
+                    half.countDown();
+                    await(goOn);
+                };
+                loads.add(CompletableFuture.supplyAsync(() -> list(broker), OWN_THREAD));
+                await(half);
+            };
+
+            assertThat(write(broker, finish(2))).containsExactly(new WriteOutcome.Done(true));
+            goOn.countDown();
+            assertThat(loads).hasSize(1);
+            loads.get(0).get(10, TimeUnit.SECONDS);
+
+            assertThat(lookup(broker, 0, 15)).contains(id(2));
+        }
+
         @Test
         void showsACommitWhoseResponseWasLostDuringALoad() throws Exception {
             CountDownLatch half = new CountDownLatch(1);

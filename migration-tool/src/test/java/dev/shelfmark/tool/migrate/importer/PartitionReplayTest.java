@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
@@ -86,6 +87,25 @@ class PartitionReplayTest {
         assertThat(load.replaced()).extracting(SegmentRecord::segmentId).containsExactly(ID);
         assertThat(load.size()).isOne();
         assertThat(load.summary().liveSegments()).isOne();
+    }
+
+    @Test
+    void aLaterImportDeletesMoreStoredSegmentsThanOneReadReturns() {
+        List<UUID> ids = IntStream.rangeClosed(0, 2 * fixture.store.maxSegmentsPerCommit())
+                .mapToObj(i -> new UUID(2, i))
+                .toList();
+        load(ids.stream()
+                .map(id -> new AddSegment(
+                        SegmentRecord.builder(id, 0, 9, LeaderEpochs.of(0, 0)).build()))
+                .toArray(MetadataEvent[]::new));
+
+        PartitionLoad load = load(ids.stream()
+                .flatMap(id -> Stream.of(DELETE_SEGMENT_STARTED, DELETE_SEGMENT_FINISHED)
+                        .map(state -> new UpdateSegment(id, state, null, 1, 0)))
+                .toArray(MetadataEvent[]::new));
+
+        assertThat(load.removed()).containsExactlyInAnyOrderElementsOf(ids);
+        assertThat(load.summary().liveSegments()).isZero();
     }
 
     @Test
