@@ -222,7 +222,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
     /** Repeats a write on the topic if a rollback went ahead without this broker, for example while it was frozen. */
     private CompletableFuture<Void> repeatIfRolledBack(WriteRequest update) {
         return permits.snapshot().source() == SourceOfTruth.TOPIC
-                ? confirmedWrites.submit(update, confirmedWriteTimeout)
+                ? writeAndConfirm(update)
                 : CompletableFuture.completedFuture(null);
     }
 

@@ -84,7 +84,7 @@ final class ConfirmedWrites {
 
     /**
      * Queues an update. The future completes when the source of truth has the update, and fails if the update is refused
-     * or its deadline passes.
+     * or its deadline passes. A deletion's updates must come through {@code DeletionWrites}.
      */
     CompletableFuture<Void> submit(WriteRequest update, Duration limit) {
         return pendingWrites.submit(update, limit, write -> thread.execute(() -> enqueue(write)));
@@ -159,7 +159,7 @@ final class ConfirmedWrites {
                 }
                 answer = pending.request.toTopic().on(manager.get());
             } else {
-                answer = catalogue.writes().write(pending.request);
+                answer = catalogue.writes().writePastWindow(pending.request);
             }
         } catch (IllegalStateException notStarted) {
             // Kafka's manager is starting or closing, and has sent nothing.

@@ -8,6 +8,7 @@ import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.SegmentState;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * The path of a write to the catalogue. Each of Kafka's updates is checked at the gate, queued, and recorded in the
@@ -43,11 +44,24 @@ public final class CatalogueWrites {
 
     /** Writes an update to the catalogue. Never throws, and the future always completes by a deadline. */
     public CompletableFuture<Void> write(WriteRequest request) {
+        return measure(request, () -> start(request));
+    }
+
+    /**
+     * Like {@link #write}, for a caller that has already passed a deletion's updates through {@link DeletionWrites}.
+     * Such an update holds a place in the window, and would wait in vain for a second one if the window is full.
+     */
+    public CompletableFuture<Void> writePastWindow(WriteRequest request) {
+        return measure(
+                request, () -> queue(request, request.deletesPartition() ? DeletionWrites.cap(timeout) : timeout));
+    }
+
+    private CompletableFuture<Void> measure(WriteRequest request, Supplier<CompletableFuture<Void>> write) {
         long began = ticker.nanoTime();
         if (request.event() instanceof MetadataEvent.AddSegment) {
             metrics.led().onUploadStarted(request.partition());
         }
-        return start(request).whenComplete((done, failure) -> {
+        return write.get().whenComplete((done, failure) -> {
             metrics.call(request.call()).record(ticker.nanoTime() - began);
             if (failure == null) {
                 onCommitted(request);

@@ -88,8 +88,7 @@ public final class DeletionWrites {
         if (silent && watch.snapshot().seenAtNanos() - silentAtNanos <= 0) {
             return reject(request, "the write was not attempted, because the database did not answer a moment ago");
         }
-        Duration limit = usual.compareTo(BrokerThread.METADATA_WAIT) < 0 ? usual : BrokerThread.METADATA_WAIT;
-        return window.submit(() -> submit.apply(request, limit)).whenComplete((done, failure) -> {
+        return window.submit(() -> submit.apply(request, cap(usual))).whenComplete((done, failure) -> {
             if (failure != null) {
                 if (!KafkaExceptions.isRefusal(failure)) {
                     silentAtNanos = ticker.nanoTime();
@@ -101,6 +100,10 @@ public final class DeletionWrites {
                 }
             }
         });
+    }
+
+    static Duration cap(Duration usual) {
+        return usual.compareTo(BrokerThread.METADATA_WAIT) < 0 ? usual : BrokerThread.METADATA_WAIT;
     }
 
     /** Fails an update without sending it. This does not count as a failure of the store. */

@@ -414,6 +414,7 @@ final class BridgeTest {
     @Test
     void whileDrainingEachReadPollsFirst() throws Exception {
         start(ClusterState.IMPORTING, "cluster.state.poll.ms", "60000");
+        soon(() -> assertThat(broker.isReady(partition)).isTrue());
         move(ClusterState.DRAINING_TO_READY);
         soon(() -> assertThat(beat().map(BrokerHeartbeat::acknowledgedRevision)).contains(revision));
         RemoteLogSegmentMetadata byAnother = started(0);
@@ -541,6 +542,113 @@ final class BridgeTest {
                 .isEqualTo(PartitionDeletion.ALL_SEGMENTS_IN_DELETION);
     }
 
+    /** Kafka reports all segments of a partition at once, which are more than may be in flight. */
+    @ParameterizedTest
+    @CsvSource({"IMPORTING, false", "READY, false", "READY, true", "BRIDGED, false"})
+    void aLargeDeletionCompletesInEachStateThatAllowsWrites(ClusterState state, boolean preparingRollback)
+            throws Exception {
+        List<RemoteLogSegmentMetadata> segments = startWithManySegments(state);
+        if (preparingRollback) {
+            prepareRollback();
+            awaitAcknowledged();
+        }
+
+        onMetadataThread(() -> {
+            reportAll(listedSegments(), RemoteLogSegmentState.DELETE_SEGMENT_STARTED);
+            reportAll(segments, RemoteLogSegmentState.DELETE_SEGMENT_FINISHED);
+        });
+
+        assertDeletedFromTheSourceOf(state, segments);
+    }
+
+    /** Either half of the deletion may meet the pause, and the command may then finish or give up. */
+    @ParameterizedTest
+    @CsvSource({
+        "IMPORTING, DRAINING_TO_READY, READY, DELETE_SEGMENT_STARTED",
+        "IMPORTING, DRAINING_TO_READY, READY, DELETE_SEGMENT_FINISHED",
+        "IMPORTING, DRAINING_TO_READY, IMPORTING, DELETE_SEGMENT_STARTED",
+        "IMPORTING, DRAINING_TO_READY, IMPORTING, DELETE_SEGMENT_FINISHED",
+        "READY, DRAINING_TO_BRIDGED, BRIDGED, DELETE_SEGMENT_STARTED",
+        "READY, DRAINING_TO_BRIDGED, BRIDGED, DELETE_SEGMENT_FINISHED",
+        "READY, DRAINING_TO_BRIDGED, READY, DELETE_SEGMENT_STARTED",
+        "READY, DRAINING_TO_BRIDGED, READY, DELETE_SEGMENT_FINISHED"
+    })
+    void aLargeDeletionWaitsForTheEndOfAPause(
+            ClusterState before, ClusterState pause, ClusterState after, RemoteLogSegmentState pausedAt)
+            throws Exception {
+        List<RemoteLogSegmentMetadata> segments = startWithManySegments(before);
+        boolean hasBegun = pausedAt == RemoteLogSegmentState.DELETE_SEGMENT_FINISHED;
+        if (hasBegun) {
+            // The first half is in both places, as after the import or the export.
+            for (RemoteLogSegmentMetadata segment : segments) {
+                var update = reaches(segment, RemoteLogSegmentState.DELETE_SEGMENT_STARTED);
+                intoTheCatalogue(List.of(KafkaMapping.event(update)));
+                topic.segments.put(segment.remoteLogSegmentId().id(), segment.createWithUpdates(update));
+            }
+        }
+        moveAndAwait(pause);
+
+        onMetadataThread(() -> {
+            CompletableFuture<Void> waiting = report(hasBegun ? segments : listedSegments(), pausedAt);
+            assertThat(waiting).isNotDone();
+            move(after);
+            done(waiting);
+            if (!hasBegun) {
+                reportAll(segments, RemoteLogSegmentState.DELETE_SEGMENT_FINISHED);
+            }
+        });
+
+        assertDeletedFromTheSourceOf(after, segments);
+    }
+
+    @Test
+    @Execution(CONCURRENT)
+    void aDeletionThatIsRepeatedAfterARollbackKeepsTheLimitOfTheMetadataThread() throws Exception {
+        start(ClusterState.READY);
+        RemoteLogSegmentMetadata segment = started(0);
+        intoTheCatalogue(segment);
+        server.sleep = new CountDownLatch(1);
+        topic.acknowledgement = new CountDownLatch(1);
+
+        onMetadataThread(() -> {
+            CompletableFuture<Void> late = update(reaches(segment, RemoteLogSegmentState.DELETE_SEGMENT_STARTED));
+            soon(() -> assertThat(server.asleep).isTrue());
+            move(ClusterState.DRAINING_TO_BRIDGED);
+            move(ClusterState.BRIDGED);
+            soon(() -> assertThat(topic.managers).isNotEmpty());
+            server.sleep.countDown();
+
+            assertThatThrownBy(() -> done(late)).hasMessageContaining("within 5000 ms during a migration");
+        });
+    }
+
+    /** Starts the broker with a partition that needs three commits, and that both the topic and the catalogue have. */
+    private List<RemoteLogSegmentMetadata> startWithManySegments(ClusterState state) {
+        int perCommit =
+                new InMemoryCatalogueStore(server.database, Retention.NONE, StoreListener.NONE).maxSegmentsPerCommit();
+        List<RemoteLogSegmentMetadata> segments = IntStream.rangeClosed(0, 2 * perCommit)
+                .mapToObj(i -> started(10L * i))
+                .toList();
+        start(state);
+        soon(() -> assertThat(broker.isReady(partition)).isTrue());
+        for (RemoteLogSegmentMetadata segment : segments) {
+            intoTheCatalogue(segment);
+            topic.segments.put(segment.remoteLogSegmentId().id(), segment);
+        }
+        return segments;
+    }
+
+    private void assertDeletedFromTheSourceOf(ClusterState state, List<RemoteLogSegmentMetadata> segments)
+            throws Exception {
+        if (state == ClusterState.READY) {
+            assertThat(listed()).isEmpty();
+        } else {
+            assertThat(segments)
+                    .map(this::inTopic)
+                    .containsOnly(Optional.of(RemoteLogSegmentState.DELETE_SEGMENT_FINISHED));
+        }
+    }
+
     /** Begins more uploads than one commit can delete. */
     private CatalogueStore storeWithALargePartition() throws Exception {
         CatalogueStore store = new InMemoryCatalogueStore(server.database, Retention.NONE, StoreListener.NONE);
@@ -557,9 +665,13 @@ final class BridgeTest {
     }
 
     private void reportAll(List<RemoteLogSegmentMetadata> segments, RemoteLogSegmentState state) throws Exception {
-        done(CompletableFuture.allOf(segments.stream()
+        done(report(segments, state));
+    }
+
+    private CompletableFuture<Void> report(List<RemoteLogSegmentMetadata> segments, RemoteLogSegmentState state) {
+        return CompletableFuture.allOf(segments.stream()
                 .map(segment -> update(reaches(segment, state)))
-                .toArray(CompletableFuture<?>[]::new)));
+                .toArray(CompletableFuture<?>[]::new));
     }
 
     private static RemoteLogSegmentMetadataUpdate reaches(
