@@ -137,6 +137,9 @@ public final class RetentionCycles {
 
     /** Records that the calling thread was told an epoch's highest tiered offset, or that the epoch has none. */
     public void onHighestOffsetAnswered(TopicIdPartition partition, Optional<Long> offset) {
+        if (!isEnabled) {
+            return;
+        }
         Replica replica = replicas.computeIfAbsent(partition, unused -> new Replica());
         synchronized (replica) {
             noticeMove(partition, replica);

@@ -73,6 +73,7 @@ final class RetentionCyclesTest {
     private long localStart = Long.MAX_VALUE;
 
     private Set<Path> folders = Set.of(OLD_FOLDER);
+    private int looksAtDisks;
     private int firstEpoch;
     private boolean hasMetric = true;
     private boolean isFileReadable = true;
@@ -105,11 +106,13 @@ final class RetentionCyclesTest {
 
         @Override
         public Set<Path> folders(String topic, PartitionKey key) {
+            looksAtDisks++;
             return folders;
         }
 
         @Override
         public LogStart logStart(String topic, PartitionKey key) throws IOException {
+            looksAtDisks++;
             if (!isFileReadable) {
                 throw new IOException("Input/output error");
             }
@@ -149,6 +152,21 @@ final class RetentionCyclesTest {
 
         assertThat(run(3)).isEqualTo(10);
         assertThat(cycles.disabledNote()).get().asString().contains("rlmm.config.retention.protection.enable");
+    }
+
+    /** A disk that hangs would otherwise hold up the uploads of partitions on other disks. */
+    @Test
+    void withTheProtectionOffNoLogDirectoryIsRead() {
+        cycles = cycles(false);
+        looksAtDisks = 0;
+
+        cycles.onBecomeLeader(Set.of(ORDERS));
+        cycles.onHighestOffsetAnswered(ORDERS, Optional.empty());
+        cycles.onHighestOffsetAnswered(ORDERS, Optional.of(9L));
+        cycles.onUpload(ORDERS, 10);
+        run(2);
+
+        assertThat(looksAtDisks).isZero();
     }
 
     @Test
