@@ -100,7 +100,7 @@ public final class WriteQueues {
         List<Write> batch = List.of();
         try {
             if (!mayWrite.getAsBoolean()) {
-                Future<?> unused = deadlines.schedule(() -> scheduleDrain(key), RETRY_DELAY_MS, TimeUnit.MILLISECONDS);
+                drainLater(key);
                 return;
             }
             for (batch = takeBatch(key); !batch.isEmpty(); batch = takeBatch(key)) {
@@ -119,6 +119,17 @@ public final class WriteQueues {
             if (left != null) {
                 fail(List.copyOf(left), e);
             }
+        }
+    }
+
+    /** Schedules another attempt, or removes the queue if all its writes have failed in the meantime. */
+    private void drainLater(PartitionKey key) {
+        Deque<Write> left = queues.computeIfPresent(key, (partition, queue) -> {
+            queue.removeIf(Write::isDone);
+            return queue.isEmpty() ? null : queue;
+        });
+        if (left != null) {
+            Future<?> unused = deadlines.schedule(() -> scheduleDrain(key), RETRY_DELAY_MS, TimeUnit.MILLISECONDS);
         }
     }
 

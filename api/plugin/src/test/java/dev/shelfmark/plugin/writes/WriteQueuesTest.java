@@ -29,14 +29,19 @@ import java.util.AbstractSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.TopicIdPartition;
@@ -58,7 +63,8 @@ final class WriteQueuesTest {
     private final CountDownLatch reading = new CountDownLatch(1);
     private volatile Runnable beforeRead = () -> {};
     private final Open open = new Open();
-    private final WriteQueues queues = queues();
+    private volatile boolean mayWrite = true;
+    private final WriteQueues queues = queues(PluginEnvironment.SYSTEM);
 
     @AutoClose("shutdownNow")
     private final ScheduledExecutorService timer = new PluginThreads(1, "timer").scheduler();
@@ -96,12 +102,12 @@ final class WriteQueuesTest {
         }
     }
 
-    private WriteQueues queues() {
+    private WriteQueues queues(PluginEnvironment environment) {
         RlmmConfig config = SwitchableProvider.config(Map.of("write.threads", "1"));
         SegmentCatalogue catalogue = new SegmentCatalogue(
                 stuckInReads(), CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run);
         return new WriteQueues(
-                catalogue.writer(), () -> true, 10, config, new RlmmMetrics(Ticker.SYSTEM), PluginEnvironment.SYSTEM);
+                catalogue.writer(), () -> mayWrite, 10, config, new RlmmMetrics(Ticker.SYSTEM), environment);
     }
 
     private CatalogueStore stuckInReads() {
@@ -159,6 +165,63 @@ final class WriteQueuesTest {
     @Test
     void everyWriteFailsByItsDeadlineWhileTheStoreHangs() {
         List.of(submit(), submit()).forEach(write -> fails(write, "not written within 200 ms"));
+    }
+
+    /** Holds back the writers' tasks and their retries until the test runs them. Deadlines pass as usual. */
+    private static final class Steps implements PluginEnvironment {
+        private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+
+        @Override
+        public ThreadPoolExecutor pool(int brokerId, String purpose, int threads, int maxQueued) {
+            return new ScheduledThreadPoolExecutor(1) {
+                @Override
+                public void execute(Runnable task) {
+                    tasks.add(task);
+                }
+            };
+        }
+
+        @Override
+        public ScheduledExecutorService scheduler(int brokerId, String purpose) {
+            return new ScheduledThreadPoolExecutor(1) {
+                @Override
+                public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+                    tasks.add(task);
+                    return super.schedule(() -> {}, delay, unit);
+                }
+            };
+        }
+
+        /** Runs up to 100 tasks, and returns how many are left. */
+        int run() {
+            for (int i = 0; i < 100 && !tasks.isEmpty(); i++) {
+                tasks.remove().run();
+            }
+            return tasks.size();
+        }
+    }
+
+    @Test
+    void aPartitionWaitsForPermissionOnlyWhileItHasAnUnfinishedWrite() {
+        Steps steps = new Steps();
+        WriteQueues paused = queues(steps);
+        mayRead.countDown();
+        mayWrite = false;
+        try {
+            fails(paused.submit(key, report(EVENT), Duration.ofMillis(1)), "not written within 1 ms");
+            assertThat(steps.run()).isZero();
+
+            fails(paused.submit(key, report(EVENT), Duration.ofMillis(1)), "not written within 1 ms");
+            CompletableFuture<Void> patient = paused.submit(key, report(EVENT), Duration.ofMinutes(1));
+            assertThat(steps.run()).isOne();
+            assertThat(patient).isNotDone();
+
+            mayWrite = true;
+            assertThat(steps.run()).isZero();
+            assertThat(patient).isCompleted();
+        } finally {
+            paused.close(Deadline.in(Duration.ZERO));
+        }
     }
 
     /** An error whose message cannot be built, as when memory has run out. */
