@@ -242,8 +242,11 @@ groups:
           description: "The broker reads whole partitions from the database again and again. Raise cache.max.segments to the value in its log."
           runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkcachetoosmall"
       - alert: ShelfmarkStaleAnswers
-        expr: increase(shelfmark_outage_answers_total[5m]) > 0 or (shelfmark_outage_answers_total unless shelfmark_outage_answers_total offset 5m) > 0
-        for: 1m
+        # Each answer counts for only a minute, so that a restart of the database has passed before the alert would fire.
+        expr: >-
+          shelfmark_outage_answers_total > shelfmark_outage_answers_total offset 1m
+          or (shelfmark_outage_answers_total unless shelfmark_outage_answers_total offset 1m) > 0
+        for: 2m
         labels: {severity: warning}
         annotations:
           summary: "Broker {{ $labels.broker }} answers from memory because the database is away"
@@ -259,11 +262,14 @@ groups:
           runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkwritesqueue"
       - alert: ShelfmarkCallsFail
         # This only warns, because the topics that suffer have alerts of their own.
-        expr: increase(shelfmark_call_failures_total[3m]) > 0 or (shelfmark_call_failures_total unless shelfmark_call_failures_total offset 3m) > 0
+        expr: >-
+          group without (operation) (
+            increase(shelfmark_call_failures_total[3m]) > 0
+            or (shelfmark_call_failures_total unless shelfmark_call_failures_total offset 3m) > 0)
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Broker {{ $labels.broker }}: calls of kind {{ $labels.operation }} fail"
+          summary: "Broker {{ $labels.broker }}: Kafka's calls to the plugin fail"
           description: "The broker's log has the cause. Kafka tries again, while uploads, deletions or consumers wait."
           runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkcallsfail"
       - alert: ShelfmarkCommitConflicts

@@ -58,15 +58,16 @@ tests:
               summary: "Broker 1: the catalogue does not answer"
               description: "Nothing tiered can be read or uploaded. The broker's log names the reason after 'the catalogue is not ready'."
               runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarknotready"
-  - name: a first stale answer, and later ones
-    interval: 1m
+  - name: a first outage of the database, and a later one
+    interval: 15s
     input_series:
       - series: shelfmark_outage_answers_total{broker="1"}
-        values: _x10 1x20 5x20
+        # In the second outage only retention asks, every 30 seconds.
+        values: _x40 1+1x19 20x60 21 21 22 22 23 23 24 24 25 25 26 26 27 27 28 28
     alert_rule_test:
-      - {eval_time: 9m, alertname: ShelfmarkStaleAnswers, exp_alerts: []}
+      - {eval_time: 11m, alertname: ShelfmarkStaleAnswers, exp_alerts: []}
       - &stale
-        eval_time: 12m
+        eval_time: 13m
         alertname: ShelfmarkStaleAnswers
         exp_alerts:
           - exp_labels: {severity: warning, broker: "1"}
@@ -75,7 +76,23 @@ tests:
               description: "After cache.outage.max.staleness.ms reads of tiered data fail retriably."
               runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkstaleanswers"
       - {eval_time: 25m, alertname: ShelfmarkStaleAnswers, exp_alerts: []}
-      - {<<: *stale, eval_time: 34m}
+      - {<<: *stale, eval_time: 33m}
+  - name: restarts of the database that take 30 seconds, whenever they begin
+    interval: 15s
+    input_series:
+      - series: shelfmark_outage_answers_total{broker="1"}
+        values: _x40 1 2 3x37 4 5 6x40
+      - series: shelfmark_outage_answers_total{broker="2"}
+        values: _x41 1 2 3x37 4 5 6x40
+      - series: shelfmark_outage_answers_total{broker="3"}
+        values: _x42 1 2 3x37 4 5 6x40
+      - series: shelfmark_outage_answers_total{broker="4"}
+        values: _x43 1 2 3x37 4 5 6x40
+      # Scraped once a minute, in the middle of each restart.
+      - series: shelfmark_outage_answers_total{broker="5"}
+        values: _x40 1 _x3 3 _x3 3 _x3 3 _x3 3 _x3 4 _x3 6 _x3 6 _x3 6 _x3 6
+    promql_expr_test:
+      - {expr: 'count_over_time(ALERTS{alertname="ShelfmarkStaleAnswers",alertstate="firing"}[30m])', eval_time: 30m, exp_samples: []}
   - name: a queue that does not empty, and one that does
     interval: 1m
     input_series:
@@ -98,6 +115,8 @@ tests:
     input_series:
       - series: shelfmark_call_failures_total{broker="1",operation="add"}
         values: _x5 1+1x20
+      - series: shelfmark_call_failures_total{broker="1",operation="lookup"}
+        values: 0x5 1+1x20
       # One failure, as at a failover of the database, wakes nobody.
       - series: shelfmark_call_failures_total{broker="2",operation="add"}
         values: 0x6 1x20
@@ -106,9 +125,9 @@ tests:
       - eval_time: 14m
         alertname: ShelfmarkCallsFail
         exp_alerts:
-          - exp_labels: {severity: warning, broker: "1", operation: add}
+          - exp_labels: {severity: warning, broker: "1"}
             exp_annotations:
-              summary: "Broker 1: calls of kind add fail"
+              summary: "Broker 1: Kafka's calls to the plugin fail"
               description: "The broker's log has the cause. Kafka tries again, while uploads, deletions or consumers wait."
               runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkcallsfail"
   - name: conflicts that continue

@@ -66,6 +66,8 @@ final class Prometheus implements AutoCloseable {
                     shortenKafkasCounters(Files.readString(rules))
                             // Failures of writes are a write's timeout apart, which is not shortened as much.
                             .replace("[3m]", "[30s]")
+                            // One second would be less than the interval of the scrapes.
+                            .replace("answers_total offset 1m", "answers_total offset 10s")
                             .replaceAll("(\\[|for: |offset )([0-9]+)[mh]\\b", "$1$2s")
                             .replace("_seconds > 600", "_seconds > 10")
                             .replace(") > 600", ") > 60")
