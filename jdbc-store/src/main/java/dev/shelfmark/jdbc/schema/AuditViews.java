@@ -26,6 +26,7 @@ final class AuditViews {
 
     private static final String SCRIPT = "migration/R__audit_views.sql";
     private static final Pattern CREATE_VIEW = Pattern.compile("(?m)^create or replace view (\\w+)");
+    private static final Pattern CREATE_FUNCTION = Pattern.compile("(?m)^create or replace function (\\w+)");
     private static final String EXISTING = "select viewname from pg_catalog.pg_views where schemaname = :auditName";
 
     private final SchemaName schema;
@@ -47,6 +48,15 @@ final class AuditViews {
     /** Returns the names of the views that the script creates. */
     List<String> names() {
         return CREATE_VIEW.matcher(script).results().map(view -> view.group(1)).toList();
+    }
+
+    /** Returns the names of the functions that the views call, which run with the privileges of the view's reader. */
+    List<String> functions() {
+        return CREATE_FUNCTION
+                .matcher(script)
+                .results()
+                .map(function -> function.group(1))
+                .toList();
     }
 
     /** Runs the script in the session's transaction. Views that exist keep their privileges. */

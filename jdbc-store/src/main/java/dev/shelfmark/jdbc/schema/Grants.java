@@ -56,20 +56,24 @@ public final class Grants {
 
     /**
      * Lists the privileges on both schemas and their contents. An object on which nothing was granted or revoked has no
-     * row.
+     * row. On functions, we leave out what the owner and everybody else get by default.
      */
     private static final String GRANTED = """
             with schemas as (select * from pg_catalog.pg_namespace where nspname in (:schemaName, :auditName)),
             tables as (select c.oid, nspname, relname, relacl from pg_catalog.pg_class c join schemas on schemas.oid = relnamespace),
-            lists (schema_name, table_name, column_list, acl) as (
-                select nspname, '', '', nspacl from schemas
+            lists (kind, schema_name, name, column_list, acl) as (
+                select 'SCHEMA', nspname, '', '', nspacl from schemas
                 union all
-                select nspname, relname::text, '', relacl from tables
+                select 'TABLE', nspname, relname::text, '', relacl from tables
                 union all
-                select nspname, relname::text, format(' (%s)', attname), attacl
-                from pg_catalog.pg_attribute join tables on tables.oid = attrelid)
-            select schema_name, table_name, lower(privilege_type) || column_list as privilege, pg_get_userbyid(grantee) as role
-            from lists, aclexplode(acl)""";
+                select 'TABLE', nspname, relname::text, format(' (%s)', attname), attacl
+                from pg_catalog.pg_attribute join tables on tables.oid = attrelid
+                union all
+                select 'FUNCTION', nspname, proname::text, '', proacl
+                from pg_catalog.pg_proc join schemas on schemas.oid = pronamespace)
+            select kind, schema_name, name, lower(privilege_type) || column_list as privilege, pg_get_userbyid(grantee) as role
+            from lists, aclexplode(acl)
+            where kind != 'FUNCTION' or grantee not in (0, grantor)""";
 
     private static final String HAS_NO_TABLES =
             "select not exists (select from pg_catalog.pg_tables where schemaname = :schemaName and tablename = 'segment')";
@@ -80,16 +84,22 @@ public final class Grants {
                             pg_has_role(to_regrole(:owner), 'member'),
                             false)""";
 
-    /** A table or a view, or the schema itself if the table's name is empty. */
-    private record Target(String schema, String table) {
+    private enum Kind {
+        SCHEMA,
+        TABLE,
+        FUNCTION
+    }
 
-        boolean isSchema() {
-            return table.isEmpty();
-        }
+    /** A table, a view or a function, or the schema itself, in which case the object's name is empty. */
+    private record Target(Kind kind, String schema, String object) {
 
         /** Returns the target in the syntax of {@code GRANT}. */
         String name(UnaryOperator<String> quote) {
-            return isSchema() ? "schema " + quote.apply(schema) : quote.apply(schema) + "." + quote.apply(table);
+            return switch (kind) {
+                case SCHEMA -> "schema " + quote.apply(schema);
+                case TABLE -> quote.apply(schema) + "." + quote.apply(object);
+                case FUNCTION -> "function " + quote.apply(schema) + "." + quote.apply(object);
+            };
         }
     }
 
@@ -207,7 +217,7 @@ public final class Grants {
      */
     private boolean isMeantFor(String usualRole, String usualOwner, Session session, Set<Held> held) {
         List<String> rolesWithAccess = held.stream()
-                .filter(each -> !each.privilege().target().isSchema())
+                .filter(each -> each.privilege().target().kind() == Kind.TABLE)
                 .map(Held::role)
                 .toList();
         return (isNewCatalogue || rolesWithAccess.isEmpty() || rolesWithAccess.contains(usualRole))
@@ -221,7 +231,8 @@ public final class Grants {
 
     private Job ofBrokers(RoleNames names) {
         List<Privilege> needs = new ArrayList<>(List.of(usage(schema.name())));
-        OF_BROKERS.forEach(on -> needs.add(new Privilege(on.privilege(), new Target(schema.name(), on.table()))));
+        OF_BROKERS.forEach(
+                on -> needs.add(new Privilege(on.privilege(), new Target(Kind.TABLE, schema.name(), on.table()))));
         return new Job("a broker", JdbcStoreConfig.GRANT_BROKER, names.broker(), needs);
     }
 
@@ -229,16 +240,20 @@ public final class Grants {
         List<Privilege> needs = new ArrayList<>(List.of(usage(schema.name()), usage(schema.audit())));
         needs.add(select(schema.name(), SchemaMigrator.HISTORY));
         SchemaMigrator.TABLES.forEach(table -> needs.add(select(schema.name(), table)));
-        new AuditViews(schema).names().forEach(view -> needs.add(select(schema.audit(), view)));
+        AuditViews views = new AuditViews(schema);
+        views.names().forEach(view -> needs.add(select(schema.audit(), view)));
+        views.functions()
+                .forEach(function ->
+                        needs.add(new Privilege("execute", new Target(Kind.FUNCTION, schema.name(), function))));
         return new Job("an auditor", JdbcStoreConfig.GRANT_AUDITOR, names.auditor(), needs);
     }
 
     private static Privilege usage(String schemaName) {
-        return new Privilege("usage", new Target(schemaName, ""));
+        return new Privilege("usage", new Target(Kind.SCHEMA, schemaName, ""));
     }
 
     private static Privilege select(String schemaName, String table) {
-        return new Privilege("select", new Target(schemaName, table));
+        return new Privilege("select", new Target(Kind.TABLE, schemaName, table));
     }
 
     private Set<Held> readHeld(Session session) {
@@ -246,7 +261,8 @@ public final class Grants {
                 .bind("schemaName", schema.name())
                 .bind("auditName", schema.audit())
                 .map((row, context) -> {
-                    Target target = new Target(row.getString("schema_name"), row.getString("table_name"));
+                    Target target = new Target(
+                            Kind.valueOf(row.getString("kind")), row.getString("schema_name"), row.getString("name"));
                     return new Held(row.getString("role"), new Privilege(row.getString("privilege"), target));
                 })
                 .set();

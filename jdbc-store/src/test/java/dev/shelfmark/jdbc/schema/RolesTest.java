@@ -142,6 +142,24 @@ final class RolesTest {
         }
     }
 
+    @Test
+    void anAuditorReadsTheViewsAlthoughNewFunctionsAreNotPublic() {
+        createRoles();
+        database.execute(
+                "alter default privileges for role owner, shelfmark_owner revoke execute on functions from public");
+        String asAuditor =
+                "set role shelfmark_auditor; select * from shelfmark_audit.segments, shelfmark_audit.epoch_coverage,"
+                        + " shelfmark_audit.history, shelfmark_audit.partitions, shelfmark_audit.topics";
+
+        grantsOfAnUpgrade();
+        database.execute(asAuditor);
+
+        database.execute("revoke execute on all functions in schema shelfmark from shelfmark_auditor");
+        assertThat(grantsOfAnUpgrade()).singleElement().asString().contains("execute on function shelfmark.textual_id");
+        database.execute(asAuditor);
+        assertThat(grantsOfAnUpgrade()).isEmpty();
+    }
+
     /** Leaves a schema as pg_restore does, which brings back the privileges on tables, but not those on the schema. */
     private void forgetPrivilegesOnSchema(String schema) {
         database.execute(
