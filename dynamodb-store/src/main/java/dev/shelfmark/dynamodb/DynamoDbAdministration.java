@@ -39,6 +39,7 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /**
  * Implements the administrative operations of the {@code shelfmark} command on DynamoDB, such as creating the table,
@@ -86,6 +87,11 @@ record DynamoDbAdministration(
         settings.put(DynamoDbStoreConfig.TABLE, config.table());
         config.endpoint().ifPresent(endpoint -> settings.put(DynamoDbStoreConfig.ENDPOINT, endpoint.toString()));
         return settings;
+    }
+
+    @Override
+    public void limitRequests(Supplier<Optional<Duration>> limit) {
+        table.limitRequests(limit);
     }
 
     @Override

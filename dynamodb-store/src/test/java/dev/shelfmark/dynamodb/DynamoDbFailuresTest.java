@@ -19,6 +19,7 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
+import dev.shelfmark.store.admin.StoreAdministration;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -31,6 +32,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -116,6 +118,19 @@ final class DynamoDbFailuresTest {
         assertThatThrownBy(() -> store.commit(key, first))
                 .isInstanceOf(StoreException.Unavailable.class)
                 .hasMessageContainingAll("busy (ThrottlingError for the commit to ", ") after 8 attempts");
+    }
+
+    @Test
+    void aCommandsOwnLimitEndsAWaitBeforeTheConfiguredTimeouts() throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            StoreAdministration administration = dynamoDb.administration(Map.of(
+                    DynamoDbStoreConfig.ENDPOINT, "http://localhost:" + silent.getLocalPort(),
+                    DynamoDbStoreConfig.REQUEST_TIMEOUT, "300000",
+                    DynamoDbStoreConfig.CALL_TIMEOUT, "300000"));
+            administration.limitRequests(() -> Optional.of(Duration.ofSeconds(1)));
+
+            assertThatThrownBy(() -> administration.cluster("any")).isInstanceOf(StoreException.Unavailable.class);
+        }
     }
 
     @Test

@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -99,6 +100,11 @@ record JdbcAdministration(
         settings.put(JdbcStoreConfig.USER, BrokerLogin.find(database).user());
         settings.put(JdbcStoreConfig.PASSWORD_FILE, "/etc/kafka/shelfmark.password");
         return settings;
+    }
+
+    @Override
+    public void limitRequests(Supplier<Optional<Duration>> limit) {
+        database.limitRequests(limit);
     }
 
     @Override

@@ -9,12 +9,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import software.amazon.awssdk.awscore.AwsRequest;
 import software.amazon.awssdk.core.SdkResponse;
@@ -49,6 +51,7 @@ public final class DynamoDbTable implements AutoCloseable {
     private final AtomicBoolean isMissing = new AtomicBoolean();
     private final AtomicLong disappearances = new AtomicLong();
     private volatile Duration clockOffset = Duration.ZERO;
+    private volatile Supplier<Optional<Duration>> requestLimit = Optional::empty;
 
     /** Creates the client without connecting. */
     public DynamoDbTable(StoreContext context, ExecutionInterceptor... interceptors) {
@@ -67,9 +70,15 @@ public final class DynamoDbTable implements AutoCloseable {
         return config.table();
     }
 
-    /** Returns a deadline that starts now, with the timeout from the given setting. */
+    public void limitRequests(Supplier<Optional<Duration>> limit) {
+        requestLimit = limit;
+    }
+
+    /** Returns a deadline that starts now, with the timeout from the given setting unless requests have a shorter limit. */
     public Deadline deadline(String setting) {
-        return Deadline.in(config.duration(setting));
+        Duration timeout = config.duration(setting);
+        return Deadline.in(
+                requestLimit.get().filter(limit -> limit.compareTo(timeout) < 0).orElse(timeout));
     }
 
     /** Begins a read with the default time limit. */

@@ -6,11 +6,14 @@ import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Handles;
@@ -21,6 +24,8 @@ import org.jdbi.v3.core.statement.StatementExceptions;
 import org.jdbi.v3.core.statement.Update;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
+import org.postgresql.core.BaseConnection;
+import org.postgresql.core.QueryExecutor;
 
 /**
  * Runs requests to PostgreSQL: gets a connection, reports metrics to the store's listener, retries where that is safe,
@@ -37,6 +42,7 @@ public final class Database implements AutoCloseable {
     private final StoreContext context;
     private final Jdbi jdbi;
     private @Nullable Database longTimeouts;
+    private volatile Supplier<Optional<Duration>> requestLimit = Optional::empty;
 
     /**
      * Counts the writes whose outcome is unknown. Such a write may be visible on the primary without having reached the
@@ -78,8 +84,18 @@ public final class Database implements AutoCloseable {
         pool.ensureOpen();
         if (longTimeouts == null) {
             longTimeouts = new Database(config.forMigrations(), context);
+            longTimeouts.limitRequests(this::requestLimit);
         }
         return longTimeouts;
+    }
+
+    public void limitRequests(Supplier<Optional<Duration>> limit) {
+        requestLimit = limit;
+    }
+
+    /** How long a request that begins now may take; empty if only the configured timeouts apply. */
+    public Optional<Duration> requestLimit() {
+        return requestLimit.get();
     }
 
     public JdbcStoreConfig config() {
@@ -257,7 +273,8 @@ public final class Database implements AutoCloseable {
     public <T> T withConnection(Session.Work<T> work) throws SQLException {
         try (Handle handle = jdbi.open()) {
             try {
-                return work.run(new Session(handle));
+                Optional<Duration> limit = requestLimit();
+                return limit.isEmpty() ? work.run(new Session(handle)) : runWithin(limit.get(), handle, work);
             } catch (SQLException | JdbiException e) {
                 discardConnectionsIfBroken(e);
                 throw e;
@@ -268,6 +285,29 @@ public final class Database implements AutoCloseable {
                 throw e;
             }
             throw cause;
+        }
+    }
+
+    /** Closes the connection when the limit has passed, because a socket's timeout would not end a blocked write. */
+    private static <T> T runWithin(Duration limit, Handle handle, Session.Work<T> work) throws SQLException {
+        QueryExecutor driver =
+                handle.getConnection().unwrap(BaseConnection.class).getQueryExecutor();
+        CompletableFuture<Boolean> isLate = new CompletableFuture<>();
+        var unused = isLate.completeOnTimeout(true, limit.toMillis(), TimeUnit.MILLISECONDS)
+                .thenAccept(late -> {
+                    if (late) {
+                        driver.abort();
+                    }
+                });
+        try {
+            return work.run(new Session(handle));
+        } catch (SQLException | JdbiException e) {
+            if (isLate.isDone()) {
+                throw new SQLException("no answer within " + limit.toSeconds() + " s", "08006", e);
+            }
+            throw e;
+        } finally {
+            isLate.complete(false);
         }
     }
 

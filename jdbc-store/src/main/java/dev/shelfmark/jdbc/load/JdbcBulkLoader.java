@@ -36,6 +36,22 @@ public final class JdbcBulkLoader implements BulkLoader {
 
     private static final int MAX_SEGMENTS_PER_LOAD = 100_000;
 
+    /** How long the server keeps a transaction's locks after it has last heard from us. */
+    private static final Duration LONGEST_SILENCE = Duration.ofSeconds(30);
+
+    /**
+     * Makes the server end this transaction if our connection vanishes, because its locks would keep everybody from
+     * changing the cluster's state. A session that waits for the rest of a COPY is not idle and ignores the statement
+     * timeout, so only the keepalive probes end it, or the transaction timeout of PostgreSQL 17 and newer.
+     */
+    private static final String END_IF_ORPHANED = """
+            select set_config(name, millis || 'ms', true)
+            from (values ('idle_in_transaction_session_timeout', :silence), ('transaction_timeout', :limit),
+                         ('tcp_user_timeout', :silence), ('tcp_keepalives_idle', 1000), ('tcp_keepalives_interval', 1000)
+                 ) as settings (name, millis)
+            where millis > 0 and current_setting(name, true) is not null
+            """;
+
     /**
      * Takes the claim unless someone else's is still valid. Returns the claim that is in force afterwards. If someone
      * else takes the claim at the same moment, the result may be no row, or the expired claim.
@@ -266,6 +282,7 @@ public final class JdbcBulkLoader implements BulkLoader {
             throw new StoreException.Unavailable("the loader is closed", null);
         }
         return database.transaction(Request.ownersChange(operation, clusterId), session -> {
+            endIfOrphaned(session);
             LoadResult result = permitted(session);
             if (result == LoadResult.LOADED) {
                 result = work.run(session);
@@ -277,6 +294,14 @@ public final class JdbcBulkLoader implements BulkLoader {
             }
             return result;
         });
+    }
+
+    private void endIfOrphaned(Session session) {
+        Optional<Duration> limit = database.requestLimit();
+        session.update(END_IF_ORPHANED)
+                .bind("silence", Math.min(limit.orElse(LONGEST_SILENCE).toMillis(), LONGEST_SILENCE.toMillis()))
+                .bind("limit", limit.orElse(Duration.ZERO).toMillis())
+                .execute();
     }
 
     private LoadResult permitted(Session session) {

@@ -3,6 +3,7 @@ package dev.shelfmark.jdbc.load;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.shelfmark.compat.harness.FaultProxy;
 import dev.shelfmark.jdbc.connection.JdbcStoreConfig;
 import dev.shelfmark.jdbc.fixture.Fixtures;
 import dev.shelfmark.jdbc.fixture.TestDatabase;
@@ -33,6 +34,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -219,6 +221,28 @@ class BulkLoaderTest {
                 .hasEntrySatisfying(
                         JdbcStoreConfig.MIGRATION_TIMEOUT,
                         setting -> assertThat(setting.documentation).contains("import"));
+    }
+
+    @Test
+    void aTransactionWhoseConnectionVanishesEndsOnBothSides() {
+        loader.close();
+        try (FaultProxy proxy = new FaultProxy("localhost", database.server().port());
+                StoreAdministration distant = database.administration(
+                        JdbcStoreConfig.URL,
+                        "jdbc:postgresql://" + proxy.host() + ":" + proxy.port() + "/" + database.name()
+                                + "?sslmode=disable");
+                StoreAdministration patient = database.administration(JdbcStoreConfig.LOCK_TIMEOUT, "0")) {
+            BulkLoader orphaned =
+                    ((LoadClaim.Granted) distant.claimLoad(CLUSTER, ClusterState.IMPORTING, "ada", TERM)).loader();
+            distant.limitRequests(() -> Optional.of(Duration.ofSeconds(3)));
+            proxy.vanishAfter("for share");
+
+            assertThatThrownBy(orphaned::renew)
+                    .isInstanceOf(StoreException.OutcomeUnknown.class)
+                    .hasMessageContaining("no answer within 3 s");
+            assertThat(patient.putCluster(new ClusterRecord(CLUSTER, ClusterState.READY, 2, Instant.EPOCH, "test", "")))
+                    .isTrue();
+        }
     }
 
     @Test

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -120,6 +121,14 @@ public interface StoreAdministration extends AutoCloseable {
     default boolean isReadOnly() {
         return false;
     }
+
+    /**
+     * Limits how long each later request of this store may take, including those of its listing and its loaders. A request
+     * that exceeds its limit fails as if its connection had broken. The default does nothing, which suits a store that never waits.
+     *
+     * @param limit is asked before each request, on any thread. If it is empty, only the configured timeouts apply
+     */
+    default void limitRequests(Supplier<Optional<Duration>> limit) {}
 
     /** Returns the records of all clusters, ordered by cluster id. */
     List<ClusterRecord> clusters();

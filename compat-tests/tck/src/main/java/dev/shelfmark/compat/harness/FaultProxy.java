@@ -6,8 +6,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /** A local TCP proxy that injects faults between a store and its server. It works with any protocol. */
@@ -18,6 +22,7 @@ public final class FaultProxy extends Faults {
     private final InetSocketAddress server;
     private final int port;
     private final Set<ProxiedConnection> connections = ConcurrentHashMap.newKeySet();
+    private final Queue<String> awaitedTexts = new ConcurrentLinkedQueue<>();
     private @Nullable ServerSocket listening;
     private @Nullable Thread acceptor;
     private boolean closed;
@@ -96,6 +101,29 @@ public final class FaultProxy extends Faults {
         }
         listening = null;
         acceptor = null;
+    }
+
+    /**
+     * Waits for requests that contain these texts, in this order, and delivers them. All connections that are open then
+     * stop carrying data for good, and neither side is told, as when a NAT forgets them. New connections work.
+     */
+    public void vanishAfter(String... texts) {
+        awaitedTexts.addAll(List.of(texts));
+    }
+
+    /** Whether the connections have vanished since the last call of {@link #vanishAfter}. */
+    public boolean hasVanished() {
+        return awaitedTexts.isEmpty();
+    }
+
+    void beforeDelivery(byte[] request, int length) {
+        String awaited = awaitedTexts.peek();
+        if (awaited != null
+                && new String(request, 0, length, StandardCharsets.ISO_8859_1).contains(awaited)
+                && awaitedTexts.remove(awaited)
+                && awaitedTexts.isEmpty()) {
+            connections.forEach(ProxiedConnection::vanish);
+        }
     }
 
     @Override

@@ -18,12 +18,14 @@ final class ProxiedConnection {
     private final Socket client;
     private final Socket server = new Socket();
     private final InetSocketAddress address;
-    private final Faults faults;
+    private final FaultProxy faults;
     private final Consumer<ProxiedConnection> whenDone;
     private final AtomicBoolean answered = new AtomicBoolean(true);
     private volatile boolean swallowing;
+    private volatile boolean hasVanished;
 
-    ProxiedConnection(Socket client, InetSocketAddress address, Faults faults, Consumer<ProxiedConnection> whenDone) {
+    ProxiedConnection(
+            Socket client, InetSocketAddress address, FaultProxy faults, Consumer<ProxiedConnection> whenDone) {
         this.client = client;
         this.address = address;
         this.faults = faults;
@@ -46,7 +48,9 @@ final class ProxiedConnection {
             } catch (IOException | InterruptedException ended) {
                 // One side has closed the connection. Cutting it tells the other.
             } finally {
-                cut();
+                if (!hasVanished) {
+                    cut();
+                }
             }
         };
         Thread thread = new Thread(body, "fault-proxy-" + name + "-" + client.getPort());
@@ -62,6 +66,9 @@ final class ProxiedConnection {
         thread("answers", this::answers);
         byte[] chunk = new byte[CHUNK];
         for (int read; (read = client.getInputStream().read(chunk)) >= 0; ) {
+            if (hasVanished) {
+                continue;
+            }
             hold(true);
             if (answered.getAndSet(false)) {
                 Faults.Single fault = faults.requestBegins();
@@ -70,6 +77,7 @@ final class ProxiedConnection {
                 }
                 swallowing = fault == Faults.Single.SWALLOW_ANSWER;
             }
+            faults.beforeDelivery(chunk, read);
             server.getOutputStream().write(chunk, 0, read);
         }
     }
@@ -77,7 +85,7 @@ final class ProxiedConnection {
     private void answers() throws IOException, InterruptedException {
         byte[] chunk = new byte[CHUNK];
         for (int read; (read = server.getInputStream().read(chunk)) >= 0; ) {
-            if (swallowing) {
+            if (swallowing || hasVanished) {
                 break;
             }
             hold(false);
@@ -90,6 +98,10 @@ final class ProxiedConnection {
         if (!faults.letPass(request, LONGEST_HOLD, client::isClosed)) {
             throw new IOException("cut while it was held");
         }
+    }
+
+    void vanish() {
+        hasVanished = true;
     }
 
     /** Closes both ends. Safe to call from any thread at any time. */
