@@ -2,6 +2,7 @@ package dev.shelfmark.tool.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerRegistration;
@@ -10,6 +11,7 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.Safeguard;
 import dev.shelfmark.store.cluster.TopicManagerStatus;
+import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
@@ -24,6 +26,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
@@ -31,7 +34,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -65,6 +67,7 @@ final class SafeguardsTest extends TieredCluster {
 
     SafeguardsTest(@TempDir Path directory) throws IOException {
         super(directory);
+        shell.brokers.denied.clear();
         cutOver();
         shell.store().initCatalogueId(Shell.CLUSTER, "catalogue");
         whole(segment(0, 99));
@@ -79,7 +82,10 @@ final class SafeguardsTest extends TieredCluster {
         try (BulkLoader loader = new ClusterRecords(shell.provider.administration(), Clock.systemUTC(), "bob")
                 .claim(Shell.CLUSTER, ClusterState.IMPORTING, line -> {}, () -> {})) {
             for (int partition = 0; partition < 3; partition++) {
-                assertThat(loader.checkpoint(partition, new BulkLoader.Checkpoint("topic", 1)))
+                assertThat(loader.checkpoint(
+                                partition,
+                                new BulkLoader.Checkpoint(
+                                        shell.brokers.upTo(0).id().toString(), 1)))
                         .isEqualTo(BulkLoader.LoadResult.LOADED);
             }
         }
@@ -291,16 +297,24 @@ final class SafeguardsTest extends TieredCluster {
         assertThat(repair(" --yes").exits(1).err()).contains("could not be examined");
     }
 
-    /** A cluster that began with the catalogue, or whose catalogue was recovered, has no checkpoints of an import. */
-    @ParameterizedTest
-    @CsvSource({"RECONCILED", "ORDINARY", "REGISTERED_AS_NEW"})
-    void aClusterThatMayNeverHaveHadTheMarkerGetsANote(CatalogueCondition condition) {
-        String other = "recovered";
-        shell.cluster(new ClusterRecord(other, ClusterState.READY, 1, MONTH_AGO, "bob", "", condition));
-        shell.brokers.deleteMetadataTopic();
+    @Test
+    void aClusterThatHasTieredNothingOnlyGetsANote() {
+        assertThat(statusWithoutImport().kind()).isEqualTo(MarkerStatus.Kind.NEVER_WRITTEN);
+    }
 
-        assertThat(MarkerStatus.readInAnyState(shell.provider.administration(), other, shell.brokers))
-                .returns(MarkerStatus.Kind.NEVER_WRITTEN, MarkerStatus::kind);
+    /** A cluster that began with the catalogue has no checkpoints of an import, and a broker's login cannot read any. */
+    @Test
+    void aClusterThatWasNeverImportedNeedsTheMarkerOnceItHasSegments() {
+        new AuditFixture(shell.store(), new PartitionKey("new", UUID.randomUUID(), 0), TOPIC).put(segment(0, 99));
+
+        assertThat(statusWithoutImport().kind()).isEqualTo(MarkerStatus.Kind.MISSING);
+    }
+
+    private MarkerStatus statusWithoutImport() {
+        shell.registered("new");
+        shell.brokers.deleteMetadataTopic();
+        return MarkerStatus.readInAnyState(
+                shell.provider.administration(), shell.store().listing(), "new", shell.brokers);
     }
 
     /** After a rollback a restarted broker does not register, so its registration still says that it has shut down. */

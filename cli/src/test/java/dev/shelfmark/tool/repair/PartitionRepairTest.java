@@ -139,7 +139,7 @@ final class PartitionRepairTest extends TieredCluster {
         assertThat(shell.store().cluster(Shell.CLUSTER).orElseThrow().revision())
                 .isEqualTo(1);
         check("").exits(0);
-        assertThat(shell.runConfigured("state").err()).isEmpty();
+        assertThat(shell.runConfigured("state").warnings()).isEmpty();
     }
 
     @Test
@@ -260,6 +260,7 @@ final class PartitionRepairTest extends TieredCluster {
 
     @Test
     void topicWhoseDeletionAFailoverHasLostNeedsNoDecision() {
+        shell.writeCutoverMarker();
         AuditFixture deleted = AuditFixture.of(shell.store(), "deleted", 0);
         deleted.put(segment(0, 99), at(Shell.NOW, segment(200, 299)));
         quarantine(deleted, BEHIND);

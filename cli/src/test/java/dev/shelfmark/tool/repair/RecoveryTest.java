@@ -513,6 +513,7 @@ final class RecoveryTest extends TieredCluster {
 
     @Test
     void aPartitionWithoutALeaderStaysQuarantinedAndAllOthersOpen() {
+        shell.writeCutoverMarker();
         shell.registered();
         brokerRefuses();
         SegmentRecord lost = upload(segment(0, 99));

@@ -59,7 +59,7 @@ record Monitoring(int partitions, int depth) {
                                 "log.retention.check.interval.ms", "10000",
                                 "remote.log.manager.task.interval.ms", "30000",
                                 "log.index.size.max.bytes", "1024"))
-                        .startAfter(database::register)) {
+                        .startAsNew(database)) {
             fill(cluster, database);
             database.server().execute(JdbcCatalogue.DATABASE, "alter role auditor set log_statement = 'all'");
             ShelfmarkCommand command =

@@ -66,7 +66,7 @@ final class SoakRun implements AutoCloseable {
         cluster = TestCluster.builder()
                 .brokers(3)
                 .catalogue(catalogue.brokerProperties(scenario.brokerSettings()))
-                .startAfter(catalogue::register);
+                .startAsNew(catalogue);
         begin = System.nanoTime();
         note("three brokers run; the catalogue is at " + catalogue.address());
         kept = cluster.create(everywhere("kept").partitions(PARTITIONS));

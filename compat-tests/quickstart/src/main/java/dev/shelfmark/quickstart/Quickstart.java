@@ -156,6 +156,7 @@ public final class Quickstart implements Callable<Integer> {
         register(workspace, database);
         TestCluster kafka = startBroker(workspace, database);
         try {
+            writeMarker(workspace, database, kafka);
             narrator.step("Create a tiered topic that keeps only its active segment locally");
             TieredTopic topic = kafka.create(TopicSpec.named(TOPIC, 1));
             narrator.done("topic '" + TOPIC + "', id " + topic.id());
@@ -192,6 +193,14 @@ public final class Quickstart implements Callable<Integer> {
         narrator.step("Prepare the database and register the new cluster: bin/shelfmark init");
         ShelfmarkCommand.Result init = command.ask("init", "--cluster", clusterId, "--no-broker-check");
         narrator.done(shortened(init.exits(0).output()));
+    }
+
+    private void writeMarker(Workspace workspace, CatalogueServer database, TestCluster kafka) {
+        narrator.step("Protect tiered data from a broker that starts without the plugin: bin/shelfmark init");
+        ShelfmarkCommand.in(workspace.directory(), database.ownerSettings(), kafka.bootstrapServers())
+                .run("init")
+                .exits(0);
+        narrator.done("wrote the cutover marker");
     }
 
     /** Leaves out the brokers' block, whose paths are not those used here, and the text of IAM policies. */

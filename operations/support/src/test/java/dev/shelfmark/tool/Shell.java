@@ -18,6 +18,7 @@ import dev.shelfmark.store.cluster.ProcessRefusal;
 import dev.shelfmark.store.cluster.Refusal;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.cluster.CutoverMarker;
 import dev.shelfmark.tool.support.console.Json;
 import dev.shelfmark.tool.support.console.Keyboard;
 import dev.shelfmark.tool.support.kafka.KafkaConnection;
@@ -54,6 +55,7 @@ import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
@@ -128,9 +130,10 @@ public final class Shell {
         return ListingCatalogue.of(store, store.listing(), Clock.fixed(now, ZoneOffset.UTC));
     }
 
-    /** Registers the cluster as ready. */
+    /** Registers the cluster as ready, for a test that is not about the cutover marker. */
     public void registered() {
         registered(ClusterState.READY);
+        hideMetadataTopic();
     }
 
     /** A cluster that is ready, in a store that has its schema. */
@@ -146,6 +149,15 @@ public final class Shell {
         long revision = provider.database.clusters().size() + 1L;
         provider.database.putCluster(new ClusterRecord(
                 CLUSTER, state, revision, NOW, "bob", "", CatalogueCondition.infer(state, revision, "")));
+    }
+
+    /** Keeps commands from missing the cutover marker in a test that is about something else. */
+    public void hideMetadataTopic() {
+        brokers.denied.add(AclOperation.DESCRIBE);
+    }
+
+    public void writeCutoverMarker() {
+        CutoverMarker.put(brokers, brokers.upTo(0), () -> {});
     }
 
     /** Registers another cluster. */

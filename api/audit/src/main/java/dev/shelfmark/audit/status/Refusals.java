@@ -45,6 +45,7 @@ public final class Refusals {
 
     private final Set<String> seenIds = new TreeSet<>();
     private boolean mayBeFromUnregisteredProcess;
+    private boolean hasDuplicateBroker;
 
     Refusals(ClusterStatus status) {
         this.status = status;
@@ -100,6 +101,8 @@ public final class Refusals {
             // The refusal is about an earlier catalogue id, which a recovery has replaced.
             return;
         }
+        hasDuplicateBroker |=
+                refusal.kind() == Refusal.Kind.DUPLICATE_BROKER || refusal.kind() == Refusal.Kind.STRANGER;
         if (refusal.kind() == Refusal.Kind.STRANGER || (blamesCatalogue && isInactiveInKafka(id))) {
             String text = "the process " + notice.process() + " is not this cluster's broker " + id
                     + ", so tiered storage is paused only in that process. It reports: " + refusal.reason();
@@ -170,6 +173,11 @@ public final class Refusals {
     /** Returns a problem for each process that stays paused through no fault of the catalogue. */
     List<Problem> problemsOfProcesses() {
         return List.copyOf(ofProcesses);
+    }
+
+    /** Whether a process was refused because another one is running as the same broker. */
+    public boolean hasDuplicateBroker() {
+        return hasDuplicateBroker;
     }
 
     /** Returns the catalogues that the refusing brokers have worked with, and that a recovered one must replace. */

@@ -28,12 +28,12 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -247,10 +247,11 @@ final class Accidents {
                     (watched, topic) -> Kafka.answer(
                             watched.cluster()
                                     .admin()
-                                    .createTopics(List.of(new NewTopic(MetadataTopic.NAME, 1, (short) 1)
-                                            .configs(Map.of("retention.ms", "-1"))))
+                                    .deleteRecords(Map.of(
+                                            new TopicPartition(MetadataTopic.NAME, 0),
+                                            RecordsToDelete.beforeOffset(-1)))
                                     .all(),
-                            "creating the metadata topic"),
+                            "deleting the marker"),
                     (watched, topic) -> watched.mend("repair")));
 
     /** Each of these stops the database or the broker, so they happen one at a time. */

@@ -70,7 +70,7 @@ abstract class AuditScenarios {
                 TestCluster cluster = TestCluster.builder()
                         .brokers(2)
                         .catalogue(catalogue.brokerProperties())
-                        .startAfter(catalogue::register)) {
+                        .startAsNew(catalogue)) {
             try {
                 new Audit(catalogue, cluster).run();
             } catch (RuntimeException | AssertionError e) {

@@ -49,6 +49,7 @@ final class ExplainBrokerTest {
             TieredTopic orders = written(cluster, TopicSpec.named("orders", 1).with("retention.ms", "604800000"), 200);
             says("explain orders", "is not registered in this catalogue");
             single.catalogue().register(cluster.clusterId());
+            cluster.writeCutoverMarker();
 
             written(cluster, TopicSpec.named("off", 1).with("remote.storage.enable", "false"), 5);
             written(cluster, onDisk("paused").with("remote.log.copy.disable", "true"), 100);

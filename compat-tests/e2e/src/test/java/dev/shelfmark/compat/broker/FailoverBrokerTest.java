@@ -20,7 +20,7 @@ final class FailoverBrokerTest {
                 PostgresStandby standby = new PostgresStandby(catalogue.server());
                 TestCluster cluster = TestCluster.builder()
                         .catalogue(catalogue.brokerProperties())
-                        .startAfter(catalogue::register)) {
+                        .startAsNew(catalogue)) {
             Broker broker = cluster.broker(1);
             TieredTopic topic = cluster.create(TopicSpec.named("orders", 1));
             try (Ledger ledger = new Ledger(topic, 0)) {

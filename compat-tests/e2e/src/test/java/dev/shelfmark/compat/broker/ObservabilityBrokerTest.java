@@ -83,6 +83,7 @@ final class ObservabilityBrokerTest {
                     "a broker that is not registered",
                     () -> assertThat(prometheus.fired()).contains("ShelfmarkNotReady"));
             catalogue.register(single.cluster().clusterId());
+            single.cluster().writeCutoverMarker();
             assertAlertsOnKafkasCounters(single.cluster(), KafkaDistribution.locate(), prometheus);
             damageAPartition(single, catalogue);
             eventually(

@@ -37,7 +37,7 @@ final class OnlyLocalBrokerTest {
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
                 TestCluster cluster = TestCluster.builder()
                         .catalogue(catalogue.brokerProperties())
-                        .startAfter(catalogue::register)) {
+                        .startAsNew(catalogue)) {
             ShelfmarkCommand.in(directory, catalogue.ownerSettings(), cluster.bootstrapServers());
             TieredTopic topic = cluster.create(TopicSpec.named("orders", 1).with("local.retention.bytes", "-2"));
             try (Ledger ledger = new Ledger(topic, 0)) {

@@ -85,7 +85,7 @@ final class ProbeBrokerTest {
                 TestCluster cluster = TestCluster.builder()
                         .kafka(kafka)
                         .catalogue(catalogue.brokerProperties())
-                        .startAfter(catalogue::register)) {
+                        .startAsNew(catalogue)) {
             tier(cluster, kafka.suiting(TopicSpec.named("orders", 1)));
             tier(cluster, kafka.suiting(TopicSpec.named("payments", 1)));
             StorageControl storage = cluster.broker(1).storage();

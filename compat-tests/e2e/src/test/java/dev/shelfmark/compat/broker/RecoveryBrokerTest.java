@@ -136,7 +136,7 @@ class RecoveryBrokerTest {
         return TestCluster.builder()
                 .brokers(brokers)
                 .catalogue(catalogue.brokerProperties())
-                .startAfter(catalogue::register);
+                .startAsNew(catalogue);
     }
 
     /** Brokers with a topic that keeps its records and one whose records expire, and their operator. */

@@ -176,7 +176,7 @@ final class RetentionCasesBrokerTest {
                     .brokerConfig("rlmm.config.write.timeout.ms", "2000")
                     // So that a kill always sets the log start offset back.
                     .brokerConfig("log.flush.start.offset.checkpoint.interval.ms", "3600000");
-            this.cluster = changes.apply(builder).startAfter(catalogue::register);
+            this.cluster = changes.apply(builder).startAsNew(catalogue);
             this.broker = cluster.broker(1);
         }
 

@@ -39,7 +39,7 @@ final class TieringOffAndOnBrokerTest {
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
                 TestCluster cluster = TestCluster.builder()
                         .catalogue(catalogue.brokerProperties())
-                        .startAfter(catalogue::register)) {
+                        .startAsNew(catalogue)) {
             ShelfmarkCommand.in(directory, catalogue.ownerSettings(), cluster.bootstrapServers());
             aBackupBringsTheDeletedRowsBack(catalogue, cluster.create(keptOnDisk("restored")));
             localRetentionOvertakesTheNewUploads(cluster.create(keptOnDisk("overtaken")));

@@ -40,7 +40,7 @@ final class TwoBrokers implements AutoCloseable {
         CatalogueServer catalogue = store.get();
         try {
             TestCluster.Builder builder = TestCluster.builder().brokers(2).catalogue(catalogue.brokerProperties());
-            TestCluster cluster = builder.startAfter(catalogue::register);
+            TestCluster cluster = builder.startAsNew(catalogue);
 
             return new TwoBrokers(catalogue, cluster);
         } catch (RuntimeException e) {

@@ -64,7 +64,7 @@ final class UntidyMigrationBrokerTest {
                 TestCluster cluster = TestCluster.builder()
                         .brokers(2)
                         .catalogue(catalogue.brokerProperties())
-                        .startAfter(catalogue::register)) {
+                        .startAsNew(catalogue)) {
             Site site = new Site(KafkaDistribution.locate(), cluster, catalogue);
             try {
                 site.electUncleanly();

@@ -110,7 +110,7 @@ final class WatchedCluster implements AutoCloseable {
                 .catalogue(store.brokerProperties())
                 .brokerConfig("rlmm.config.cache.outage.max.staleness.ms", "20000")
                 .brokerConfig("rlmm.config.write.timeout.ms", "15000")
-                .startAfter(store::register);
+                .startAsNew(store);
     }
 
     private Path writeLogin(String password) {

@@ -6,6 +6,7 @@ import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.Confirmation;
 import dev.shelfmark.tool.support.cli.ToolCommand;
+import dev.shelfmark.tool.support.cluster.ClusterIdentity;
 import dev.shelfmark.tool.support.cluster.Statuses;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
@@ -70,7 +71,10 @@ public final class ForgetBrokerCommand extends ToolCommand {
         try (Brokers cluster = brokers.connect(context(), clusterId)) {
             if (cluster == null) {
                 throw CommandException.usage("--bootstrap-server HOST:PORT is missing");
-            } else if (cluster.registeredBrokers().containsKey(brokerId)) {
+            }
+            new ClusterIdentity(target().store(), cluster)
+                    .requireSameCluster(context().now());
+            if (cluster.registeredBrokers().containsKey(brokerId)) {
                 throw CommandException.refused(
                         "broker " + brokerId + " is registered with Kafka; once it has stopped permanently,"
                                 + " run 'kafka-cluster.sh unregister --id " + brokerId + "'");

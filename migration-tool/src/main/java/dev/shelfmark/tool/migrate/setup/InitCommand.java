@@ -11,6 +11,7 @@ import dev.shelfmark.tool.storage.bucket.Bucket;
 import dev.shelfmark.tool.storage.bucket.BucketOptions;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.ToolCommand;
+import dev.shelfmark.tool.support.cluster.ClusterIdentity;
 import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.cluster.CutoverMarker;
 import dev.shelfmark.tool.support.cluster.ExpectedPartitions;
@@ -117,6 +118,10 @@ public final class InitCommand extends ToolCommand {
                 register(administration, confirmedByOperator());
                 askForSecondRun("no broker was contacted");
             } else {
+                if (administration.schema().pending().isEmpty()) {
+                    new ClusterIdentity(target().store(), kafka)
+                            .requireSameCluster(context().now());
+                }
                 NewCluster cluster = checkWithBrokers(kafka);
                 Optional<Integer> newTopic =
                         kafka.hasMetadataTopic() ? Optional.empty() : Optional.of(partitionsOfNewTopic(kafka));
@@ -184,7 +189,8 @@ public final class InitCommand extends ToolCommand {
     private void writeMarker(Brokers kafka, Optional<Integer> newTopic, boolean brokersHaveThePlugin) {
         ClusterRecord cluster = target().clusters().get(kafka.clusterId());
         if (newTopic.isEmpty()) {
-            MarkerStatus status = MarkerStatus.read(target().schemaAdministration(), cluster, kafka);
+            MarkerStatus status =
+                    MarkerStatus.read(target().schemaAdministration(), target().listing(), cluster, kafka);
             if (status.kind() != MarkerStatus.Kind.MISSING) {
                 if (status.kind() != MarkerStatus.Kind.FINE) {
                     err().warning(status.text());

@@ -155,7 +155,7 @@ public final class StateCommand extends ToolCommand {
         Brokers ofCluster = connected != null && connected.clusterId().equals(status.clusterId()) ? connected : null;
         List<Problem> problems = problemsOf(ofCluster == null ? status : Statuses.withKafka(status, ofCluster));
         status.record()
-                .flatMap(cluster -> MarkerStatus.read(target().administration(), cluster, ofCluster)
+                .flatMap(cluster -> MarkerStatus.read(target().administration(), target().listing(), cluster, ofCluster)
                         .problem())
                 .ifPresent(problems::add);
         return problems;

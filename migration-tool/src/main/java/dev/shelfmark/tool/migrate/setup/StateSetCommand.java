@@ -8,6 +8,7 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.ToolCommand;
+import dev.shelfmark.tool.support.cluster.ClusterIdentity;
 import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.cluster.Expiry;
 import dev.shelfmark.tool.support.cluster.SharedTopics;
@@ -162,13 +163,16 @@ public final class StateSetCommand extends ToolCommand {
                         "any segments that the catalogue lacks would be lost. Give --bootstrap-server so that"
                                 + " the command can check for them, or --no-broker-check if no broker is running");
             }
-            List<Coverage.Gap> gaps = cluster == null
-                    ? List.of()
-                    : Expiry.leaveOut(
-                            Coverage.gaps(cluster, target().store()),
-                            cluster,
-                            target().listing(),
-                            context().now());
+            if (cluster == null) {
+                return;
+            }
+            new ClusterIdentity(target().store(), cluster)
+                    .requireSameCluster(context().now());
+            List<Coverage.Gap> gaps = Expiry.leaveOut(
+                    Coverage.gaps(cluster, target().store()),
+                    cluster,
+                    target().listing(),
+                    context().now());
             if (!gaps.isEmpty() && !clusterId.equals(loseHistoryOf)) {
                 throw CommandException.refused(
                         "the catalogue has no segment for records that brokers consider to be tiered: "

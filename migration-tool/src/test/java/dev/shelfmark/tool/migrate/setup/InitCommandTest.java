@@ -6,6 +6,8 @@ import dev.shelfmark.servers.S3Server;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.AuditFixture;
+import dev.shelfmark.tool.BridgedBrokers;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.migrate.shared.BrokerInstructions;
@@ -104,6 +106,34 @@ class InitCommandTest {
         assertMarked(50);
         assertThat(shell.runConfigured("state --bootstrap-server broker:9092").err())
                 .isEmpty();
+    }
+
+    @Test
+    void aMarkerThatIsLostWithItsTopicIsReportedAndRepaired() {
+        shell.runConfigured(INIT).exits(0);
+        AuditFixture orders = AuditFixture.of(shell.store(), "orders", 0).put(AuditFixture.finished(0, 0, 99));
+        shell.topic(orders.key().topicId(), "orders", -1);
+        shell.brokers.deleteMetadataTopic();
+        String repair = "repair --yes --bootstrap-server broker:9092";
+
+        try (BridgedBrokers running = new BridgedBrokers(shell.provider.database, 1)) {
+            running.time = Shell.NOW;
+            running.awaitAll(Shell.CLUSTER);
+            assertThat(shell.runConfigured("check --bootstrap-server broker:9092")
+                            .exits(1)
+                            .out())
+                    .contains("SAFEGUARD_OFF", "the cutover marker is missing");
+
+            assertThat(shell.runConfigured(repair).exits(1).err())
+                    .contains("'shelfmark init --create-topic PARTITIONS'");
+            shell.runConfigured(INIT + " --create-topic 50").exits(0);
+            assertMarked(50);
+
+            shell.brokers.deleteMetadataTopic();
+            shell.brokers.settings.put(1, PLUGIN);
+            shell.runConfigured(repair).exits(0);
+            assertMarked(50);
+        }
     }
 
     @Test

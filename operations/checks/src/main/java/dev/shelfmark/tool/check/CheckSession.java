@@ -12,6 +12,7 @@ import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.StoreHandle;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cli.Workers;
+import dev.shelfmark.tool.support.cluster.ClusterIdentity;
 import dev.shelfmark.tool.support.cluster.SourceOfTruthNotice;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -111,13 +112,22 @@ public final class CheckSession implements AutoCloseable {
     }
 
     /** Returns a checker without listing the bucket. Fails if more than one cluster is selected. */
-    public ConsistencyChecker connectToCluster() {
+    private ConsistencyChecker connectToCluster() {
         List<ConsistencyChecker> checkers = connect();
         if (checkers.size() > 1) {
             throw CommandException.usage(
                     "the catalogue has several clusters: choose one with --bootstrap-server or --cluster");
         }
         return checkers.get(0);
+    }
+
+    /** Returns a checker for a command that changes something. Fails if the brokers are another cluster with the catalogue's id. */
+    public ConsistencyChecker connectForChanges() {
+        ConsistencyChecker checker = connectToCluster();
+        if (brokers != null) {
+            new ClusterIdentity(store.store(), brokers).requireSameCluster(context.now());
+        }
+        return checker;
     }
 
     /**

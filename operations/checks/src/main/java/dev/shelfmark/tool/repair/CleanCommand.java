@@ -82,7 +82,7 @@ public final class CleanCommand extends ToolCommand {
 
     private void withCleanup(Function<Cleanup, ExitCode> work) {
         try (CheckSession session = new CheckSession(options, target(), context(), out(), progress())) {
-            ConsistencyChecker checker = session.connectToCluster();
+            ConsistencyChecker checker = session.connectForChanges();
             Objects.requireNonNull(session.brokers()).requireReleaseFor("'shelfmark clean'");
             session.listBucket(checker, options.depth());
             exitWith(work.apply(new Cleanup(session, checker)).code());

@@ -7,13 +7,14 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.check.CheckSession;
 import dev.shelfmark.tool.check.run.ConsistencyChecker;
+import dev.shelfmark.tool.support.cluster.ClusterIdentity;
 import dev.shelfmark.tool.support.cluster.CutoverMarker;
+import dev.shelfmark.tool.support.cluster.ExpectedPartitions;
 import dev.shelfmark.tool.support.cluster.MarkerStatus;
 import dev.shelfmark.tool.support.cluster.Statuses;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
-import java.util.Collections;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -38,9 +39,11 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
             return true;
         }
         // Ignore the cluster's state, because with --yes a recovery would have made it ready by now.
-        MarkerStatus status = MarkerStatus.readInAnyState(administration(), checker.clusterId(), session.brokers());
+        MarkerStatus status = MarkerStatus.readInAnyState(
+                administration(), session.listing(), checker.clusterId(), session.brokers());
         print(status);
         if (status.kind() == MarkerStatus.Kind.MISSING) {
+            requireOwnTopic(Objects.requireNonNull(session.brokers()));
             session.print("would put the cutover marker back; add --yes to do it");
         }
         return status.kind() != MarkerStatus.Kind.UNREADABLE;
@@ -52,7 +55,7 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
         if (cluster == null) {
             return true;
         }
-        MarkerStatus status = MarkerStatus.read(administration(), cluster, session.brokers());
+        MarkerStatus status = MarkerStatus.read(administration(), session.listing(), cluster, session.brokers());
         print(status);
         if (status.kind() == MarkerStatus.Kind.MISSING) {
             putBack(cluster, Objects.requireNonNull(session.brokers()));
@@ -70,13 +73,13 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
     }
 
     private void putBack(ClusterRecord cluster, Brokers brokers) {
+        requireOwnTopic(brokers);
         requireImported(cluster, brokers);
         requireAllBrokersOnCatalogue(cluster, brokers);
         boolean hasTopic = brokers.hasMetadataTopic();
+        Optional<Integer> newTopic = hasTopic ? Optional.empty() : Optional.of(partitionsOfNewTopic(brokers));
         try {
-            if (!hasTopic) {
-                CutoverMarker.createTopic(brokers, importedPartitions(), checker::requireRunning);
-            }
+            newTopic.ifPresent(partitions -> CutoverMarker.createTopic(brokers, partitions, checker::requireRunning));
             write(cluster, brokers);
         } catch (CommandException e) {
             throw CommandException.as(
@@ -86,6 +89,15 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
                             + (hasTopic ? "" : "create, ") + "read and write " + MetadataTopic.NAME);
         }
         session.print("put the cutover marker back: " + CutoverMarker.IN_PLACE);
+    }
+
+    private void requireOwnTopic(Brokers brokers) {
+        new ClusterIdentity(session.store().store(), brokers)
+                .whyOtherMetadataTopic()
+                .ifPresent(why -> {
+                    throw CommandException.refused(
+                            "the cutover marker cannot be written, because " + why + ". " + ClusterIdentity.ADVICE);
+                });
     }
 
     /**
@@ -152,12 +164,16 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
         });
     }
 
-    /**
-     * Returns the number of partitions that the topic had, which we know because a cutover leaves a checkpoint for
-     * each.
-     */
-    private int importedPartitions() {
-        return Collections.max(administration().checkpoints(checker.clusterId()).keySet()) + 1;
+    /** A cutover leaves a checkpoint for each partition of the topic. Without one, we ask the brokers. */
+    private int partitionsOfNewTopic(Brokers brokers) {
+        return administration().checkpoints(checker.clusterId()).keySet().stream()
+                .max(Integer::compare)
+                .map(last -> last + 1)
+                .or(() -> ExpectedPartitions.of(brokers))
+                .orElseThrow(() -> CommandException.refused(
+                        "the cutover marker is still missing, because the brokers do not reveal their "
+                                + MetadataTopic.PARTITIONS_SETTING
+                                + " (50 by default). Run 'shelfmark init --create-topic PARTITIONS' with that value"));
     }
 
     private Optional<ClusterRecord> readCluster() {

@@ -97,7 +97,7 @@ public final class RepairCommand extends ToolCommand {
         validate();
         BucketIndex.Depth depth = rewrite ? BucketIndex.Depth.EVERY_SEGMENT : options.depth();
         try (CheckSession session = new CheckSession(options, target(), context(), out(), progress())) {
-            ConsistencyChecker checker = session.connectToCluster();
+            ConsistencyChecker checker = session.connectForChanges();
             RepairPolicy policy = policy(checker.clusterId());
             BrokerWait brokerWait = new BrokerWait(wait, context()::requireRunning);
             awaitIdentityOfRefusingProcess(session, checker, brokerWait);

@@ -9,6 +9,7 @@ import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.run.ConsistencyChecker;
 import dev.shelfmark.tool.check.snapshot.CatalogueMode;
 import dev.shelfmark.tool.repair.RepairPolicy.Permission;
+import dev.shelfmark.tool.support.cluster.ClusterIdentity;
 import dev.shelfmark.tool.support.cluster.SharedTopics;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.util.LinkedHashSet;
@@ -72,6 +73,12 @@ record RepairPlanner(
         for (Finding finding : ofCluster) {
             if (finding.cause() == FindingCause.FOREIGN_BROKER) {
                 throw finding.toRefusal(finding.cause().kind().advice() + " Nothing was changed");
+            }
+            // A process that is paused as a duplicate may belong to a second cluster, whose topics then look deleted.
+            if (finding.cause() == FindingCause.PAUSED_BROKER
+                    && !policy.retirableTopics().isEmpty()) {
+                throw finding.toRefusal("No row may be retired until every broker works with this catalogue. "
+                        + ClusterIdentity.ADVICE + ". Nothing was changed");
             }
         }
     }

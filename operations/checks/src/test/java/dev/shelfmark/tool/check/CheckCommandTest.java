@@ -189,7 +189,7 @@ final class CheckCommandTest {
         AuditFixture.of(shell.store(), "deleted well", 0)
                 .put(AuditFixture.segment(DELETE_SEGMENT_FINISHED, 0, 99, Map.of(1, 0L), Duration.ofDays(2)));
         assertThat(check("--bootstrap-server", "here:1").exits(4).err())
-                .contains("cannot see any topics")
+                .contains("lacks Describe", "has lost its disks")
                 .hasLineCount(1);
 
         shell.topic(kept.key().topicId(), "kept", -1);

@@ -65,6 +65,7 @@ public abstract class TieredCluster {
         shell.provider.schemaVersion = MemoryStoreProvider.SUPPORTED;
         orders = AuditFixture.of(shell.store(), TOPIC, 7);
         shell.topic(orders.key().topicId(), TOPIC, -1);
+        shell.hideMetadataTopic();
     }
 
     /** A finished segment of broker 3, a month old and the newer the higher it starts. Its id begins with "-". */

@@ -423,6 +423,7 @@ final class RepairCommandTest extends TieredCluster {
 
     @Test
     void anUploadAfterTheListingDoesNotMakeTheBucketAnOldCopy() {
+        shell.writeCutoverMarker();
         SegmentRecord late = at(Shell.NOW, segment(100, 199));
         afterTheListing(() -> whole(late));
 

@@ -60,7 +60,12 @@ final class UntieredRowsTest extends TieredCluster {
         makeTheRepairPause(paused);
         repair("").exits(1);
 
-        List<String> lines = repair(" --yes").exits(1).err().lines().toList();
+        List<String> lines = repair(" --yes")
+                .exits(1)
+                .err()
+                .lines()
+                .filter(line -> !line.startsWith("note:"))
+                .toList();
 
         String last = lines.get(lines.size() - 1);
         assertThat(last).contains("leave tiering off for orders");

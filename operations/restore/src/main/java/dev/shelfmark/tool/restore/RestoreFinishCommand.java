@@ -134,10 +134,11 @@ public final class RestoreFinishCommand extends ToolCommand {
     private void writeMarker(String clusterId) {
         ClusterRecord cluster = target().clusters().get(clusterId);
         try (Brokers kafka = context().brokers().connect(brokers.required())) {
-            MarkerStatus status = MarkerStatus.read(target().administration(), cluster, kafka);
-            if (status.kind() == MarkerStatus.Kind.NEVER_WRITTEN) {
+            MarkerStatus status = MarkerStatus.read(target().administration(), target().listing(), cluster, kafka);
+            boolean isMissing = status.kind() == MarkerStatus.Kind.MISSING;
+            if (status.kind() == MarkerStatus.Kind.NEVER_WRITTEN || (isMissing && !kafka.hasMetadataTopic())) {
                 createMarkedTopic(kafka, cluster);
-            } else if (status.kind() == MarkerStatus.Kind.MISSING && isUnusedTopic(kafka)) {
+            } else if (isMissing && !CutoverMarker.topicHasHistory(kafka)) {
                 // An earlier run was interrupted after it had created the topic.
                 CutoverMarker.putFirst(kafka, Optional.empty(), target().clusters(), cluster);
                 report(CutoverMarker.WRITTEN);
@@ -153,10 +154,6 @@ public final class RestoreFinishCommand extends ToolCommand {
                     "cluster " + clusterId + " is ready, but has no cutover marker yet: " + e.getMessage()
                             + ". Run this command again");
         }
-    }
-
-    private static boolean isUnusedTopic(Brokers kafka) {
-        return kafka.hasMetadataTopic() && !CutoverMarker.topicHasHistory(kafka);
     }
 
     private void createMarkedTopic(Brokers kafka, ClusterRecord cluster) {

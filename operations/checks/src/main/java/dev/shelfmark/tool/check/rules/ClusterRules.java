@@ -35,8 +35,8 @@ public final class ClusterRules {
         StoreAdministration store = sources.administration();
         List<Problem> problems = new ArrayList<>(status.problems());
         status.record()
-                .flatMap(cluster ->
-                        MarkerStatus.read(store, cluster, sources.brokers()).problem())
+                .flatMap(cluster -> MarkerStatus.read(store, sources.listing(), cluster, sources.brokers())
+                        .problem())
                 .ifPresent(problems::add);
         unlistedQuarantines(status).ifPresent(problems::add);
         Finding.Place place = new Finding.Place(sources.clusterId(), "", "", null);

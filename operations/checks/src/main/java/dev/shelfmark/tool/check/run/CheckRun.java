@@ -390,7 +390,7 @@ public final class CheckRun {
             hiddenTopics.addAll(topics.withoutSettings());
         }
         if (sources.brokers() != null && topics.all().isEmpty()) {
-            omit(Unexamined.COVERAGE, "this login cannot see any topics");
+            omit(Unexamined.COVERAGE, "the cluster has no topics, or this login cannot see any");
         }
         if (!hiddenTopics.isEmpty()) {
             String names = hiddenTopics.stream().limit(5).collect(Collectors.joining(", "));

@@ -193,7 +193,11 @@ public final class ConsistencyChecker {
      */
     private boolean hasUnmarkedMetadataTopic() {
         return topics.all().values().stream().anyMatch(topic -> topic.name().equals(MetadataTopic.NAME))
-                && MarkerStatus.readInAnyState(sources.administration(), sources.clusterId(), sources.brokers())
+                && MarkerStatus.readInAnyState(
+                                        sources.administration(),
+                                        sources.listing(),
+                                        sources.clusterId(),
+                                        sources.brokers())
                                 .kind()
                         != MarkerStatus.Kind.FINE;
     }

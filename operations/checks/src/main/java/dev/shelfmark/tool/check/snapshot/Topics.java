@@ -168,7 +168,9 @@ public final class Topics {
     private void askBrokers(Brokers cluster, Map<Uuid, TopicInfo> listed) {
         if (listed.isEmpty() && !topics.isEmpty()) {
             throw CommandException.kafka(
-                    "this login cannot see any topics. It needs Describe and DescribeConfigs on every topic", null);
+                    "the brokers list no topics. Either this login lacks Describe and DescribeConfigs on every topic, or the"
+                            + " cluster has no topics, for example because it has lost its disks (docs/guides/restore.md)",
+                    null);
         }
         Map<Uuid, String> names = new HashMap<>();
         topics.forEach((id, topic) -> names.put(KafkaMapping.uuid(id), topic.name()));

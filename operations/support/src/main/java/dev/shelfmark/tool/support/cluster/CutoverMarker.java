@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 
 /**
  * Keeps Kafka's own manager from using the metadata topic while the catalogue is the source of truth. The cutover
@@ -54,14 +55,27 @@ public final class CutoverMarker {
 
     /** Counts the partitions that end with a cutover marker. */
     public static int count(Brokers kafka, MetadataTopic topic) {
-        List<MetadataRecord> last = new ArrayList<>();
+        return countAt(kafka, topic, offsets -> Math.max(offsets.start(), offsets.end() - 1));
+    }
+
+    /**
+     * Whether the topic has records, and no partition begins or ends with a marker. We look at both ends, because an
+     * unfinished rollback leaves records after the marker.
+     */
+    static boolean hasOnlyMetadata(Brokers kafka, MetadataTopic topic) {
+        return topic.records() > 0 && count(kafka, topic) == 0 && countAt(kafka, topic, Offsets::start) == 0;
+    }
+
+    private static int countAt(Brokers kafka, MetadataTopic topic, ToLongFunction<Offsets> position) {
+        List<MetadataRecord> found = new ArrayList<>();
         try (MetadataReader reader = kafka.reader()) {
             for (Offsets offsets : topic.partitions()) {
-                long from = Math.max(offsets.start(), offsets.end() - 1);
-                reader.read(offsets.partition(), from, offsets.end(), (records, position) -> last.addAll(records));
+                long from = position.applyAsLong(offsets);
+                long end = Math.min(from + 1, offsets.end());
+                reader.read(offsets.partition(), from, end, (records, next) -> found.addAll(records));
             }
         }
-        return (int) last.stream().filter(CutoverMarker::is).count();
+        return (int) found.stream().filter(CutoverMarker::is).count();
     }
 
     /**

@@ -2,6 +2,9 @@ package dev.shelfmark.tool.support.cluster;
 
 import dev.shelfmark.audit.status.Problem;
 import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -12,14 +15,16 @@ import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Says whether a cluster has the {@link CutoverMarker} that it needs, for commands such as {@code check} and
- * {@code repair}. Every ready cluster needs the marker. However, if there is neither a metadata topic nor any trace of
- * an import, the marker may never have been written, for example because {@code init} ran before the first broker
- * started. We report that case only as a note.
+ * {@code repair}. Every ready cluster needs the marker. However, if there is no metadata topic, and the catalogue has
+ * neither segments nor any trace of an import, nothing is at risk yet, and {@code init} may simply have run before the
+ * first broker started. We report that case only as a note.
  *
  * @param text a sentence without a full stop, or empty if the marker is fine
  */
@@ -33,7 +38,7 @@ public record MarkerStatus(Kind kind, String text) {
         MISSING,
         /** Reading the topic has failed. */
         UNREADABLE,
-        /** There is no metadata topic, and nothing shows that there ever was one. {@code init} writes the marker. */
+        /** There is no metadata topic, and nothing is tiered yet. {@code init} writes the marker. */
         NEVER_WRITTEN,
         /** We cannot tell, because the command lacks the brokers' address or a login that may read the topic. */
         NOT_CONFIGURED
@@ -41,13 +46,13 @@ public record MarkerStatus(Kind kind, String text) {
 
     private static final MarkerStatus FINE = new MarkerStatus(Kind.FINE, "");
 
+    private static final MarkerStatus NO_TOPIC =
+            missing("the topic " + MetadataTopic.NAME + " was deleted, or never created");
+
     private static final MarkerStatus NEVER_WRITTEN = new MarkerStatus(
             Kind.NEVER_WRITTEN,
             "there is no cutover marker, so a broker that starts without the plugin could delete tiered data. Run"
                     + " 'shelfmark init' to write the marker (docs/guides/migration.md#the-cutover-marker)");
-
-    private static final MarkerStatus HISTORY_HIDDEN = notConfigured(
-            "a broker's database login cannot see whether the cluster was migrated; use the auditor's login");
 
     /**
      * Whether a cluster should have the marker. It is not expected during a rollback, which appends records after the
@@ -63,11 +68,14 @@ public record MarkerStatus(Kind kind, String text) {
      * @param brokers null if none are configured, or if they belong to another cluster
      */
     public static MarkerStatus read(
-            StoreAdministration administration, ClusterRecord cluster, @Nullable Brokers brokers) {
+            StoreAdministration administration,
+            CatalogueListing listing,
+            ClusterRecord cluster,
+            @Nullable Brokers brokers) {
         if (!isExpected(cluster)) {
             return FINE;
         }
-        MarkerStatus status = readInAnyState(administration, cluster.clusterId(), brokers);
+        MarkerStatus status = readInAnyState(administration, listing, cluster.clusterId(), brokers);
         // A rollback may have begun since the caller read the record.
         boolean isOutdated = status.kind == Kind.MISSING
                 && administration
@@ -79,11 +87,11 @@ public record MarkerStatus(Kind kind, String text) {
 
     /** Examines the marker as if the cluster were ready. */
     public static MarkerStatus readInAnyState(
-            StoreAdministration administration, String clusterId, @Nullable Brokers brokers) {
+            StoreAdministration administration, CatalogueListing listing, String clusterId, @Nullable Brokers brokers) {
         if (brokers == null) {
-            return wasImported(administration, clusterId)
-                    .map(imported -> imported ? notConfigured("no brokers of this cluster are named") : FINE)
-                    .orElse(HISTORY_HIDDEN);
+            return hasTiered(administration, listing, clusterId)
+                    ? notConfigured("no brokers of this cluster are named")
+                    : FINE;
         }
         try {
             ClusterLayout layout = brokers.layout();
@@ -94,23 +102,29 @@ public record MarkerStatus(Kind kind, String text) {
             if (layout.metadataTopicPresence() != Presence.GONE) {
                 return lacks("Describe");
             }
-            return wasImported(administration, clusterId).orElse(false)
-                    ? missing("the topic " + MetadataTopic.NAME + " was deleted")
-                    : NEVER_WRITTEN;
+            return hasTiered(administration, listing, clusterId) ? NO_TOPIC : NEVER_WRITTEN;
         } catch (CommandException e) {
             return unreadable(String.valueOf(e.getMessage()));
         }
     }
 
-    /**
-     * Whether the cluster was migrated, which we can tell because only an import leaves checkpoints. Returns empty if
-     * this login may not read them.
-     */
-    private static Optional<Boolean> wasImported(StoreAdministration administration, String clusterId) {
+    private static boolean hasTiered(StoreAdministration administration, CatalogueListing listing, String clusterId) {
+        for (ListedPartition partition : listing.partitions(clusterId).onUnreadable(reportedByCheck -> {})) {
+            if (partition.liveSegments() > 0) {
+                return true;
+            }
+        }
+        return !importedTopicIds(administration, clusterId).isEmpty();
+    }
+
+    /** Returns the ids of the metadata topics that imports have read. A broker's login sees none. */
+    static Set<String> importedTopicIds(StoreAdministration administration, String clusterId) {
         try {
-            return Optional.of(!administration.checkpoints(clusterId).isEmpty());
+            return administration.checkpoints(clusterId).values().stream()
+                    .map(Checkpoint::sourceId)
+                    .collect(Collectors.toSet());
         } catch (StoreException.AccessDenied e) {
-            return Optional.empty();
+            return Set.of();
         }
     }
 
@@ -124,7 +138,7 @@ public record MarkerStatus(Kind kind, String text) {
         }
         MetadataTopic topic = brokers.metadataTopic().orElse(null);
         if (topic == null) {
-            return missing("the topic " + MetadataTopic.NAME + " was deleted");
+            return NO_TOPIC;
         }
         boolean mayRead = described.allowed().contains(AclOperation.READ);
         // Without Read, we can still spot empty partitions, as left by retention or by recreating the topic.

@@ -17,6 +17,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
 /** A Kafka cluster, as seen by an operator's client. Every call has a time limit. */
 public interface Brokers extends AutoCloseable {
@@ -24,8 +25,10 @@ public interface Brokers extends AutoCloseable {
     /**
      * Makes all later calls, including writes, give up at this deadline, give or take a second. A
      * {@link MetadataReader} is not affected, and only has the client's own timeouts.
+     *
+     * @param deadline null to remove an earlier one
      */
-    void endBy(Deadline deadline);
+    void endBy(@Nullable Deadline deadline);
 
     /** Returns the id of the cluster that the brokers form. */
     String clusterId();

@@ -57,6 +57,7 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Brokers} with Kafka's admin client, consumer and producer. */
 public final class KafkaBrokers implements Brokers {
@@ -92,7 +93,7 @@ public final class KafkaBrokers implements Brokers {
     }
 
     @Override
-    public void endBy(Deadline deadline) {
+    public void endBy(@Nullable Deadline deadline) {
         kafka.endBy(deadline);
     }
 

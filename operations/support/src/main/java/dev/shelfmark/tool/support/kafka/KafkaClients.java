@@ -83,7 +83,7 @@ public final class KafkaClients implements AutoCloseable {
         return admin;
     }
 
-    void endBy(Deadline end) {
+    void endBy(@Nullable Deadline end) {
         deadline = end;
     }
 

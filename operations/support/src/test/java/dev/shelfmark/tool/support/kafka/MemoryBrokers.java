@@ -241,7 +241,7 @@ public final class MemoryBrokers implements Brokers {
     }
 
     @Override
-    public void endBy(Deadline deadline) {}
+    public void endBy(@Nullable Deadline deadline) {}
 
     @Override
     public String clusterId() {
@@ -486,7 +486,9 @@ public final class MemoryBrokers implements Brokers {
                     allowed,
                     settings));
         }
-        TopicStatus.Presence presence = hasMetadataTopic() ? TopicStatus.Presence.PRESENT : TopicStatus.Presence.GONE;
+        TopicStatus.Presence absence =
+                denied.contains(AclOperation.DESCRIBE) ? TopicStatus.Presence.HIDDEN : TopicStatus.Presence.GONE;
+        TopicStatus.Presence presence = hasMetadataTopic() ? TopicStatus.Presence.PRESENT : absence;
         return new ClusterLayout(Map.copyOf(registered), all, presence, hidden.isEmpty());
     }
 
