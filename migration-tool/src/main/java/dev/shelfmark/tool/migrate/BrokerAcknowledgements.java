@@ -369,6 +369,7 @@ final class BrokerAcknowledgements {
             }
             return missing;
         } catch (StoreException.Unavailable | StoreException.OutcomeUnknown e) {
+            run.cancellation.delayedBy("retrying: " + e.getMessage());
             return List.of(new Missing("the store is not responding: " + e.getMessage(), true, e));
         } catch (CommandException e) {
             if (e.getCause() instanceof RetriableException) {

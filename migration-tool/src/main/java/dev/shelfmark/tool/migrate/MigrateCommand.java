@@ -249,6 +249,7 @@ public final class MigrateCommand extends ToolCommand {
             // An earlier cutover was interrupted, and uploads stay paused until we finish or abandon it. So we skip the
             // other checks, which could only prolong the pause.
             Preflight.requireUsableStore(run);
+            Preflight.requireOwnTopic(run);
             return;
         }
         Preflight.require(run, goal());

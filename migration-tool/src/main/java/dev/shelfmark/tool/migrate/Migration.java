@@ -10,6 +10,7 @@ import dev.shelfmark.tool.migrate.importer.TopicImport;
 import dev.shelfmark.tool.migrate.shared.Cancellation;
 import dev.shelfmark.tool.migrate.strimzi.KafkaResource;
 import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.cluster.ClusterIdentity;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
 import dev.shelfmark.tool.support.cluster.CutoverMarker;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
@@ -43,6 +44,7 @@ final class Migration {
     final Cancellation cancellation;
     final StateChanges state;
     final TopicAccess topic;
+    final ClusterIdentity identity;
     final AcceptedLoss acceptedLoss;
 
     private final Set<Integer> knownBrokers = new TreeSet<>();
@@ -62,9 +64,11 @@ final class Migration {
         this.context = context;
         this.clusterId = kafka.clusterId();
         this.cancellation = new Cancellation(kafka, options.deadline(), context);
+        administration.limitRequests(cancellation::requestLimit);
         ClusterRecords records = new ClusterRecords(administration, context.clock(), context.user());
         this.state = new StateChanges(records, clusterId, progress, cancellation);
         this.topic = new TopicAccess(kafka, state, cancellation);
+        this.identity = new ClusterIdentity(store, kafka);
         this.acceptedLoss = new AcceptedLoss(options.acceptedMissing);
     }
 
@@ -105,7 +109,8 @@ final class Migration {
         if (administration.schema().current() == 0) {
             first = "run 'shelfmark upgrade-schema', ";
         } else if (state.stored().filter(now -> now != ClusterState.RESTORING).isPresent()) {
-            first = "pause tiered storage with 'shelfmark state set " + clusterId
+            first = "make sure that no other cluster with the same id uses this database, pause tiered storage with"
+                    + " 'shelfmark state set " + clusterId
                     + " restoring --yes --note recovery', ";
         }
         return first

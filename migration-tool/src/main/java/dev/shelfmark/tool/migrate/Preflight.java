@@ -10,6 +10,7 @@ import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
 import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.migrate.shared.Obstacle.Kind;
 import dev.shelfmark.tool.migrate.shared.Obstacles;
+import dev.shelfmark.tool.support.cluster.ClusterIdentity;
 import dev.shelfmark.tool.support.cluster.Statuses;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
@@ -63,14 +64,32 @@ final class Preflight {
     }
 
     /**
-     * Fails if the store's schema is older than this build needs, if brokers refuse the catalogue, or if a ready
-     * cluster has partitions in quarantine.
+     * Fails if the store's schema is older than this build needs, if the catalogue is another cluster's, if brokers refuse
+     * the catalogue, or if a ready cluster has partitions in quarantine.
      */
     static void requireUsableStore(Migration run) {
         SchemaStatus schema = run.administration.schema();
-        Optional<Obstacle> obstacle =
-                schema.pending().isEmpty() ? refusalOfBrokers(run) : Optional.of(outdated(schema));
+        Optional<Obstacle> obstacle = schema.pending().isEmpty()
+                ? otherCluster(run).or(() -> refusalOfBrokers(run))
+                : Optional.of(outdated(schema));
         Obstacles.requireNone(obstacle.stream().toList(), run.progress);
+    }
+
+    /** Fails if the metadata topic is another cluster's. A run that continues an interrupted one skips the other checks. */
+    static void requireOwnTopic(Migration run) {
+        Obstacles.requireNone(otherTopic(run).stream().toList(), run.progress);
+    }
+
+    private static Optional<Obstacle> otherCluster(Migration run) {
+        return run.identity.whyOtherCluster(run.context.now()).map(Preflight::sharedId);
+    }
+
+    private static Optional<Obstacle> otherTopic(Migration run) {
+        return run.identity.whyOtherMetadataTopic().map(Preflight::sharedId);
+    }
+
+    private static Obstacle sharedId(String evidence) {
+        return Obstacle.error(Kind.WRONG_STATE, evidence, ClusterIdentity.ADVICE);
     }
 
     private static Optional<Obstacle> refusalOfBrokers(Migration run) {
@@ -130,6 +149,11 @@ final class Preflight {
             List<Obstacle> found = new ArrayList<>(List.of(outdated(schema)));
             found.addAll(new KafkaRules(layout, wanted, run.options).evaluate());
             return found;
+        }
+        Optional<Obstacle> otherCluster = otherCluster(run);
+        if (otherCluster.isPresent()) {
+            // The advice of any further obstacle could harm one of the two clusters.
+            return List.of(otherCluster.get());
         }
         ClusterRecord record = run.administration.cluster(run.clusterId).orElse(null);
         boolean migrated = record != null && record.state() == ClusterState.READY && !record.registeredAsNew();
@@ -197,7 +221,8 @@ final class Preflight {
     }
 
     private void checkContents(@Nullable ClusterRecord record) {
-        Optional<Obstacle> wrongState = goal == Goal.ROLLBACK ? stateForRollback(record) : stateForMigration(record);
+        Optional<Obstacle> wrongState = (record == null ? Optional.<Obstacle>empty() : otherTopic(run))
+                .or(() -> goal == Goal.ROLLBACK ? stateForRollback(record) : stateForMigration(record));
         if (wrongState.isPresent()) {
             found.add(wrongState.get());
         } else if (goal == Goal.ROLLBACK) {
@@ -221,7 +246,9 @@ final class Preflight {
                     "cluster " + run.clusterId
                             + " was registered as new and already uses the catalogue, so its metadata topic"
                             + " cannot be imported",
-                    "If the cluster had tiered data before that, " + run.recovery()));
+                    ClusterIdentity.ADVICE
+                            + ". If there is only one cluster, and it had tiered data before that, follow "
+                            + Migration.RECOVERY_GUIDE));
         }
         boolean fits = switch (record.state()) {
             case IMPORTING, BRIDGED -> true;

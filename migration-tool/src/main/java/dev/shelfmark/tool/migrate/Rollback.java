@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -64,6 +65,7 @@ final class Rollback implements Switchover.Work {
     private final Set<TopicIdPartition> uncompared = new HashSet<>();
 
     private boolean lifted;
+    private Optional<String> hiddenOffsets = Optional.empty();
 
     Rollback(Migration run, Map<Integer, Long> afterFence) {
         this.run = run;
@@ -261,12 +263,17 @@ final class Rollback implements Switchover.Work {
 
     private void report(String label, Verification verification) {
         run.progress.line(label + verification.result("Keep using the catalogue, and report this as a bug"));
-        verification
+        hiddenOffsets = verification
                 .readHoles()
-                .ifPresent(holes -> run.progress.warning(
-                        "Kafka's own manager will not find some offsets, because they are hidden by a"
-                                + " segment that finished later: " + holes
-                                + ". If consumers need these records, stay with the catalogue, or migrate again"));
+                .map(holes -> "Kafka's own manager will not find some offsets, because they are hidden by a"
+                        + " segment that finished later: " + holes
+                        + ". If consumers need these records, stay with the catalogue, or migrate again");
+        hiddenOffsets.ifPresent(run.progress::warning);
+    }
+
+    /** Returns the warning about offsets that Kafka's own manager will not find, as of the latest comparison. */
+    Optional<String> hiddenOffsets() {
+        return hiddenOffsets;
     }
 
     /** Moves the import's checkpoints past the export, so that a later migration reads only newer records. */

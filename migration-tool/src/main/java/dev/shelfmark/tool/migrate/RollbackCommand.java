@@ -12,6 +12,7 @@ import dev.shelfmark.tool.migrate.strimzi.KafkaResource;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.cluster.ExpectedPartitions;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import picocli.CommandLine.Command;
@@ -64,6 +65,7 @@ public final class RollbackCommand extends ToolCommand {
             switch (run.state.record().state()) {
                 case READY -> rollBack(run);
                 case DRAINING_TO_BRIDGED -> {
+                    Preflight.requireOwnTopic(run);
                     undo(run);
                     rollBack(run);
                 }
@@ -118,6 +120,11 @@ public final class RollbackCommand extends ToolCommand {
         if (switchover.moveWhenAllowed(work)) {
             switchover.confirm();
             progress().next(NEXT);
+            // We do not refuse, because the way back must stay open.
+            work.hiddenOffsets().ifPresent(danger -> {
+                progress().warning(danger);
+                exitWith(ExitCode.REFUSED.code());
+            });
         }
     }
 
@@ -146,9 +153,11 @@ public final class RollbackCommand extends ToolCommand {
      */
     private void undo(Migration run) {
         progress().line(StateChanges.describe(run.state.record()) + ": undoing that rollback, and starting again");
+        run.cancellation.endIn(run.options.deadline());
         run.state.move(ClusterState.DRAINING_TO_BRIDGED, "shelfmark rollback: undoing an interrupted run");
         run.topic.putMarkers();
         run.state.move(ClusterState.READY, "shelfmark rollback: an interrupted run was undone");
+        run.cancellation.removeDeadline();
     }
 
     private void confirmTopic(Migration run) {

@@ -125,6 +125,13 @@ final class StateChanges {
      * while the cluster stays in its current state.
      */
     BulkLoader claim() {
-        return records.claim(clusterId, record().state(), progress::line, cancellation::check);
+        return records.claim(
+                clusterId,
+                record().state(),
+                notice -> {
+                    progress.line(notice);
+                    cancellation.delayedBy(notice);
+                },
+                cancellation::check);
     }
 }

@@ -166,6 +166,8 @@ final class Switchover {
     /** Performs the switchover. The cluster may already be draining, if an earlier run was interrupted. */
     void move(Work work) {
         run.topic.requireUsable();
+        // Uploads pause even if the answer to this write never arrives.
+        Deadline deadline = run.cancellation.endIn(run.options.deadline());
         run.state.move(route.draining(), route.command());
         ClusterRecord drained = run.state.record();
         run.progress.line(StateMeaning.name(route.draining())
@@ -173,7 +175,6 @@ final class Switchover {
                 + run.options.deadline().toSeconds() + " s");
         long began = System.nanoTime();
         try {
-            Deadline deadline = run.cancellation.endIn(run.options.deadline());
             brokers.await(drained, deadline);
             run.progress.line("all brokers have stopped writing metadata");
             work.finish();

@@ -109,6 +109,18 @@ class MigrateCommandTest extends MigratingCluster {
     }
 
     @Test
+    void aDeadlineThatPassesWhileAKilledRunHoldsTheLockNamesThatCause() {
+        move(ClusterState.DRAINING_TO_READY);
+        shell.provider
+                .administration()
+                .claimLoad(Shell.CLUSTER, ClusterState.DRAINING_TO_READY, "eve", Duration.ofHours(1));
+        deadline = "5";
+
+        assertThat(migrate().exits(1).err()).contains("passed while waiting: a command started by eve");
+        assertThat(now().state()).isEqualTo(ClusterState.IMPORTING);
+    }
+
+    @Test
     void runSuspendedDuringACutoverAndARollbackWritesNoMarker() {
         // The second description while draining is the one for the fence.
         AtomicInteger described = new AtomicInteger();

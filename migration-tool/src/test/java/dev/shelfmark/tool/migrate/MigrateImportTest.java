@@ -149,7 +149,8 @@ class MigrateImportTest extends MigratingCluster {
     void twoHistoriesAreNotMixed() {
         shell.registered();
         tier();
-        assertThat(migrate().exits(1).err()).contains("registered as new", "shelfmark repair --yes");
+        assertThat(migrate().exits(1).err())
+                .contains("registered as new", "Two clusters may share this id", "#metadata-is-missing");
 
         move(ClusterState.IMPORTING);
         assertThat(migrate().exits(1).err()).contains("did not come from an import");

@@ -41,7 +41,8 @@ abstract class MigratingCluster {
     MigratingCluster(Path directory) throws IOException {
         skipped = directory.resolve("skipped");
         shell = new Shell(directory);
-        history = new RandomHistory(11, shell.brokers, 2, 2).withoutRepeatedAdds();
+        history =
+                new RandomHistory(11, shell.brokers, 2, 2).withoutRepeatedAdds().withoutOverlaps();
         history.write(200);
         shell.brokers.registered = new TreeMap<>(Map.of(1, true, 2, true, 3, true));
         brokers = new BridgedBrokers(shell.provider.database, 1, 2, 3);

@@ -35,6 +35,7 @@ final class RandomHistory {
     private final Map<TopicIdPartition, List<RemoteLogSegmentMetadata>> segments = new HashMap<>();
     private long clock = 1_000_000;
     private boolean repeatsAdds = true;
+    private boolean overlaps = true;
 
     RandomHistory(long seed, MemoryBrokers brokers, int topics, int partitionsPerTopic) {
         this.random = new Random(seed);
@@ -50,6 +51,12 @@ final class RandomHistory {
     /** From now on no segment is added twice, which sets it back to its beginning; no broker does so. */
     RandomHistory withoutRepeatedAdds() {
         repeatsAdds = false;
+        return this;
+    }
+
+    /** From now on no segment lies within another, whose last offsets Kafka's manager would then miss. */
+    RandomHistory withoutOverlaps() {
+        overlaps = false;
         return this;
     }
 
@@ -93,8 +100,8 @@ final class RandomHistory {
     }
 
     private RemoteLogSegmentMetadata segment(TopicIdPartition partition, int number) {
-        long start = Math.max(0, number * 10L - random.nextInt(15));
-        long end = start + random.nextInt(25);
+        long start = overlaps ? Math.max(0, number * 10L - random.nextInt(15)) : number * 10L;
+        long end = start + random.nextInt(overlaps ? 25 : 10);
         NavigableMap<Integer, Long> epochs = new TreeMap<>();
         int epoch = number / 8;
         epochs.put(epoch, start);

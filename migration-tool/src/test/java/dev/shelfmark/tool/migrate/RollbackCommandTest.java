@@ -7,6 +7,7 @@ import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.Refusal;
 import dev.shelfmark.store.cluster.TopicManagerStatus;
+import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Tampering;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -61,6 +62,20 @@ class RollbackCommandTest extends MigratingCluster {
         history.write(30);
         migrate().exits(0);
         assertThat(fenced()).hasSize(3);
+    }
+
+    /** A former leader's late upload lies within another segment, whose last offsets Kafka's manager then misses. */
+    @Test
+    void offsetsThatKafkaWillNotFindAreTheLastLineAndFailTheCommand() {
+        AuditFixture late = AuditFixture.of(shell.store(), "late", 0)
+                .put(AuditFixture.finished(0, 10, 19), AuditFixture.finished(0, 10, 14));
+        shell.topic(late.key().topicId(), "late", -1);
+
+        assertThat(rollback().exits(1).err().lines())
+                .last()
+                .asString()
+                .startsWith("warning: Kafka's own manager will not find");
+        assertThat(now().state()).isEqualTo(ClusterState.BRIDGED);
     }
 
     @Test

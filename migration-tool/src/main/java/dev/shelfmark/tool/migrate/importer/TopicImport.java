@@ -158,6 +158,7 @@ public final class TopicImport {
         if (!CommandException.isRetriable(failure) || failuresInARow > ATTEMPTS_WITHOUT_PROGRESS) {
             throw failure;
         }
+        run.cancellation.delayedBy("retrying: " + failure.getMessage());
         run.progress.line("no answer (" + failure.getMessage() + "); trying again");
         run.cancellation.pause(limits.pauses().pause(failuresInARow));
     }

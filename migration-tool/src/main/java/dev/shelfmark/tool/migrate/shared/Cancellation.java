@@ -5,6 +5,7 @@ import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,10 +14,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Cancellation {
 
+    /** Even after the deadline, a request gets this long, because it may be the one that resumes uploads. */
+    private static final Duration SHORTEST_REQUEST = Duration.ofSeconds(3);
+
     private final Brokers kafka;
     private final Duration deadlineOption;
     private final ToolContext context;
     private volatile @Nullable Deadline deadline;
+    private volatile @Nullable String delay;
 
     public Cancellation(Brokers kafka, Duration deadlineOption, ToolContext context) {
         this.kafka = kafka;
@@ -24,12 +29,32 @@ public final class Cancellation {
         this.context = context;
     }
 
-    /** Sets a deadline for everything that follows, including calls to Kafka. */
+    /** Sets a deadline for everything that follows, including calls to Kafka and to the store. */
     public Deadline endIn(Duration limit) {
         Deadline end = Deadline.in(limit);
-        deadline = end;
-        kafka.endBy(end);
+        setDeadline(end);
         return end;
+    }
+
+    public void removeDeadline() {
+        setDeadline(null);
+    }
+
+    private void setDeadline(@Nullable Deadline end) {
+        deadline = end;
+        delay = null;
+        kafka.endBy(end);
+    }
+
+    /** Gives a request to the store half of the remaining time, which leaves the rest for a new connection. */
+    public Optional<Duration> requestLimit() {
+        return Optional.ofNullable(deadline)
+                .map(end -> Duration.ofNanos(Math.max(end.nanosLeft() / 2, SHORTEST_REQUEST.toNanos())));
+    }
+
+    /** Records a delay, in words that complete "the deadline passed while", because a longer deadline would not cure it. */
+    public void delayedBy(String cause) {
+        delay = cause;
     }
 
     public boolean stopped() {
@@ -42,7 +67,8 @@ public final class Cancellation {
             throw CommandException.refused(
                     stopped()
                             ? "stopped; run the same command again to continue"
-                            : "the deadline of " + deadlineOption.toSeconds() + " s passed; give a longer --deadline");
+                            : "the deadline of " + deadlineOption.toSeconds() + " s passed"
+                                    + (delay == null ? "; give a longer --deadline" : " while " + delay));
         }
     }
 
