@@ -1,5 +1,6 @@
 package dev.shelfmark.jdbc.load;
 
+import java.util.function.Supplier;
 import dev.shelfmark.jdbc.connection.Database;
 import dev.shelfmark.jdbc.connection.Request;
 import dev.shelfmark.jdbc.connection.Session;
@@ -124,12 +125,12 @@ public final class JdbcBulkLoader implements BulkLoader {
 
     /** Takes the claim, unless someone else's is still valid. */
     public LoadClaim claim(String holder) {
-        Optional<LoadClaim> claim = database.run(
+        Optional<LoadClaim> claim = twiceIfUnknown(() -> database.run(
                 Request.ownersChange("claim", clusterId),
                 session -> bindClaim(session.query(CLAIM))
                         .bind("holder", holder)
                         .map(session.counting(this::claimInForce))
-                        .findOne());
+                        .findOne()));
         return claim.orElseThrow(() -> new StoreException.Unavailable(
                 "the claim on the import of " + clusterId + " was just taken over: try again", null));
     }
@@ -319,8 +320,17 @@ public final class JdbcBulkLoader implements BulkLoader {
     public void close() {
         if (!closed) {
             closed = true;
-            database.update(
-                    Request.ownersChange("import.release", clusterId), session -> bindClaim(session.update(RELEASE)));
+            twiceIfUnknown(() -> database.update(
+                    Request.ownersChange("import.release", clusterId), session -> bindClaim(session.update(RELEASE))));
+        }
+    }
+
+    /** Our token makes it safe to take or release the claim twice, whereas a claim that nobody knows of blocks the next run. */
+    private static <T> T twiceIfUnknown(Supplier<T> request) {
+        try {
+            return request.get();
+        } catch (StoreException.OutcomeUnknown e) {
+            return request.get();
         }
     }
 }

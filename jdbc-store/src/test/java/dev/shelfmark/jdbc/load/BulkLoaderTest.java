@@ -232,9 +232,11 @@ class BulkLoaderTest {
                         "jdbc:postgresql://" + proxy.host() + ":" + proxy.port() + "/" + database.name()
                                 + "?sslmode=disable");
                 StoreAdministration patient = database.administration(JdbcStoreConfig.LOCK_TIMEOUT, "0")) {
+            distant.limitRequests(() -> Optional.of(Duration.ofSeconds(3)));
+            proxy.vanishAfter("with taken as");
             BulkLoader orphaned =
                     ((LoadClaim.Granted) distant.claimLoad(CLUSTER, ClusterState.IMPORTING, "ada", TERM)).loader();
-            distant.limitRequests(() -> Optional.of(Duration.ofSeconds(3)));
+            assertThat(proxy.hasVanished()).as("the claim outlasts a lost answer").isTrue();
             proxy.vanishAfter("for share");
 
             assertThatThrownBy(orphaned::renew)

@@ -248,6 +248,7 @@ public final class MigrateCommand extends ToolCommand {
         if (stored.equals(Optional.of(ClusterState.DRAINING_TO_READY))) {
             // An earlier cutover was interrupted, and uploads stay paused until we finish or abandon it. So we skip the
             // other checks, which could only prolong the pause.
+            run.cancellation.endIn(options.deadline());
             Preflight.requireUsableStore(run);
             Preflight.requireOwnTopic(run);
             return;

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.migrate;
 
+import java.util.Optional;
 import dev.shelfmark.audit.status.StateMeaning;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CatalogueStore;
@@ -61,6 +62,9 @@ public final class RollbackCommand extends ToolCommand {
                 exitWith(CheckResult.print(Preflight.check(run, Goal.ROLLBACK), run, out()));
                 return;
             }
+            if (run.state.stored().equals(Optional.of(ClusterState.DRAINING_TO_BRIDGED))) {
+                run.cancellation.endIn(options.deadline());
+            }
             Preflight.requireUsableStore(run);
             switch (run.state.record().state()) {
                 case READY -> rollBack(run);
@@ -117,9 +121,13 @@ public final class RollbackCommand extends ToolCommand {
         if (switchover.awaitBrokers()) {
             work.catchUp();
         }
-        if (switchover.moveWhenAllowed(work)) {
+        if (!switchover.moveWhenAllowed(work)) {
+            return;
+        }
+        try {
             switchover.confirm();
             progress().next(NEXT);
+        } finally {
             // We do not refuse, because the way back must stay open.
             work.hiddenOffsets().ifPresent(danger -> {
                 progress().warning(danger);
@@ -153,7 +161,6 @@ public final class RollbackCommand extends ToolCommand {
      */
     private void undo(Migration run) {
         progress().line(StateChanges.describe(run.state.record()) + ": undoing that rollback, and starting again");
-        run.cancellation.endIn(run.options.deadline());
         run.state.move(ClusterState.DRAINING_TO_BRIDGED, "shelfmark rollback: undoing an interrupted run");
         run.topic.putMarkers();
         run.state.move(ClusterState.READY, "shelfmark rollback: an interrupted run was undone");

@@ -138,6 +138,25 @@ class SharedIdTest extends MigratingCluster {
     }
 
     @Test
+    void brokersWithOtherIdsAreRecognisedEvenByALoginThatSeesOnlySomeTopics() throws IOException {
+        initProduction();
+        tierInOther();
+        other.registered = new TreeMap<>(Map.of(0, true));
+        other.replicas = List.of(0);
+        other.hidden.add("payments");
+
+        assertEveryCommandIsRefused();
+    }
+
+    @Test
+    void aClusterWhoseSegmentsHaveExpiredIsRecognisedByItsMetadataTopic() throws IOException {
+        migrate().exits(0);
+        writeMetadataInOther();
+
+        assertEveryCommandIsRefused();
+    }
+
+    @Test
     void aClusterThatHasTieredNothingIsRecognisedByItsRefusedBroker() throws IOException {
         migrate().exits(0);
         shell.store().initCatalogueId(Shell.CLUSTER, "catalogue");

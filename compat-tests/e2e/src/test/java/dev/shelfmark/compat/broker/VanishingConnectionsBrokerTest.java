@@ -60,7 +60,6 @@ final class VanishingConnectionsBrokerTest {
                 for (Moment moment : MOMENTS) {
                     proxy.vanishAfter(moment.statements());
                     ShelfmarkCommand.Result first = shelfmark.run(moment.command(), "--yes", "--deadline", "40s");
-                    System.out.println(first.output());
 
                     assertThat(proxy.hasVanished()).as(first.output()).isTrue();
                     ClusterState state = administration

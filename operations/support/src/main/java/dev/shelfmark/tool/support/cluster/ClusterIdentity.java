@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.support.cluster;
 
+import org.apache.kafka.common.acl.AclOperation;
 import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.CatalogueStore;
@@ -50,35 +51,36 @@ public record ClusterIdentity(CatalogueStore store, Brokers brokers) {
             hasSegments |= partition.liveSegments() > 0;
         }
         ClusterStatus status = ClusterStatus.read(store.administration(), brokers.clusterId(), now);
-        boolean mayShareTopic = !layout.seesAllTopics()
-                || topics.stream().map(Uuid::toString).anyMatch(importedTopicIds()::contains)
+        boolean sharesTopic = topics.stream().map(Uuid::toString).anyMatch(importedTopicIds()::contains)
                 || status.quarantines().namedPartitions().stream()
                         .anyMatch(key -> topics.contains(KafkaMapping.uuid(key.topicId())));
-        return mayShareTopic
+        return sharesTopic
                 ? Optional.empty()
-                : signOfSecondCluster(status, hasSegments)
-                        .map(sign -> "these brokers have no topic in common with the catalogue of cluster "
-                                + brokers.clusterId() + ", and " + sign);
+                : signOfSecondCluster(layout, status, hasSegments)
+                        .map(sign -> "these brokers show no topic of the catalogue of cluster " + brokers.clusterId() + ", and " + sign);
     }
 
-    private Optional<String> signOfSecondCluster(ClusterStatus status, boolean hasSegments) {
+    private Optional<String> signOfSecondCluster(ClusterLayout layout, ClusterStatus status, boolean hasSegments) {
         if (status.refusals().hasDuplicateBroker()) {
             return Optional.of("two processes claim to be the same broker");
         }
-        if (status.whyHeartbeatsAreUnknown().isEmpty() && runsKafkasManager(status)) {
-            return Optional.of("a broker that runs without the plugin here has just used that catalogue");
+        if (status.whyHeartbeatsAreUnknown().isEmpty() && hasHeartbeatFromElsewhere(layout, status)) {
+            return Optional.of("a broker that is unknown here, or runs without the plugin, has just used that catalogue");
         }
-        return hasSegments && !Coverage.allTiered(brokers).isEmpty()
-                ? Optional.of("both have tiered segments")
-                : Optional.empty();
+        if (hasSegments && layout.seesAllTopics() && !Coverage.allTiered(brokers).isEmpty()) {
+            return Optional.of("both have tiered segments");
+        }
+        return layout.metadataTopic()
+                .filter(topic -> topic.settings() != null && topic.allowed().contains(AclOperation.READ))
+                .flatMap(readable -> whyOtherMetadataTopic());
     }
 
-    private boolean runsKafkasManager(ClusterStatus status) {
+    private boolean hasHeartbeatFromElsewhere(ClusterLayout layout, ClusterStatus status) {
         Set<Integer> withHeartbeat = status.runningBrokers().stream()
                 .filter(beat -> beat.acknowledged() != null)
                 .map(BrokerHeartbeat::brokerId)
                 .collect(Collectors.toSet());
-        return brokers.brokerSettings(withHeartbeat).values().stream()
+        return !layout.knownBrokers().containsAll(withHeartbeat) || brokers.brokerSettings(withHeartbeat).values().stream()
                 .map(settings -> settings.get(RemoteLogManagerConfig.REMOTE_LOG_METADATA_MANAGER_CLASS_NAME_PROP))
                 .anyMatch(manager -> manager != null
                         && RemoteLogManagerConfig.DEFAULT_REMOTE_LOG_METADATA_MANAGER_CLASS_NAME.equals(

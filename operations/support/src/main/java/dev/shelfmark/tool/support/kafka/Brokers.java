@@ -24,7 +24,7 @@ public interface Brokers extends AutoCloseable {
 
     /**
      * Makes all later calls, including writes, give up at this deadline, give or take a second. A
-     * {@link MetadataReader} is not affected, and only has the client's own timeouts.
+     * later {@link #reader} gives up if it receives nothing for the remaining time, but waits for at least ten seconds.
      *
      * @param deadline null to remove an earlier one
      */

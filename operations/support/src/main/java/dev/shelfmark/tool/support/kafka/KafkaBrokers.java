@@ -71,6 +71,7 @@ public final class KafkaBrokers implements Brokers {
     private static final int ONE_BROKER_TIMEOUT_MS = 5_000;
     private static final int MOST_UNCONFIRMED = 50_000;
     private static final Duration STALL = Duration.ofSeconds(60);
+    private static final Duration SHORTEST_STALL = Duration.ofSeconds(10);
 
     private final KafkaConnection connection;
     private final KafkaClients kafka;
@@ -392,7 +393,9 @@ public final class KafkaBrokers implements Brokers {
 
     @Override
     public MetadataReader reader() {
-        return new MetadataReader(connection, connection.consumer(READER), STALL);
+        // A new consumer needs a few seconds, even if the deadline has passed.
+        long nanos = Math.min(STALL.toNanos(), Math.max(kafka.nanosLeft(), SHORTEST_STALL.toNanos()));
+        return new MetadataReader(connection, connection.consumer(READER), Duration.ofNanos(nanos));
     }
 
     @Override
