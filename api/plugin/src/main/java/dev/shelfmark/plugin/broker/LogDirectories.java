@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,7 +30,9 @@ public final class LogDirectories implements LocalLogs {
 
     private static final String MBEANS = "kafka.log:type=LogManager,name=LogDirectoryOffline";
     private static final String META_PROPERTIES = "meta.properties";
-    private static final String TOPIC_ID = "topic_id: ";
+    private static final Pattern TOPIC_ID_ROW = Pattern.compile("topic_id: \\S+");
+    private static final Pattern EPOCH_ROW = Pattern.compile("-?\\d+ -?\\d+");
+    private static final Pattern LOG_START_ROW = Pattern.compile("\\S+ \\d+ -?\\d+");
     private static final Pattern SEGMENT = Pattern.compile("\\d{20}\\.log");
     private static final Pattern ABANDONED = Pattern.compile("(.+)\\.[^.-]+-(stray|delete)");
 
@@ -224,11 +225,12 @@ public final class LogDirectories implements LocalLogs {
      * moment after creating the folder.
      */
     private static boolean isLogOf(PartitionKey key, Path log) throws IOException {
-        return Files.isDirectory(log)
-                && linesIfPresent(log.resolve("partition.metadata")).stream()
-                        .filter(line -> line.startsWith(TOPIC_ID))
-                        .allMatch(line -> TextualId.parse(line.substring(TOPIC_ID.length()))
-                                .equals(key.topicId()));
+        Path file = log.resolve("partition.metadata");
+        if (!Files.exists(file)) {
+            return Files.isDirectory(log);
+        }
+        return rows(file, "version: 0", 1, TOPIC_ID_ROW).stream()
+                .allMatch(words -> TextualId.parse(words[1]).equals(key.topicId()));
     }
 
     private static long firstLocalOffset(Path log) throws IOException {
@@ -257,15 +259,23 @@ public final class LogDirectories implements LocalLogs {
     }
 
     private static List<EpochOffset> epochStarts(Path log) throws IOException {
-        List<EpochOffset> starts = new ArrayList<>();
-        for (String line : Files.readAllLines(log.resolve("leader-epoch-checkpoint"))) {
-            // After the version and the count, each line has an epoch and its start offset, in ascending order.
-            String[] words = line.split(" ", -1);
-            if (words.length == 2) {
-                starts.add(new EpochOffset(Integer.parseInt(words[0]), Long.parseLong(words[1])));
-            }
+        // After the version and the count, each line has an epoch and its start offset, in ascending order.
+        return rows(log.resolve("leader-epoch-checkpoint"), "0", 2, EPOCH_ROW).stream()
+                .map(words -> new EpochOffset(Integer.parseInt(words[0]), Long.parseLong(words[1])))
+                .toList();
+    }
+
+    /**
+     * Returns the words of each line after a file's header. Kafka may leave a new file empty. Any other surprise is an
+     * error, because skipping what we do not understand would look as if nothing were tiered.
+     */
+    private static List<String[]> rows(Path file, String version, int headerLines, Pattern row) throws IOException {
+        List<String> lines = Files.readAllLines(file);
+        List<String> rows = lines.subList(Math.min(headerLines, lines.size()), lines.size());
+        if (!lines.isEmpty() && !(lines.get(0).equals(version) && rows.stream().allMatch(row.asMatchPredicate()))) {
+            throw new IOException(file + " has an unknown format");
         }
-        return starts;
+        return rows.stream().map(line -> line.split(" ", -1)).toList();
     }
 
     /**
@@ -277,10 +287,10 @@ public final class LogDirectories implements LocalLogs {
     public int countTieredLogs() throws IOException {
         int count = 0;
         for (Path directory : all()) {
-            for (String line : linesIfPresent(directory.resolve("log-start-offset-checkpoint"))) {
-                // After the version and the count, each line has a topic, a partition and an offset.
-                String[] words = line.split(" ", -1);
-                if (words.length == 3 && startsBeforeItsSegments(directory, words)) {
+            Path file = directory.resolve("log-start-offset-checkpoint");
+            // After the version and the count, each line has a topic, a partition and an offset.
+            for (String[] words : Files.exists(file) ? rows(file, "0", 2, LOG_START_ROW) : List.<String[]>of()) {
+                if (startsBeforeItsSegments(directory, words)) {
                     count++;
                 }
             }
@@ -328,9 +338,5 @@ public final class LogDirectories implements LocalLogs {
             // Keep the directory, because a failed disk may come back. Until then, we simply find no partitions on it.
             return false;
         }
-    }
-
-    private static List<String> linesIfPresent(Path file) throws IOException {
-        return Files.exists(file) ? Files.readAllLines(file) : List.of();
     }
 }

@@ -290,6 +290,36 @@ class LogDirectoriesTest {
         assertThatIOException().isThrownBy(this::lastRemoteOffset).withMessageContaining("leader-epoch-checkpoint");
     }
 
+    /** Each file has a new version, and then a new or changed column under the old version. */
+    @ParameterizedTest
+    @CsvSource({
+        "orders-0/leader-epoch-checkpoint, 1|1|2 100",
+        "orders-0/leader-epoch-checkpoint, 0|1|2 100 7",
+        "orders-0/partition.metadata, version: 1|topic_id: AAAAAAAAAAEAAAAAAAAAAg",
+        "orders-0/partition.metadata, version: 0|id: AAAAAAAAAAEAAAAAAAAAAg",
+        "log-start-offset-checkpoint, 1|1|orders 0 100",
+        "log-start-offset-checkpoint, 0|1|orders 0 100 7"
+    })
+    void aChangedFormatIsAnErrorAndNotALogWithoutTieredRecords(String file, String lines) throws IOException {
+        log(first.resolve("orders-0"), ORDERS.topicId(), 300);
+        Files.write(first.resolve(file), List.of(lines.split("\\|", -1)));
+
+        assertThatIOException()
+                .isThrownBy(file.startsWith("orders-0") ? this::lastRemoteOffset : directories::countTieredLogs)
+                .withMessageContainingAll(file, "unknown format");
+    }
+
+    @Test
+    void filesThatKafkaHasOnlyJustCreatedAreEmpty() throws IOException {
+        Path log = log(first.resolve("orders-0"), ORDERS.topicId(), 0);
+        Files.writeString(log.resolve("leader-epoch-checkpoint"), "");
+        Files.writeString(log.resolve("partition.metadata"), "");
+        Files.writeString(first.resolve("log-start-offset-checkpoint"), "");
+
+        assertThat(directories.logStart("orders", ORDERS).offset()).isZero();
+        assertThat(directories.countTieredLogs()).isZero();
+    }
+
     @Test
     void tieredLogsAreCountedInAllLogDirectories() throws Exception {
         Path second = inJmx(logDirectory("second", BROKER));
