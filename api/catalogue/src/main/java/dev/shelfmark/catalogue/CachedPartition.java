@@ -111,7 +111,7 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
         try {
             View current = view;
             if (current == null) {
-                return load(waitNanos);
+                return load(waitNanos, "the partition was not in memory");
             }
             return isFresh(current, checkedAtOrAfterNanos) ? current.index() : readChanges(current, waitNanos);
         } finally {
@@ -128,13 +128,13 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
         }
     }
 
-    private PartitionIndex load(long idleTimeoutNanos) {
+    private PartitionIndex load(long idleTimeoutNanos, String reason) {
         long began = ticker.nanoTime();
         // Load into a new editor. If a load into the old one failed halfway, leftover segments that have since been
         // deleted could make up for missing ones, and the summary's count would not reveal the error.
         IndexEditor all = new IndexEditor();
         PartitionSummary summary = store.read(key, new Selection.All(), all::put, idleTimeoutNanos);
-        return publishLoad(all, summary, began);
+        return publishLoad(all, summary, began, reason);
     }
 
     /**
@@ -154,17 +154,18 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
             if (view != null) {
                 return false;
             }
-            publishLoad(all, summary, began);
+            publishLoad(all, summary, began, "this broker leads the partition");
             return true;
         } finally {
             lock.unlock();
         }
     }
 
-    private PartitionIndex publishLoad(IndexEditor all, PartitionSummary summary, long began) {
+    private PartitionIndex publishLoad(IndexEditor all, PartitionSummary summary, long began, String reason) {
         PartitionIndex index = all.index(summary);
         index.requireAllSegments(key);
         listener.loaded(index.size(), ticker.nanoTime() - began);
+        Trail.loaded(key, index, reason);
         editor = all;
         return publish(index, began);
     }
@@ -181,12 +182,14 @@ final class CachedPartition implements BatchedVersionCheck.Versioned {
         if (!isOwnCommit(before, summary)) {
             // After a failover, another writer may have built on an older version than ours, so its changes may not fit
             // the cache.
-            return load(idleTimeoutNanos);
+            return load(idleTimeoutNanos, "the partition has changed in the database");
         }
         PartitionIndex index = applyChanges(changes, summary.after(before));
         // The size differs from the summary's count if a segment was deleted and purged between two checks, in which
         // case we reload the partition.
-        return index.size() == summary.liveSegments() ? publish(index, began) : load(idleTimeoutNanos);
+        return index.size() == summary.liveSegments()
+                ? publish(index, began)
+                : load(idleTimeoutNanos, "the number of segments in memory was out of date");
     }
 
     /** Whether the only change between the two summaries is the last commit that this broker sent. */

@@ -126,6 +126,7 @@ public final class CommitLoop {
     }
 
     private List<WriteOutcome> acknowledge(PartitionKey key, PartitionUpdate update) {
+        Trail.committed(key, update);
         guard.beforeAcknowledging(key, update);
         return update.outcomes();
     }

@@ -3,6 +3,7 @@ package dev.shelfmark.plugin;
 import dev.shelfmark.catalogue.BoundedReads;
 import dev.shelfmark.catalogue.SegmentCatalogue;
 import dev.shelfmark.catalogue.StoreTrust;
+import dev.shelfmark.catalogue.Trail;
 import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.plugin.bridge.Bridge;
@@ -146,10 +147,11 @@ public final class CataloguePlugin {
         Bridge.Catalogue catalogueSide =
                 new Bridge.Catalogue(watch, gate, writes, deletions, failover, this::countSegments);
         this.bridge = new Bridge(catalogueSide, config, loader, probe, metrics, environment);
-        RetentionCycles retention = new RetentionCycles(clusterId, localLogs, config.protectsRetention());
+        RetentionCycles retention =
+                new RetentionCycles(clusterId, localLogs, config.protectsRetention(), metrics::listShortened);
         Announcements announcements = new Announcements(clusterId, failover, catalogue, reads, deletions, metrics);
-        this.calls = new BrokerCalls(
-                bridge, reads, announcements, deletions, retention, new LogStartProtection(clusterId, localLogs));
+        LogStartProtection logStart = new LogStartProtection(clusterId, localLogs, metrics::listShortened);
+        this.calls = new BrokerCalls(bridge, reads, announcements, deletions, retention, logStart);
 
         watchSafeguards(watch.safeguards(), guard, retention);
     }
@@ -180,6 +182,7 @@ public final class CataloguePlugin {
     }
 
     public void start() {
+        Trail.begin(config.brokerId());
         watch.start(new ClusterObserver() {
             @Override
             public void observed(ClusterSnapshot snapshot) {

@@ -250,7 +250,7 @@ public final class PartitionUpdate {
         return changed.remove(segmentId);
     }
 
-    private @Nullable SegmentRecord current(UUID segmentId) {
+    public @Nullable SegmentRecord current(UUID segmentId) {
         SegmentRecord overlay = changed.get(segmentId);
         return overlay != null ? overlay : stored.apply(segmentId);
     }

@@ -31,12 +31,17 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
  */
 public final class LogStartProtection {
 
+    private static final String WHY =
+            "no segment is finished, and Kafka would take the first of them for the start of the log";
+
     private final String clusterId;
     private final LocalLogs logs;
+    private final Runnable onShortened;
 
-    public LogStartProtection(String clusterId, LocalLogs logs) {
+    public LogStartProtection(String clusterId, LocalLogs logs, Runnable onShortened) {
         this.clusterId = clusterId;
         this.logs = logs;
+        this.onShortened = onShortened;
     }
 
     /**
@@ -65,7 +70,8 @@ public final class LogStartProtection {
      * <p>A deletion misses an upload that begins at the same moment. We then hide the segments only if they all start
      * after the first record on disk, because the local start that Kafka takes instead could otherwise be the higher one.
      */
-    public boolean mustHide(TopicIdPartition partition, Iterator<RemoteLogSegmentMetadata> ofPartition) {
+    public boolean mustHide(TopicIdPartition partition, int epoch, Iterator<RemoteLogSegmentMetadata> ofPartition) {
+        List<RemoteLogSegmentMetadata> ofEpoch = new ArrayList<>();
         boolean hasUpload = false;
         long first = Long.MAX_VALUE;
         while (ofPartition.hasNext()) {
@@ -75,8 +81,17 @@ public final class LogStartProtection {
             }
             hasUpload |= segment.state() == COPY_SEGMENT_STARTED;
             first = Math.min(first, segment.startOffset());
+            if (segment.segmentLeaderEpochs().containsKey(epoch)) {
+                ofEpoch.add(segment);
+            }
         }
-        return !hasUpload || hasLocalRecordsBefore(partition, first);
+        if (hasUpload && !hasLocalRecordsBefore(partition, first)) {
+            return false;
+        }
+        ShortenedList list = new ShortenedList(partition, "the copy task's list", segment -> WHY, onShortened);
+        ofEpoch.forEach(list::leaveOut);
+        list.endGap();
+        return true;
     }
 
     private boolean hasLocalRecordsBefore(TopicIdPartition partition, long offset) {

@@ -36,6 +36,9 @@ sealed interface RetentionCycle {
     /** Whether a segment belongs in the list of one of its epochs, from which Kafka selects what to delete. */
     boolean showsInEpoch(RemoteLogSegmentMetadata segment);
 
+    /** Explains to an operator why this cycle has just hidden a segment. */
+    String whyHidden(RemoteLogSegmentMetadata segment);
+
     /** How Kafka's retention treats a segment in DELETE_SEGMENT_STARTED. */
     enum UnfinishedDeletions {
         /** From 4.0 on, Kafka finishes the deletion without counting the segment or moving the log start offset. */
@@ -85,6 +88,21 @@ sealed interface RetentionCycle {
         @Override
         public boolean showsInEpoch(RemoteLogSegmentMetadata segment) {
             return examine(segment) && segment.startOffset() < countsTwiceFrom && !isReplaced(segment);
+        }
+
+        @Override
+        public String whyHidden(RemoteLogSegmentMetadata segment) {
+            if (log.isAfter(segment)) {
+                return "they lie before the log, which starts at offset " + log.offset() + " in epoch " + log.epoch()
+                        + ". A clean-up cycle will try to delete them";
+            }
+            if (deletions.retries(segment)) {
+                return "their deletion has begun. A clean-up cycle will try to finish it";
+            }
+            return isReplaced(segment)
+                    ? "their deletion has begun, and Kafka already counts the same offsets in newer segments or on disk"
+                    : "the leader may not know yet that the offsets from " + countsTwiceFrom
+                            + " on are tiered, and would count their local copies as well";
         }
 
         /** Takes note of a segment, and returns false if it is a leftover. */
@@ -138,6 +156,12 @@ sealed interface RetentionCycle {
         @Override
         public boolean showsInEpoch(RemoteLogSegmentMetadata segment) {
             return log.isAfter(segment) || (!onlyBelowLogStart && deletions.retries(segment));
+        }
+
+        @Override
+        public String whyHidden(RemoteLogSegmentMetadata segment) {
+            return "this is a clean-up cycle, which only repeats deletions"
+                    + (onlyBelowLogStart ? " before the start of the log" : "");
         }
     }
 }

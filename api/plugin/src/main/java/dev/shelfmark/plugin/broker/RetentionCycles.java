@@ -15,13 +15,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.Spliterator;
-import java.util.Spliterators;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
@@ -50,6 +46,7 @@ public final class RetentionCycles {
     private final String clusterId;
     private final LocalLogs logs;
     private final boolean isEnabled;
+    private final Runnable onShortened;
     private final UnfinishedDeletions deletions;
     private final Map<TopicIdPartition, Replica> replicas = new ConcurrentHashMap<>();
     private final Map<TopicIdPartition, Leadership> led = new ConcurrentHashMap<>();
@@ -99,14 +96,16 @@ public final class RetentionCycles {
         private volatile @Nullable String problem;
     }
 
-    public RetentionCycles(String clusterId, LocalLogs logs, boolean isEnabled) {
-        this(clusterId, logs, isEnabled, deletionsOfThisBroker());
+    public RetentionCycles(String clusterId, LocalLogs logs, boolean isEnabled, Runnable onShortened) {
+        this(clusterId, logs, isEnabled, onShortened, deletionsOfThisBroker());
     }
 
-    RetentionCycles(String clusterId, LocalLogs logs, boolean isEnabled, UnfinishedDeletions deletions) {
+    RetentionCycles(
+            String clusterId, LocalLogs logs, boolean isEnabled, Runnable onShortened, UnfinishedDeletions deletions) {
         this.clusterId = clusterId;
         this.logs = logs;
         this.isEnabled = isEnabled;
+        this.onShortened = onShortened;
         this.deletions = deletions;
     }
 
@@ -209,7 +208,8 @@ public final class RetentionCycles {
         if (caller == BrokerThread.RETENTION && isEnabled) {
             RetentionCycle cycle = nextCycle(partition);
             currentTask.set(new Task(partition, cycle));
-            return filter(segments, cycle::showsInPartition);
+            return new ShortenedList(partition, "retention's list of the partition", cycle::whyHidden, onShortened)
+                    .filter(segments, cycle::showsInPartition);
         }
         if (caller == BrokerThread.OTHER && led.containsKey(partition)) {
             firstUnknownThread.compareAndSet(null, Thread.currentThread().getName());
@@ -314,7 +314,9 @@ public final class RetentionCycles {
             TopicIdPartition partition, Iterator<RemoteLogSegmentMetadata> segments) {
         return taskOver(partition)
                 .map(Task::cycle)
-                .map(cycle -> filter(segments, cycle::showsInEpoch))
+                .map(cycle -> new ShortenedList(
+                                partition, "retention's list of an epoch", cycle::whyHidden, onShortened)
+                        .filter(segments, cycle::showsInEpoch))
                 .orElse(segments);
     }
 
@@ -325,13 +327,6 @@ public final class RetentionCycles {
 
     private Optional<Task> taskOver(TopicIdPartition partition) {
         return Optional.ofNullable(currentTask.get()).filter(task -> task.partition.equals(partition));
-    }
-
-    private static Iterator<RemoteLogSegmentMetadata> filter(
-            Iterator<RemoteLogSegmentMetadata> segments, Predicate<RemoteLogSegmentMetadata> isShown) {
-        return StreamSupport.stream(Spliterators.spliteratorUnknownSize(segments, Spliterator.ORDERED), false)
-                .filter(isShown)
-                .iterator();
     }
 
     /** Returns a warning for operators if a partition's retention may delete too much. */

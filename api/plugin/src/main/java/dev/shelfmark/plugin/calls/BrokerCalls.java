@@ -119,7 +119,9 @@ public final class BrokerCalls {
 
     public Iterator<RemoteLogSegmentMetadata> list(TopicIdPartition partition, int epoch)
             throws RemoteStorageException {
-        if (!retention.isRunningOn(partition) && LogStartProtection.appliesToCaller() && mustHideSegments(partition)) {
+        if (!retention.isRunningOn(partition)
+                && LogStartProtection.appliesToCaller()
+                && mustHideSegments(partition, epoch)) {
             return Collections.emptyIterator();
         }
         Iterator<RemoteLogSegmentMetadata> segments = read(
@@ -129,9 +131,10 @@ public final class BrokerCalls {
         return retention.ofEpoch(partition, segments);
     }
 
-    private boolean mustHideSegments(TopicIdPartition partition) throws RemoteStorageException {
+    private boolean mustHideSegments(TopicIdPartition partition, int epoch) throws RemoteStorageException {
         return logStart.mustHide(
                 partition,
+                epoch,
                 read(Read.LIST_EPOCH, () -> reads.peek(partition), topic -> topic.listRemoteLogSegments(partition)));
     }
 

@@ -2,6 +2,7 @@ package dev.shelfmark.plugin.calls;
 
 import dev.shelfmark.catalogue.CatalogueException;
 import dev.shelfmark.catalogue.SegmentCatalogue;
+import dev.shelfmark.catalogue.Trail;
 import dev.shelfmark.kafka.KafkaExceptions;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.plugin.broker.BrokerThread;
@@ -74,6 +75,10 @@ public final class CatalogueReads {
             // journal.
             if (found.isPresent() && BrokerThread.mayStartAReplica()) {
                 failover.syncBeforeAnswering(key, found.get());
+                if (Trail.isOn()) {
+                    String decision = "treated the lookup of offset " + offset + " as the start of a replica";
+                    Trail.log(partition.topic(), partition.partition(), decision);
+                }
             }
             return found.map(toKafka(partition));
         });

@@ -7,6 +7,7 @@ import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 
 import dev.shelfmark.catalogue.BoundedReads;
 import dev.shelfmark.catalogue.StoreTrust;
+import dev.shelfmark.catalogue.Trail;
 import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.catalogue.rules.PartitionUpdate;
@@ -320,6 +321,7 @@ final class JournalReplay {
         if (store.commit(key, commit) instanceof CommitResult.VersionConflict) {
             throw conflict(key);
         }
+        Trail.committed(key, update);
         return commit.summary().after(update.base());
     }
 

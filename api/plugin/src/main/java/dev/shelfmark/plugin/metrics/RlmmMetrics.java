@@ -228,6 +228,10 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
                 "commits whose answer was lost and whose outcome was found by reading");
     }
 
+    public void listShortened() {
+        increment("shortened-lists-total", "lists from which segments were left out to protect records");
+    }
+
     /**
      * Counts an event that changed nothing.
      *

@@ -21,7 +21,7 @@ final class LogStartProtectionTest {
 
     private static final TopicIdPartition ORDERS = new TopicIdPartition(Uuid.randomUuid(), 0, "orders");
 
-    private final LogStartProtection protection = new LogStartProtection("cluster", new LocalLogs() {
+    private final LocalLogs logs = new LocalLogs() {
         @Override
         public EpochOffset lastRemoteOffset(String topic, PartitionKey key) {
             return EpochOffset.NONE;
@@ -36,7 +36,9 @@ final class LogStartProtectionTest {
         public LogStart logStart(String topic, PartitionKey key) {
             return new LogStart(0, 0, 15, false);
         }
-    });
+    };
+
+    private final LogStartProtection protection = new LogStartProtection("cluster", logs, () -> {});
 
     @ParameterizedTest
     @CsvSource({
@@ -50,7 +52,7 @@ final class LogStartProtectionTest {
             RemoteLogSegmentState state, long start, long inDeletion, boolean isHidden) {
         var left = List.of(segment(state, start), segment(RemoteLogSegmentState.DELETE_SEGMENT_STARTED, inDeletion));
 
-        assertThat(protection.mustHide(ORDERS, left.iterator())).isEqualTo(isHidden);
+        assertThat(protection.mustHide(ORDERS, 0, left.iterator())).isEqualTo(isHidden);
     }
 
     private static RemoteLogSegmentMetadata segment(RemoteLogSegmentState state, long start) {

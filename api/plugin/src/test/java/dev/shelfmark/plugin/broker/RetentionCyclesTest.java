@@ -95,7 +95,7 @@ final class RetentionCyclesTest {
 
     private RetentionCycles cycles(boolean isEnabled) {
         var deletions = kafka == Kafka.V3_9 ? UnfinishedDeletions.EXPIRE_AGAIN : UnfinishedDeletions.ARE_RETRIED;
-        return new RetentionCycles("cluster", new Files(), isEnabled, deletions);
+        return new RetentionCycles("cluster", new Files(), isEnabled, () -> {}, deletions);
     }
 
     private final class Files implements LocalLogs {

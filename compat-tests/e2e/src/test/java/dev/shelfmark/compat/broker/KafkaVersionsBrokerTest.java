@@ -11,6 +11,7 @@ import dev.shelfmark.store.PartitionKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -49,6 +50,8 @@ final class KafkaVersionsBrokerTest {
                         .startAfter(catalogue::register)) {
             Broker broker = cluster.broker(1);
             TopicSpec spec = KafkaDistribution.release(version).suiting(TopicSpec.named("history", 1));
+            // This comes first, because the trail's logger must exist before the plugin has had anything to log.
+            TieredTopic replicated = new TrailWalk(cluster, KafkaDistribution.release(version)).run();
             TieredTopic topic = cluster.create(spec);
             try (Ledger ledger = new Ledger(topic, 0)) {
                 tierMore(topic, ledger);
@@ -63,6 +66,7 @@ final class KafkaVersionsBrokerTest {
                 TieredTopic expiring = inBothTiers(cluster, spec, "expiring");
                 expiring.configure("retention.bytes", "-1");
                 broker.stop();
+                assertShutdownStopsNoPartition(broker, topic, replicated);
                 assertFilesAreUnderstood(broker, topic);
                 catalogue.stop();
                 broker.start();
@@ -146,13 +150,30 @@ final class KafkaVersionsBrokerTest {
         ledger.verify();
     }
 
+    /** The journal forgets the uploads of a stopped partition, so a restarted broker would not notice their loss. */
+    private static void assertShutdownStopsNoPartition(Broker broker, TieredTopic... topics) throws IOException {
+        List<String> journal = Files.readAllLines(broker.journal());
+        for (TieredTopic topic : topics) {
+            assertThat(journal)
+                    .filteredOn(line -> line.contains(" " + topic.id() + " "))
+                    .map(line -> line.split(" ", -1)[1])
+                    .as(
+                            "the journal's entries for %s. If one is STOPPED, Kafka calls onStopPartitions at shutdown",
+                            topic)
+                    .contains("UPLOADS")
+                    .isSubsetOf("UPLOADS", "POSITION");
+        }
+    }
+
     private static void assertFilesAreUnderstood(Broker broker, TieredTopic topic) throws IOException {
         long firstLocalOffset = broker.baseOffsets(topic.partition(0)).get(0);
         LogDirectories logs = new LogDirectories(broker.data(), broker.id());
         PartitionKey key = new PartitionKey(topic.cluster().clusterId(), KafkaMapping.uuid(topic.id()), 0);
         assertThat(logs.lastRemoteOffset(topic.name(), key).offset()).isEqualTo(firstLocalOffset - 1);
         assertThat(logs.logStart(topic.name(), key).offset()).isZero();
-        assertThat(logs.countTieredLogs()).isOne();
+        assertThat(logs.countTieredLogs())
+                .as("this topic and that of the trail")
+                .isEqualTo(2);
     }
 
     /** The broker gets a new first log directory, and so a new journal, which takes a watermark from the second. */
