@@ -18,6 +18,7 @@ final class DocumentedClassesTest {
     private static final List<String> PAGES = List.of(
             "ARCHITECTURE.md",
             "design/internals.md",
+            "design/kafka-assumptions.md",
             "design/why-the-bridge-is-safe.md",
             "design/unknown-outcomes.md",
             "design/reliability.md");
