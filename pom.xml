@@ -68,6 +68,12 @@
     <downloads.phase>none</downloads.phase>
     <tests.jars.phase>none</tests.jars.phase>
     <tests.npm.phase>none</tests.npm.phase>
+    <!-- When jars and directories are made. The profile "one-test" moves that before the tests. -->
+    <before.packaging.phase>prepare-package</before.packaging.phase>
+    <packaging.phase>package</packaging.phase>
+    <tests.packaged.phase>integration-test</tests.packaged.phase>
+    <!-- Whether a module that consists of Kafka's tests fails if none of them runs. -->
+    <tests.required>true</tests.required>
     <!-- CONTRIBUTING.md explains these; they are named here so that the build can pass them on. -->
     <compat.skip></compat.skip>
     <compat.dynamodb.docker></compat.dynamodb.docker>
@@ -672,7 +678,7 @@
               <goals>
                 <goal>single</goal>
               </goals>
-              <phase>package</phase>
+              <phase>${packaging.phase}</phase>
               <configuration>
                 <descriptors>
                   <descriptor>src/assembly/directory.xml</descriptor>
@@ -760,6 +766,12 @@
               </manifest>
             </archive>
           </configuration>
+          <executions>
+            <execution>
+              <id>default-jar</id>
+              <phase>${packaging.phase}</phase>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -1028,12 +1040,40 @@
       </build>
     </profile>
     <profile>
+      <!-- Lets "mvn test -Dtest=Name" run any test. The profiles below come later, so that their tags win. -->
+      <id>one-test</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <tests.excluded></tests.excluded>
+        <tests.timeout>60m</tests.timeout>
+        <tests.jvm.timeout.seconds>14400</tests.jvm.timeout.seconds>
+        <tests.jars.phase>generate-test-resources</tests.jars.phase>
+        <!-- Many tests start the packaged plugin or command. -->
+        <before.packaging.phase>process-classes</before.packaging.phase>
+        <packaging.phase>process-test-classes</packaging.phase>
+        <downloads.phase>${packaging.phase}</downloads.phase>
+        <tests.packaged.phase>none</tests.packaged.phase>
+        <!-- Most modules have no such test. The last module fails if none had it. -->
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+        <tests.required>false</tests.required>
+      </properties>
+      <modules>
+        <module>compat-tests/kafka-unit-suite</module>
+        <module>compat-tests/kafka-integration-suite</module>
+        <module>compat-tests/one-test</module>
+      </modules>
+    </profile>
+    <profile>
       <!-- The tests that start servers of their own, need other programs, or take several seconds each. -->
       <id>integration-tests</id>
       <properties>
         <tests.included>integration</tests.included>
         <tests.excluded>dynamodb,${tests.long}</tests.excluded>
-        <downloads.phase>package</downloads.phase>
+        <downloads.phase>${packaging.phase}</downloads.phase>
         <tests.jars.phase>generate-test-resources</tests.jars.phase>
       </properties>
       <modules>
@@ -1046,7 +1086,7 @@
       <properties>
         <tests.included>dynamodb</tests.included>
         <tests.excluded>${tests.long}</tests.excluded>
-        <downloads.phase>package</downloads.phase>
+        <downloads.phase>${packaging.phase}</downloads.phase>
         <tests.npm.phase>generate-test-resources</tests.npm.phase>
       </properties>
     </profile>
@@ -1059,7 +1099,7 @@
         <tests.reruns>1</tests.reruns>
         <tests.timeout>60m</tests.timeout>
         <tests.jvm.timeout.seconds>7200</tests.jvm.timeout.seconds>
-        <downloads.phase>package</downloads.phase>
+        <downloads.phase>${packaging.phase}</downloads.phase>
         <tests.jars.phase>generate-test-resources</tests.jars.phase>
         <tests.npm.phase>generate-test-resources</tests.npm.phase>
       </properties>
@@ -1073,7 +1113,7 @@
         <tests.reruns>1</tests.reruns>
         <tests.timeout>60m</tests.timeout>
         <tests.jvm.timeout.seconds>7200</tests.jvm.timeout.seconds>
-        <downloads.phase>package</downloads.phase>
+        <downloads.phase>${packaging.phase}</downloads.phase>
         <tests.jars.phase>generate-test-resources</tests.jars.phase>
         <tests.npm.phase>generate-test-resources</tests.npm.phase>
       </properties>
@@ -1087,7 +1127,7 @@
         <tests.reruns>1</tests.reruns>
         <tests.timeout>60m</tests.timeout>
         <tests.jvm.timeout.seconds>7200</tests.jvm.timeout.seconds>
-        <downloads.phase>package</downloads.phase>
+        <downloads.phase>${packaging.phase}</downloads.phase>
         <tests.jars.phase>generate-test-resources</tests.jars.phase>
         <tests.npm.phase>generate-test-resources</tests.npm.phase>
       </properties>
@@ -1096,14 +1136,14 @@
       </modules>
     </profile>
     <profile>
-      <!-- Every test, whatever its tag. With -Dtest, this is the way to run a single one. -->
+      <!-- Every test, whatever its tag. -->
       <id>full</id>
       <properties>
         <tests.included></tests.included>
         <tests.excluded></tests.excluded>
         <tests.timeout>60m</tests.timeout>
         <tests.jvm.timeout.seconds>14400</tests.jvm.timeout.seconds>
-        <downloads.phase>package</downloads.phase>
+        <downloads.phase>${packaging.phase}</downloads.phase>
         <tests.jars.phase>generate-test-resources</tests.jars.phase>
         <tests.npm.phase>generate-test-resources</tests.npm.phase>
       </properties>
@@ -1171,7 +1211,7 @@
       <!-- What bin/release adds to a build: for each download the list of what is in it, and of its licences. -->
       <id>release</id>
       <properties>
-        <downloads.phase>package</downloads.phase>
+        <downloads.phase>${packaging.phase}</downloads.phase>
       </properties>
       <modules>
         <module>distribution/dynamodb</module>

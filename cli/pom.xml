@@ -122,7 +122,7 @@
             <goals>
               <goal>clean</goal>
             </goals>
-            <phase>prepare-package</phase>
+            <phase>${before.packaging.phase}</phase>
             <configuration>
               <excludeDefaultDirectories>true</excludeDefaultDirectories>
               <filesets>

@@ -134,7 +134,7 @@
             <goals>
               <goal>clean</goal>
             </goals>
-            <phase>prepare-package</phase>
+            <phase>${before.packaging.phase}</phase>
             <configuration>
               <excludeDefaultDirectories>true</excludeDefaultDirectories>
               <filesets>
@@ -194,6 +194,13 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <shelfmark.version>${project.version}</shelfmark.version>
+            <shelfmark.single.jar>${project.build.directory}/shelfmark-dynamodb-${project.version}.jar</shelfmark.single.jar>
+            <shelfmark.plugin.directory>${project.build.directory}/shelfmark-dynamodb-${project.version}</shelfmark.plugin.directory>
+          </systemPropertyVariables>
+        </configuration>
         <executions>
           <execution>
             <!-- What looks at the finished directory runs once it is there. -->
@@ -201,16 +208,11 @@
             <goals>
               <goal>test</goal>
             </goals>
-            <phase>integration-test</phase>
+            <phase>${tests.packaged.phase}</phase>
             <configuration>
               <includes>
                 <include>**/*IT.java</include>
               </includes>
-              <systemPropertyVariables>
-                <shelfmark.version>${project.version}</shelfmark.version>
-                <shelfmark.single.jar>${project.build.directory}/shelfmark-dynamodb-${project.version}.jar</shelfmark.single.jar>
-                <shelfmark.plugin.directory>${project.build.directory}/shelfmark-dynamodb-${project.version}</shelfmark.plugin.directory>
-              </systemPropertyVariables>
             </configuration>
           </execution>
         </executions>

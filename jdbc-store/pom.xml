@@ -132,7 +132,7 @@
             <goals>
               <goal>clean</goal>
             </goals>
-            <phase>prepare-package</phase>
+            <phase>${before.packaging.phase}</phase>
             <configuration>
               <excludeDefaultDirectories>true</excludeDefaultDirectories>
               <filesets>
@@ -192,6 +192,13 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <shelfmark.version>${project.version}</shelfmark.version>
+            <shelfmark.single.jar>${project.build.directory}/shelfmark-jdbc-${project.version}.jar</shelfmark.single.jar>
+            <shelfmark.plugin.directory>${project.build.directory}/shelfmark-jdbc-${project.version}</shelfmark.plugin.directory>
+          </systemPropertyVariables>
+        </configuration>
         <executions>
           <execution>
             <!-- What looks at the finished directory runs once it is there. -->
@@ -199,16 +206,11 @@
             <goals>
               <goal>test</goal>
             </goals>
-            <phase>integration-test</phase>
+            <phase>${tests.packaged.phase}</phase>
             <configuration>
               <includes>
                 <include>**/*IT.java</include>
               </includes>
-              <systemPropertyVariables>
-                <shelfmark.version>${project.version}</shelfmark.version>
-                <shelfmark.single.jar>${project.build.directory}/shelfmark-jdbc-${project.version}.jar</shelfmark.single.jar>
-                <shelfmark.plugin.directory>${project.build.directory}/shelfmark-jdbc-${project.version}</shelfmark.plugin.directory>
-              </systemPropertyVariables>
             </configuration>
           </execution>
         </executions>

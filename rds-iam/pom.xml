@@ -114,6 +114,12 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <shelfmark.single.jar>${project.build.directory}/shelfmark-rds-iam-${project.version}.jar</shelfmark.single.jar>
+            <shelfmark.plugin.directory>${project.basedir}/../jdbc-store/target/shelfmark-jdbc-${project.version}</shelfmark.plugin.directory>
+          </systemPropertyVariables>
+        </configuration>
         <executions>
           <execution>
             <!-- What looks at the finished jar runs once it is there. -->
@@ -121,15 +127,11 @@
             <goals>
               <goal>test</goal>
             </goals>
-            <phase>integration-test</phase>
+            <phase>${tests.packaged.phase}</phase>
             <configuration>
               <includes>
                 <include>**/*IT.java</include>
               </includes>
-              <systemPropertyVariables>
-                <shelfmark.single.jar>${project.build.directory}/shelfmark-rds-iam-${project.version}.jar</shelfmark.single.jar>
-                <shelfmark.plugin.directory>${project.basedir}/../jdbc-store/target/shelfmark-jdbc-${project.version}</shelfmark.plugin.directory>
-              </systemPropertyVariables>
             </configuration>
           </execution>
         </executions>

@@ -159,7 +159,7 @@
             <include>org/apache/kafka/server/log/remote/storage/RemoteLogMetadataManagerTest</include>
             <include>org/apache/kafka/server/log/remote/metadata/storage/RemoteLogSegmentLifecycleTest</include>
           </includes>
-          <failIfNoTests>true</failIfNoTests>
+          <failIfNoTests>${tests.required}</failIfNoTests>
           <forkedProcessTimeoutInSeconds>900</forkedProcessTimeoutInSeconds>
         </configuration>
         <executions>

@@ -36,7 +36,7 @@
             <goals>
               <goal>build-classpath</goal>
             </goals>
-            <phase>package</phase>
+            <phase>${packaging.phase}</phase>
             <configuration>
               <includeScope>runtime</includeScope>
               <outputFile>${project.build.directory}/class-path</outputFile>

@@ -31,8 +31,7 @@ class ConfigurationDocTest {
             Files.writeString(PAGE, page);
         }
         assertThat(PAGE)
-                .as("out of date: run mvn -pl compat-tests/e2e -am test -Dtest=ConfigurationDocTest"
-                        + " -Dsurefire.failIfNoSpecifiedTests=false -D" + WRITE + "=true")
+                .as("out of date: run mvn test -Dtest=ConfigurationDocTest -D" + WRITE + "=true")
                 .hasContent(page);
     }
 
