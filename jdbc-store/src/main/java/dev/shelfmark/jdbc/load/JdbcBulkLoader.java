@@ -1,6 +1,5 @@
 package dev.shelfmark.jdbc.load;
 
-import java.util.function.Supplier;
 import dev.shelfmark.jdbc.connection.Database;
 import dev.shelfmark.jdbc.connection.Request;
 import dev.shelfmark.jdbc.connection.Session;
@@ -26,6 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jdbi.v3.core.statement.SqlStatement;
 
 /**

@@ -236,7 +236,9 @@ class BulkLoaderTest {
             proxy.vanishAfter("with taken as");
             BulkLoader orphaned =
                     ((LoadClaim.Granted) distant.claimLoad(CLUSTER, ClusterState.IMPORTING, "ada", TERM)).loader();
-            assertThat(proxy.hasVanished()).as("the claim outlasts a lost answer").isTrue();
+            assertThat(proxy.hasVanished())
+                    .as("the claim outlasts a lost answer")
+                    .isTrue();
             proxy.vanishAfter("for share");
 
             assertThatThrownBy(orphaned::renew)

@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.migrate;
 
-import java.util.Optional;
 import dev.shelfmark.audit.status.StateMeaning;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CatalogueStore;
@@ -16,6 +15,7 @@ import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

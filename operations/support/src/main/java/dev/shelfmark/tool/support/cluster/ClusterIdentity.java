@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.support.cluster;
 
-import org.apache.kafka.common.acl.AclOperation;
 import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.CatalogueStore;
@@ -15,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.server.log.remote.storage.RemoteLogManagerConfig;
 
 /**
@@ -57,7 +57,8 @@ public record ClusterIdentity(CatalogueStore store, Brokers brokers) {
         return sharesTopic
                 ? Optional.empty()
                 : signOfSecondCluster(layout, status, hasSegments)
-                        .map(sign -> "these brokers show no topic of the catalogue of cluster " + brokers.clusterId() + ", and " + sign);
+                        .map(sign -> "these brokers show no topic of the catalogue of cluster " + brokers.clusterId()
+                                + ", and " + sign);
     }
 
     private Optional<String> signOfSecondCluster(ClusterLayout layout, ClusterStatus status, boolean hasSegments) {
@@ -65,9 +66,12 @@ public record ClusterIdentity(CatalogueStore store, Brokers brokers) {
             return Optional.of("two processes claim to be the same broker");
         }
         if (status.whyHeartbeatsAreUnknown().isEmpty() && hasHeartbeatFromElsewhere(layout, status)) {
-            return Optional.of("a broker that is unknown here, or runs without the plugin, has just used that catalogue");
+            return Optional.of(
+                    "a broker that is unknown here, or runs without the plugin, has just used that catalogue");
         }
-        if (hasSegments && layout.seesAllTopics() && !Coverage.allTiered(brokers).isEmpty()) {
+        if (hasSegments
+                && layout.seesAllTopics()
+                && !Coverage.allTiered(brokers).isEmpty()) {
             return Optional.of("both have tiered segments");
         }
         return layout.metadataTopic()
@@ -80,11 +84,13 @@ public record ClusterIdentity(CatalogueStore store, Brokers brokers) {
                 .filter(beat -> beat.acknowledged() != null)
                 .map(BrokerHeartbeat::brokerId)
                 .collect(Collectors.toSet());
-        return !layout.knownBrokers().containsAll(withHeartbeat) || brokers.brokerSettings(withHeartbeat).values().stream()
-                .map(settings -> settings.get(RemoteLogManagerConfig.REMOTE_LOG_METADATA_MANAGER_CLASS_NAME_PROP))
-                .anyMatch(manager -> manager != null
-                        && RemoteLogManagerConfig.DEFAULT_REMOTE_LOG_METADATA_MANAGER_CLASS_NAME.equals(
-                                manager.value()));
+        return !layout.knownBrokers().containsAll(withHeartbeat)
+                || brokers.brokerSettings(withHeartbeat).values().stream()
+                        .map(settings ->
+                                settings.get(RemoteLogManagerConfig.REMOTE_LOG_METADATA_MANAGER_CLASS_NAME_PROP))
+                        .anyMatch(manager -> manager != null
+                                && RemoteLogManagerConfig.DEFAULT_REMOTE_LOG_METADATA_MANAGER_CLASS_NAME.equals(
+                                        manager.value()));
     }
 
     /**
