@@ -9,6 +9,8 @@ import dev.shelfmark.servers.LocalPostgres;
 import dev.shelfmark.tool.Shelfmark;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.ClusterLayout;
+import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -267,6 +269,7 @@ final class LifecycleTest {
         InvocationHandler answers = (proxy, method, arguments) -> switch (method.getName()) {
             case "clusterId" -> CLUSTER;
             case "registeredBrokers" -> brokers.keySet().stream().collect(Collectors.toMap(id -> id, id -> true));
+            case "layout" -> new ClusterLayout(((Brokers) proxy).registeredBrokers(), List.of(), Presence.GONE, true);
             case "metadataTopic" -> Optional.empty();
             default -> Map.of();
         };
