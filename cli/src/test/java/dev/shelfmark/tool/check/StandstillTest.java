@@ -375,7 +375,9 @@ final class StandstillTest extends TieredCluster {
         assertThat(explain().findValuesAsText("situation"))
                 .startsWith("IDENTITY")
                 .contains("ACTIVE_SEGMENT");
-        assertThat(shell.runConfigured("state").err()).isEmpty();
+        Shell.Result state = shell.runConfigured("state");
+        assertThat(state.warnings()).isEmpty();
+        assertThat(state.nextSteps()).isEmpty();
         assertThat(auditWarnings()).isEmpty();
     }
 

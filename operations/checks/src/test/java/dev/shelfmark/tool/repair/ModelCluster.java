@@ -290,6 +290,7 @@ final class ModelCluster {
         brokers.latestTiered.put(partition, log.firstUntiered - 1L);
         IntStream.range(0, log.epoch).forEach(epoch -> brokers.epochEnds.put(epoch, (long) log.endOfEpoch(epoch)));
         shell.brokers = brokers;
+        shell.hideMetadataTopic();
     }
 
     // Bookkeeping
