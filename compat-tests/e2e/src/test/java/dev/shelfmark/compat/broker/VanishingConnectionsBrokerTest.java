@@ -24,13 +24,13 @@ final class VanishingConnectionsBrokerTest {
     private static final String LOCKS_THE_STATE = "for share";
 
     /** A command, and the statements after which its connections vanish. */
-    private record Moment(String command, ClusterState goal, String... statements) {}
+    private record Moment(String command, ClusterState goal, List<String> statements) {}
 
     private static final List<Moment> MOMENTS = List.of(
-            new Moment("migrate", ClusterState.READY, "draining_to_ready", LOCKS_THE_STATE),
-            new Moment("rollback", ClusterState.BRIDGED, "draining_to_bridged", LOCKS_THE_STATE),
-            new Moment("migrate", ClusterState.READY, "draining_to_ready"),
-            new Moment("rollback", ClusterState.BRIDGED, "draining_to_bridged", "broker_heartbeat"));
+            new Moment("migrate", ClusterState.READY, List.of("draining_to_ready", LOCKS_THE_STATE)),
+            new Moment("rollback", ClusterState.BRIDGED, List.of("draining_to_bridged", LOCKS_THE_STATE)),
+            new Moment("migrate", ClusterState.READY, List.of("draining_to_ready")),
+            new Moment("rollback", ClusterState.BRIDGED, List.of("draining_to_bridged", "broker_heartbeat")));
 
     @Test
     void uploadsResumeWithoutAnOperator(@TempDir Path directory) {
@@ -58,7 +58,7 @@ final class VanishingConnectionsBrokerTest {
                 cluster.restart(cluster.broker(1));
 
                 for (Moment moment : MOMENTS) {
-                    proxy.vanishAfter(moment.statements());
+                    proxy.vanishAfter(moment.statements().toArray(String[]::new));
                     ShelfmarkCommand.Result first = shelfmark.run(moment.command(), "--yes", "--deadline", "40s");
 
                     assertThat(proxy.hasVanished()).as(first.output()).isTrue();
