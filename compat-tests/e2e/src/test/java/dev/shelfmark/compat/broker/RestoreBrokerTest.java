@@ -122,7 +122,7 @@ class RestoreBrokerTest {
                         .nodeConfig("controller.quorum.fetch.timeout.ms", "60000")
                         .nodeConfig("controller.quorum.request.timeout.ms", "20000")
                         .brokerConfig("log.local.retention.ms", DAY_MS)
-                        .startAsNew(catalogue)) {
+                        .startAfter(catalogue::register)) {
             try {
                 Drill drill = new Drill(cluster, catalogue);
                 drill.fillAndBackUp();
@@ -450,7 +450,7 @@ class RestoreBrokerTest {
                         .brokerConfig(
                                 "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer")
                         .brokerConfig("super.users", "User:ANONYMOUS")
-                        .startAsNew(catalogue)) {
+                        .startAfter(catalogue::register)) {
             LostCluster lost = new LostCluster(cluster, catalogue);
             Map<String, String> client = cluster.clientSettings();
             TieredTopic orders = cluster.create(topic("orders", 1));
