@@ -383,10 +383,13 @@ class RecoveryBrokerTest {
             startBroker();
 
             assertThat(topic.remoteSegments(0)).as("Kafka does not try again").isEqualTo(segments);
-            assertThat(liveRows(topic))
-                    .allMatch(row -> row.state() == SegmentState.DELETE_SEGMENT_STARTED)
-                    .map(row -> TextualId.of(row.segmentId()))
-                    .hasSameElementsAs(segments);
+            // The rows change only when the broker has lifted the deletion mark, which it does in the background.
+            TwoBrokers.eventually(
+                    "the rows",
+                    () -> assertThat(liveRows(topic))
+                            .allMatch(row -> row.state() == SegmentState.DELETE_SEGMENT_STARTED)
+                            .map(row -> TextualId.of(row.segmentId()))
+                            .hasSameElementsAs(segments));
             return topic;
         }
 
