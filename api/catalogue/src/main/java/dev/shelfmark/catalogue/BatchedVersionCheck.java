@@ -83,7 +83,7 @@ final class BatchedVersionCheck {
                 List<PartitionKey> keys = List.copyOf(partitions.keySet());
                 Map<PartitionKey, CommitId> versions = reads.call(
                         "the versions of " + keys.size() + " partitions",
-                        () -> reads.trust.read(() -> store.versions(clusterId, keys)),
+                        () -> reads.checkedServer.read(() -> store.versions(clusterId, keys)),
                         idleTimeout.toNanos());
 
                 partitions.forEach(

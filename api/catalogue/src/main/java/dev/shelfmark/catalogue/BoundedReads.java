@@ -1,6 +1,6 @@
 package dev.shelfmark.catalogue;
 
-import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
+import dev.shelfmark.catalogue.ReadCircuitBreaker.ReadPolicy;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionKey;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class BoundedReads {
 
     final CatalogueStore store;
-    final StoreTrust trust;
+    final CheckedServer checkedServer;
     final Ticker ticker;
     final Supplier<ReadPolicy> readPolicy;
     private final Executor threads;
@@ -37,19 +37,19 @@ public final class BoundedReads {
     /**
      * Uses the system clock. The caller remains responsible for closing the store.
      *
-     * @param trust decides whether the store may be used
+     * @param checkedServer decides whether the store may be used
      * @param threads runs the reads. With {@code Runnable::run}, callers wait for as long as the store takes
      * @param readPolicy returns how long the calling thread may wait
      */
-    public BoundedReads(CatalogueStore store, StoreTrust trust, Executor threads, Supplier<ReadPolicy> readPolicy) {
-        this(store, trust, threads, readPolicy, Ticker.SYSTEM);
+    public BoundedReads(CatalogueStore store, CheckedServer checkedServer, Executor threads, Supplier<ReadPolicy> readPolicy) {
+        this(store, checkedServer, threads, readPolicy, Ticker.SYSTEM);
     }
 
     /** Uses the given clock. A catalogue that is built on this instance uses the same clock. */
     public BoundedReads(
-            CatalogueStore store, StoreTrust trust, Executor threads, Supplier<ReadPolicy> readPolicy, Ticker ticker) {
+            CatalogueStore store, CheckedServer checkedServer, Executor threads, Supplier<ReadPolicy> readPolicy, Ticker ticker) {
         this.store = store;
-        this.trust = trust;
+        this.checkedServer = checkedServer;
         this.ticker = ticker;
         this.threads = threads;
         this.readPolicy = readPolicy;
@@ -59,8 +59,8 @@ public final class BoundedReads {
         return store;
     }
 
-    public StoreTrust trust() {
-        return trust;
+    public CheckedServer checkedServer() {
+        return checkedServer;
     }
 
     /**
@@ -90,7 +90,7 @@ public final class BoundedReads {
 
     /** Reads on the calling thread, which waits for as long as the store takes. */
     PartitionSummary readOnThisThread(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
-        PartitionSummary summary = trust.read(() -> store.read(key, selection, segments));
+        PartitionSummary summary = checkedServer.read(() -> store.read(key, selection, segments));
         summary.requireNotLost(key);
         return summary;
     }
@@ -110,7 +110,7 @@ public final class BoundedReads {
         };
         Map<PartitionKey, PartitionSummary> summaries = new HashMap<>(attempt.run(
                 "a set of " + selections.size() + " partitions",
-                () -> trust.read(() -> store.readSet(selections, watched)),
+                () -> checkedServer.read(() -> store.readSet(selections, watched)),
                 idleTimeout.toNanos()));
         summaries.values().removeIf(PartitionSummary::isLost);
         return summaries;

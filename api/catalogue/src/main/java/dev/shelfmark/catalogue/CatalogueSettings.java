@@ -13,7 +13,7 @@ import java.time.Duration;
  *     answer
  * @param outageMaxStaleness the limit for the partitions that this broker leads while the store cannot be reached
  * @param readTimeout how long a call may wait for another thread that is reading the same partition. Not used by a
- *     catalogue that has a {@link StoreHealth.ReadPolicy} for each thread
+ *     catalogue that has a {@link ReadCircuitBreaker.ReadPolicy} for each thread
  */
 public record CatalogueSettings(
         long maxCachedSegments,

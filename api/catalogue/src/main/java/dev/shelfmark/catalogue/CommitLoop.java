@@ -187,7 +187,7 @@ public final class CommitLoop {
         ifCached(key).ifPresent(cached -> cached.onSending(commit));
         CommitResult result;
         try {
-            reads.trust.require();
+            reads.checkedServer.require();
             result = store.commit(key, commit);
         } catch (RuntimeException | Error e) {
             // The commit may have been applied, so the cache may be outdated. However, a commit that only starts

@@ -2,7 +2,7 @@ package dev.shelfmark.catalogue;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
+import dev.shelfmark.catalogue.ReadCircuitBreaker.ReadPolicy;
 import dev.shelfmark.catalogue.index.IndexEditor;
 import dev.shelfmark.catalogue.index.PartitionIndex;
 import dev.shelfmark.catalogue.rules.DeletionMark;
@@ -54,7 +54,7 @@ public final class SegmentCatalogue {
     private final Ticker ticker;
     private final CatalogueSettings settings;
     private final CatalogueListener listener;
-    private final StoreHealth health;
+    private final ReadCircuitBreaker circuitBreaker;
     private final Cache<PartitionKey, CachedPartition> cache;
     private final CacheDemand demand;
     private final CommitLoop writer;
@@ -81,7 +81,7 @@ public final class SegmentCatalogue {
         this(
                 new BoundedReads(
                         store,
-                        StoreTrust.unconditional(),
+                        CheckedServer.unconditional(),
                         Runnable::run,
                         () -> new ReadPolicy(settings.readTimeout(), Duration.ZERO, true)),
                 settings,
@@ -112,7 +112,7 @@ public final class SegmentCatalogue {
         this.ticker = reads.ticker;
         this.settings = settings;
         this.listener = listener;
-        this.health = new StoreHealth(reads.store, backgroundLoads, ticker);
+        this.circuitBreaker = new ReadCircuitBreaker(reads.store, backgroundLoads, ticker);
         this.cache = Caffeine.newBuilder()
                 .maximumWeight(settings.maxCachedSegments())
                 .weigher((PartitionKey key, CachedPartition partition) -> partition.weight())
@@ -353,7 +353,7 @@ public final class SegmentCatalogue {
 
     /** Records that the store answered, so that reads try it again at once. */
     public void onStoreAvailable() {
-        health.recordSuccess();
+        circuitBreaker.recordSuccess();
     }
 
     public int ledPartitions() {
@@ -396,26 +396,26 @@ public final class SegmentCatalogue {
         IndexEditor editor = new IndexEditor();
         PartitionSummary summary = read(key, selection, observer.andThen(editor::put));
         if (firstLoads.isQueued(key)) {
-            health.runInBackground(
+            circuitBreaker.runInBackground(
                     isLoadingSets,
                     () -> firstLoads.readAll(reads.readPolicy.get().idleTimeout()));
         } else if (led.containsKey(key) && summary.liveSegments() <= freeCapacity()) {
             CachedPartition cached = cacheEntry(key);
-            health.runInBackground(cached.loading, () -> currentIndex(key, cached));
+            circuitBreaker.runInBackground(cached.loading, () -> currentIndex(key, cached));
         }
         return requireNotDeleted(key, editor.index(summary));
     }
 
     private PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
         ReadPolicy caller = reads.readPolicy.get();
-        health.checkAllowed(caller);
+        circuitBreaker.checkAllowed(caller);
         try {
             PartitionSummary summary =
                     reads.read(key, selection, segments, caller.idleTimeout().toNanos());
-            health.recordSuccess();
+            circuitBreaker.recordSuccess();
             return summary;
         } catch (StoreException e) {
-            health.recordFailure(e);
+            circuitBreaker.recordFailure(e);
             throw e;
         }
     }
@@ -439,10 +439,10 @@ public final class SegmentCatalogue {
                 ? cached.checkedSince(earliestCheck(settings.outageMaxStaleness(), firstLedAt))
                 : null;
         if (stale == null) {
-            health.checkAllowed(caller);
+            circuitBreaker.checkAllowed(caller);
             return refresh(key, cached, since, caller.idleTimeout());
         }
-        if (!health.isPaused(key)) {
+        if (!circuitBreaker.isPaused(key)) {
             try {
                 return refresh(key, cached, since, SHORT_WAIT);
             } catch (StoreException.Unavailable | CatalogueException.TimedOut | CatalogueException.Busy e) {
@@ -477,21 +477,21 @@ public final class SegmentCatalogue {
             onDamaged(key);
             throw e;
         } catch (CatalogueException.Busy e) {
-            health.recordBusy();
+            circuitBreaker.recordBusy();
             throw e;
         } catch (StoreException | CatalogueException.TimedOut e) {
             if (e instanceof StoreException failure) {
-                health.recordFailure(failure);
+                circuitBreaker.recordFailure(failure);
             }
             if (e instanceof StoreException.Unavailable || e instanceof CatalogueException.TimedOut) {
-                health.recordRefreshFailure(key, loadedPartitions().map(Map.Entry::getKey));
+                circuitBreaker.recordRefreshFailure(key, loadedPartitions().map(Map.Entry::getKey));
             }
             throw e;
         }
     }
 
     private void onRefreshed(PartitionKey key, CachedPartition cached) {
-        health.recordRefresh(key);
+        circuitBreaker.recordRefresh(key);
         damaged.remove(key);
         demand.record(key, cached.weight());
         cached.updateWeight(cache);

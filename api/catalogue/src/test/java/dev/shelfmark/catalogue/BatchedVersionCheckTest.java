@@ -6,7 +6,7 @@ import static dev.shelfmark.catalogue.Segments.id;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
+import dev.shelfmark.catalogue.ReadCircuitBreaker.ReadPolicy;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
@@ -138,7 +138,7 @@ class BatchedVersionCheckTest {
         SegmentCatalogue leader = new SegmentCatalogue(
                 new BoundedReads(
                         store,
-                        StoreTrust.unconditional(),
+                        CheckedServer.unconditional(),
                         Runnable::run,
                         () -> new ReadPolicy(LONG, Duration.ZERO, false),
                         now::get),
@@ -174,7 +174,7 @@ class BatchedVersionCheckTest {
     void aLatencySensitiveReaderChecksOnlyItsPartitionAfterAFailedBatch() {
         ReadPolicy hurried = new ReadPolicy(Duration.ofMillis(500), Duration.ZERO, true);
         SegmentCatalogue reader = new SegmentCatalogue(
-                new BoundedReads(store, StoreTrust.unconditional(), Runnable::run, () -> hurried),
+                new BoundedReads(store, CheckedServer.unconditional(), Runnable::run, () -> hurried),
                 PATIENT,
                 CatalogueListener.NONE,
                 unused -> {});

@@ -8,7 +8,7 @@ import static dev.shelfmark.catalogue.Segments.id;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
+import dev.shelfmark.catalogue.ReadCircuitBreaker.ReadPolicy;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.SegmentRecord;
@@ -45,7 +45,7 @@ class BoundedWaitTest {
         return new SegmentCatalogue(
                 new BoundedReads(
                         store,
-                        StoreTrust.unconditional(),
+                        CheckedServer.unconditional(),
                         threads,
                         () -> new ReadPolicy(Duration.ofMillis(100), retryAfter, true),
                         ticker),

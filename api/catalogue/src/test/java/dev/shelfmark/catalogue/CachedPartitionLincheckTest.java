@@ -1,6 +1,6 @@
 package dev.shelfmark.catalogue;
 
-import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
+import dev.shelfmark.catalogue.ReadCircuitBreaker.ReadPolicy;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionDeletion;
@@ -37,7 +37,7 @@ public class CachedPartitionLincheckTest {
             KEY,
             new BoundedReads(
                     store,
-                    StoreTrust.unconditional(),
+                    CheckedServer.unconditional(),
                     Runnable::run,
                     () -> new ReadPolicy(Duration.ZERO, Duration.ZERO, false)),
             CatalogueListener.NONE);

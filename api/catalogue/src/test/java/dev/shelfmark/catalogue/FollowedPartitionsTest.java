@@ -4,7 +4,7 @@ import static dev.shelfmark.catalogue.Segments.PARTITION;
 import static dev.shelfmark.catalogue.Segments.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
+import dev.shelfmark.catalogue.ReadCircuitBreaker.ReadPolicy;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
@@ -32,7 +32,7 @@ class FollowedPartitionsTest {
         ReadPolicy policy = new ReadPolicy(LONG, Duration.ZERO, true);
         return new SegmentCatalogue(
                 new BoundedReads(
-                        store, StoreTrust.unconditional(), Runnable::run, () -> policy, clock::incrementAndGet),
+                        store, CheckedServer.unconditional(), Runnable::run, () -> policy, clock::incrementAndGet),
                 CatalogueSettings.defaults(),
                 CatalogueListener.NONE,
                 Runnable::run);

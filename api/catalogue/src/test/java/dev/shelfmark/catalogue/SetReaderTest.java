@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
+import dev.shelfmark.catalogue.ReadCircuitBreaker.ReadPolicy;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.PartitionKey;
@@ -43,7 +43,7 @@ class SetReaderTest {
 
     private final InMemoryCatalogueStore.Database database = WatchedStore.database();
     private final WatchedStore.OfSets store = new WatchedStore.OfSets(database, LONG);
-    private final StoreTrust trust = StoreTrust.unconditional();
+    private final CheckedServer checkedServer = CheckedServer.unconditional();
     private final ThreadLocal<ReadPolicy> caller = ThreadLocal.withInitial(() -> TASK);
     private final List<Runnable> background = new ArrayList<>();
     private final SegmentCatalogue otherBroker = new SegmentCatalogue(
@@ -53,7 +53,7 @@ class SetReaderTest {
 
     private SegmentCatalogue catalogue(long maxCachedSegments, PartitionGuard guard) {
         return new SegmentCatalogue(
-                new BoundedReads(store, trust, Runnable::run, caller::get),
+                new BoundedReads(store, checkedServer, Runnable::run, caller::get),
                 guard,
                 new CatalogueSettings(maxCachedSegments, LONG, Duration.ZERO, LONG, LONG),
                 CatalogueListener.NONE,
@@ -279,13 +279,13 @@ class SetReaderTest {
     @Test
     void aSetIsDroppedIfTheTrustEndsDuringItAndSetsBeginAgainAfterTheFailover() {
         broker.onBecomeLeader(fill(3, 1));
-        duringTheLoad(trust::revoke);
+        duringTheLoad(checkedServer::revoke);
 
         assertThatThrownBy(() -> list(key(0))).isInstanceOf(StoreException.Unavailable.class);
         assertThat(broker.cachedSegments()).isZero();
 
         broker.invalidateCache();
-        trust.grant(0);
+        checkedServer.accept(0);
         broker.onStoreAvailable();
         list(key(0));
         assertThat(broker.cachedSegments()).isEqualTo(3);

@@ -2,7 +2,7 @@ package dev.shelfmark.plugin;
 
 import dev.shelfmark.catalogue.BoundedReads;
 import dev.shelfmark.catalogue.SegmentCatalogue;
-import dev.shelfmark.catalogue.StoreTrust;
+import dev.shelfmark.catalogue.CheckedServer;
 import dev.shelfmark.catalogue.Trail;
 import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.kafka.KafkaMapping;
@@ -19,7 +19,7 @@ import dev.shelfmark.plugin.calls.BrokerCalls;
 import dev.shelfmark.plugin.calls.CatalogueReads;
 import dev.shelfmark.plugin.cluster.Acknowledgement;
 import dev.shelfmark.plugin.cluster.CallGate;
-import dev.shelfmark.plugin.cluster.ClusterGate;
+import dev.shelfmark.plugin.cluster.ClusterLease;
 import dev.shelfmark.plugin.cluster.ClusterSnapshot;
 import dev.shelfmark.plugin.cluster.ClusterWatch;
 import dev.shelfmark.plugin.cluster.ClusterWatch.ClusterObserver;
@@ -28,7 +28,7 @@ import dev.shelfmark.plugin.config.PluginEnvironment;
 import dev.shelfmark.plugin.config.StateDirectory;
 import dev.shelfmark.plugin.failover.Failover;
 import dev.shelfmark.plugin.guard.BrokerIdentity;
-import dev.shelfmark.plugin.guard.CatalogueGuard;
+import dev.shelfmark.plugin.guard.DatabaseCheck;
 import dev.shelfmark.plugin.metrics.RlmmMetrics;
 import dev.shelfmark.plugin.writes.CatalogueWrites;
 import dev.shelfmark.plugin.writes.DeletionWrites;
@@ -76,7 +76,7 @@ public final class CataloguePlugin {
     private final Failover failover;
     private final SegmentCatalogue catalogue;
     private final ClusterWatch watch;
-    private final ClusterGate clusterGate;
+    private final ClusterLease clusterLease;
     private final CallGate gate;
     private final WriteQueues queues;
     private final DeletionWrites deletions;
@@ -116,8 +116,8 @@ public final class CataloguePlugin {
         this.loads = environment.pool(brokerId, "loader", 1, MAX_QUEUED_LOADS);
         this.readers = environment.pool(brokerId, "reader", READERS, Integer.MAX_VALUE);
         this.background = environment.scheduler(brokerId, "background");
-        StoreTrust trust = new StoreTrust(store::serverChanges);
-        BoundedReads storeReads = new BoundedReads(store, trust, readers, BrokerThread::currentReadPolicy, ticker);
+        CheckedServer checkedServer = new CheckedServer(store::serverChanges);
+        BoundedReads storeReads = new BoundedReads(store, checkedServer, readers, BrokerThread::currentReadPolicy, ticker);
 
         // The catalogue, guarded by the journal.
         LocalLogs localLogs = environment.localLogs(logDirectories);
@@ -129,18 +129,18 @@ public final class CataloguePlugin {
         // The polls, and the gate that admits calls based on their results.
         String process = ManagementFactory.getRuntimeMXBean().getName() + "/" + UUID.randomUUID();
         BrokerIdentity broker = new BrokerIdentity(clusterId, brokerId, process, config.clusterStatePoll());
-        CatalogueGuard guard =
-                new CatalogueGuard(store, broker, trust, failover, stateDirectory, logDirectories, environment);
-        this.watch = new ClusterWatch(store, config, broker, guard, environment);
-        this.clusterGate = new ClusterGate(clusterId, catalogue::invalidateCache);
-        this.gate = new CallGate(clusterId, clusterGate, trust, guard, watch, failover);
+        DatabaseCheck databaseCheck =
+                new DatabaseCheck(store, broker, checkedServer, failover, stateDirectory, logDirectories, environment);
+        this.watch = new ClusterWatch(store, config, broker, databaseCheck, environment);
+        this.clusterLease = new ClusterLease(clusterId, catalogue::invalidateCache);
+        this.gate = new CallGate(clusterId, clusterLease, checkedServer, databaseCheck, watch, failover);
 
         // The write and read paths, which both pass through that gate.
         this.queues = new WriteQueues(
                 catalogue.writer(), gate::mayCommit, store.maxSegmentsPerCommit(), config, metrics, environment);
         this.deletions = new DeletionWrites(watch, store.maxSegmentsPerCommit(), background, environment);
         CatalogueWrites writes = new CatalogueWrites(
-                gate, queues, deletions, guard, metrics, config.duration(RlmmConfig.WRITE_TIMEOUT_MS), ticker);
+                gate, queues, deletions, databaseCheck, metrics, config.duration(RlmmConfig.WRITE_TIMEOUT_MS), ticker);
         CatalogueReads reads = new CatalogueReads(gate, catalogue, failover, deletions, metrics, ticker);
 
         // The choice between the catalogue and Kafka's topic, and the entry point for Kafka's calls.
@@ -153,15 +153,15 @@ public final class CataloguePlugin {
         LogStartProtection logStart = new LogStartProtection(clusterId, localLogs, metrics::listShortened);
         this.calls = new BrokerCalls(bridge, reads, announcements, deletions, retention, logStart);
 
-        watchSafeguards(watch.safeguards(), guard, retention);
+        watchSafeguards(watch.safeguards(), databaseCheck, retention);
     }
 
-    private void watchSafeguards(Safeguards safeguards, CatalogueGuard guard, RetentionCycles retention) {
+    private void watchSafeguards(Safeguards safeguards, DatabaseCheck databaseCheck, RetentionCycles retention) {
         safeguards.watch(Safeguard.TESTED_KAFKA, KafkaVersion.ofThisBroker()::untestedNote);
         safeguards.watch(Safeguard.JOURNAL, failover::journalFailure);
         safeguards.watch(Safeguard.LOG_COMPARISON, failover::logComparisonFailure);
-        safeguards.watch(Safeguard.CHECKPOINT, guard::checkpointFailure);
-        safeguards.watch(Safeguard.PERSISTENT_STATE, guard::lostStateNote);
+        safeguards.watch(Safeguard.CHECKPOINT, databaseCheck::checkpointFailure);
+        safeguards.watch(Safeguard.PERSISTENT_STATE, databaseCheck::lostStateNote);
         safeguards.watch(Safeguard.THREAD_NAMES, retention::unknownThreadNote);
         safeguards.watch(Safeguard.RETENTION, retention::problemNote);
         safeguards.watch(Safeguard.RETENTION_PROTECTION, retention::disabledNote);
@@ -186,7 +186,7 @@ public final class CataloguePlugin {
         watch.start(new ClusterObserver() {
             @Override
             public void observed(ClusterSnapshot snapshot) {
-                clusterGate.onPoll(snapshot);
+                clusterLease.onPoll(snapshot);
                 if (snapshot.state() != null) {
                     catalogue.onStoreAvailable();
                 }
@@ -252,7 +252,7 @@ public final class CataloguePlugin {
         // The bridge and the queues share one deadline, because they may be waiting for the same writes.
         Deadline deadline = Deadline.in(config.duration(RlmmConfig.CLOSE_TIMEOUT_MS), environment.ticker());
         close("bridge", () -> bridge.close(deadline));
-        clusterGate.close();
+        clusterLease.close();
         close("deletions", deletions::close);
         close("queues", () -> queues.close(deadline));
         close("watch", watch::close);

@@ -71,7 +71,7 @@ final class InFlightWrites {
 
     /**
      * Returns a permit for a write to the catalogue if the cluster is ready and no rollback is being prepared. Unlike
-     * {@link #begin}, this leaves the lease check to {@code ClusterGate}. Release the permit with {@link #end}.
+     * {@link #begin}, this leaves the lease check to {@code ClusterLease}. Release the permit with {@link #end}.
      */
     synchronized Optional<Permit> beginIfSettled() {
         return snapshot.settled() ? Optional.of(count()) : Optional.empty();

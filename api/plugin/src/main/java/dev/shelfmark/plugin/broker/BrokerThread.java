@@ -1,6 +1,6 @@
 package dev.shelfmark.plugin.broker;
 
-import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
+import dev.shelfmark.catalogue.ReadCircuitBreaker.ReadPolicy;
 import dev.shelfmark.retry.Backoff;
 import java.time.Duration;
 

@@ -1,9 +1,9 @@
 package dev.shelfmark.plugin.cluster;
 
-import dev.shelfmark.catalogue.StoreTrust;
+import dev.shelfmark.catalogue.CheckedServer;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.plugin.failover.Failover;
-import dev.shelfmark.plugin.guard.CatalogueGuard;
+import dev.shelfmark.plugin.guard.DatabaseCheck;
 import dev.shelfmark.store.PartitionKey;
 import java.util.Optional;
 import org.apache.kafka.common.TopicIdPartition;
@@ -16,9 +16,9 @@ import org.apache.kafka.common.TopicIdPartition;
  *   <caption>What a call needs</caption>
  *   <tr><th>condition<th>decided by<th>reads<th>writes
  *   <tr><td>a recent poll has accepted the database, and names the catalogue as the source of truth
- *       <td>{@link CatalogueGuard}, {@link ClusterGate}<td>fail<td>fail
- *   <tr><td>the server is still the one that this poll examined<td>{@link StoreTrust}<td>fail<td>wait
- *   <tr><td>no other process can be working as this broker<td>{@link CatalogueGuard}<td>go ahead<td>wait
+ *       <td>{@link DatabaseCheck}, {@link ClusterLease}<td>fail<td>fail
+ *   <tr><td>the server is still the one that this poll examined<td>{@link CheckedServer}<td>fail<td>wait
+ *   <tr><td>no other process can be working as this broker<td>{@link DatabaseCheck}<td>go ahead<td>wait
  * </table>
  *
  * <p>Whether a partition has lost commits or is being repaired can be decided only after it has been read, so the
@@ -27,31 +27,31 @@ import org.apache.kafka.common.TopicIdPartition;
 public final class CallGate {
 
     private final String clusterId;
-    private final ClusterGate cluster;
-    private final StoreTrust trust;
-    private final CatalogueGuard guard;
+    private final ClusterLease lease;
+    private final CheckedServer checkedServer;
+    private final DatabaseCheck databaseCheck;
     private final ClusterWatch watch;
     private final Failover failover;
 
     public CallGate(
             String clusterId,
-            ClusterGate cluster,
-            StoreTrust trust,
-            CatalogueGuard guard,
+            ClusterLease lease,
+            CheckedServer checkedServer,
+            DatabaseCheck databaseCheck,
             ClusterWatch watch,
             Failover failover) {
         this.clusterId = clusterId;
-        this.cluster = cluster;
-        this.trust = trust;
-        this.guard = guard;
+        this.lease = lease;
+        this.checkedServer = checkedServer;
+        this.databaseCheck = databaseCheck;
         this.watch = watch;
         this.failover = failover;
     }
 
     /** Returns why a read must fail now; empty if it may go ahead. */
     public Optional<String> readRefusal(long nowNanos) {
-        Optional<String> reason = cluster.pausedBecause(nowNanos);
-        if (reason.isPresent() || trust.isGranted()) {
+        Optional<String> reason = lease.pausedBecause(nowNanos);
+        if (reason.isPresent() || checkedServer.isAccepted()) {
             return reason;
         }
         watch.pollIfServerChanged();
@@ -61,7 +61,7 @@ public final class CallGate {
 
     /** Returns why a write must fail now; empty if it may be queued until {@link #mayCommit}. */
     public Optional<String> writeRefusal(long nowNanos) {
-        return readRefusal(nowNanos).filter(reason -> !guard.awaitsExamination());
+        return readRefusal(nowNanos).filter(reason -> !databaseCheck.awaitsExamination());
     }
 
     /**
@@ -75,7 +75,7 @@ public final class CallGate {
     /** Whether a queued write, or a replay of the journal, may be committed now. */
     public boolean mayCommit() {
         watch.pollIfServerChanged();
-        return guard.mayWrite();
+        return databaseCheck.mayWrite();
     }
 
     /** Whether Kafka's tasks should run for a partition. */

@@ -3,7 +3,7 @@ package dev.shelfmark.plugin.cluster;
 import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.plugin.config.PluginEnvironment;
 import dev.shelfmark.plugin.guard.BrokerIdentity;
-import dev.shelfmark.plugin.guard.CatalogueGuard;
+import dev.shelfmark.plugin.guard.DatabaseCheck;
 import dev.shelfmark.plugin.guard.Verdict;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.CatalogueStore;
@@ -46,7 +46,7 @@ public final class ClusterWatch implements AutoCloseable {
     private final RlmmConfig config;
     private final Duration poll;
     private final Duration fastPoll;
-    private final CatalogueGuard guard;
+    private final DatabaseCheck databaseCheck;
     private final Safeguards safeguards = new Safeguards();
     private final HeartbeatWriter heartbeats;
     private final Ticker ticker;
@@ -67,14 +67,14 @@ public final class ClusterWatch implements AutoCloseable {
             CatalogueStore store,
             RlmmConfig config,
             BrokerIdentity broker,
-            CatalogueGuard guard,
+            DatabaseCheck databaseCheck,
             PluginEnvironment environment) {
         this.store = store;
         this.clusterId = config.clusterId();
         this.config = config;
         this.poll = config.clusterStatePoll();
         this.fastPoll = Collections.min(List.of(poll, FAST_POLL));
-        this.guard = guard;
+        this.databaseCheck = databaseCheck;
         this.heartbeats = new HeartbeatWriter(store, config, broker.process(), safeguards, fastPoll, environment);
         this.ticker = environment.ticker();
         this.snapshot = ClusterSnapshot.beforeFirstPoll(ticker.nanoTime());
@@ -133,7 +133,7 @@ public final class ClusterWatch implements AutoCloseable {
     }
 
     private void pollLater() {
-        boolean isCalm = failure == null && snapshot.settled() && !guard.awaitsExamination() && !guard.isContested();
+        boolean isCalm = failure == null && snapshot.settled() && !databaseCheck.awaitsExamination() && !databaseCheck.isContested();
         Duration next = isCalm ? poll : fastPoll;
         // Jitter, so that brokers that were started together do not poll together.
         long nanos = (long) (next.toNanos() * ticker.jitter().nextDouble(0.8, 1.0));
@@ -203,7 +203,7 @@ public final class ClusterWatch implements AutoCloseable {
                 LOG.info("Cluster {}: the database can be reached again", clusterId);
             }
             observer.observed(next);
-            if (!guard.isContested()) {
+            if (!databaseCheck.isContested()) {
                 heartbeats.beatIfDue(observer.acknowledgement(), next, snapshot.revision());
             }
             snapshot = next;
@@ -241,7 +241,7 @@ public final class ClusterWatch implements AutoCloseable {
         long serverChanges = store.serverChanges();
         polledServerChanges = serverChanges;
         ClusterRecord cluster = store.cluster(clusterId).orElse(null);
-        Verdict verdict = guard.check(cluster, serverChanges);
+        Verdict verdict = databaseCheck.check(cluster, serverChanges);
         boolean migrating = cluster == null ? snapshot.migrating() : cluster.migrating();
         Duration lease = migrating ? config.shortLease() : config.longLease();
         if (cluster != null && verdict instanceof Verdict.Admitted) {
@@ -254,7 +254,7 @@ public final class ClusterWatch implements AutoCloseable {
 
     private void publishRecord(Verdict.Admitted admitted) {
         try {
-            guard.publishRecord(admitted);
+            databaseCheck.publishRecord(admitted);
         } catch (StoreException e) {
             // The next poll tries again. This poll succeeded regardless, so its callers must not get an error.
             LOG.debug("Cluster {}: this broker's progress cannot be recorded yet", clusterId, e);
@@ -272,7 +272,7 @@ public final class ClusterWatch implements AutoCloseable {
      * valid until its lease expires.
      */
     private void unreachable(ClusterObserver observer, String reason) {
-        guard.onStoreFailure();
+        databaseCheck.onStoreFailure();
         ClusterSnapshot before = snapshot;
         if (before.state() == null) {
             unknown(observer, reason, before.seenAtNanos());
@@ -291,8 +291,8 @@ public final class ClusterWatch implements AutoCloseable {
             thread.submit(() -> {
                         // Check again, because another process may have registered since the last poll.
                         if (examine(ticker.nanoTime()).verdict() instanceof Verdict.Admitted admitted) {
-                            guard.publishRecord(admitted);
-                            guard.leave();
+                            databaseCheck.publishRecord(admitted);
+                            databaseCheck.leave();
                         }
                     })
                     .get(LEAVING.toMillis(), TimeUnit.MILLISECONDS);
@@ -306,11 +306,11 @@ public final class ClusterWatch implements AutoCloseable {
     @Override
     public void close() {
         closing = true;
-        if (failure == null && guard.mayWrite()) {
+        if (failure == null && databaseCheck.mayWrite()) {
             leave();
         }
         thread.shutdownNow();
-        guard.close();
+        databaseCheck.close();
 
         // This poll fails at once, which tells any waiting callers that the plugin is closed.
         pollOnRequest();

@@ -99,7 +99,7 @@ final class HeartbeatWriter {
     }
 
     /**
-     * Whether a heartbeat may be written outside a migration. A process that the guard has refused writes none, because
+     * Whether a heartbeat may be written outside a migration. A process that the check of the database has refused writes none, because
      * it may be a copy of the broker. The state {@code restoring} is reported only at the second poll that sees it, so
      * that a running replay of the journal has time to finish. The state {@code ready} is reported at once, so that the
      * broker does not look silent.

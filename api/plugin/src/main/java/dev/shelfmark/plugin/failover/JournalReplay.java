@@ -6,7 +6,7 @@ import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 
 import dev.shelfmark.catalogue.BoundedReads;
-import dev.shelfmark.catalogue.StoreTrust;
+import dev.shelfmark.catalogue.CheckedServer;
 import dev.shelfmark.catalogue.Trail;
 import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
@@ -59,7 +59,7 @@ final class JournalReplay {
     private static final int COMMITS_AT_ONCE = 20;
 
     private final CatalogueStore store;
-    private final StoreTrust trust;
+    private final CheckedServer checkedServer;
     private final Journal journal;
     private final Assignments assignments;
     private final int brokerId;
@@ -76,7 +76,7 @@ final class JournalReplay {
             BooleanSupplier mayCommit,
             PluginEnvironment environment) {
         this.store = reads.store();
-        this.trust = reads.trust();
+        this.checkedServer = reads.checkedServer();
         this.brokerId = brokerId;
         this.mayCommit = mayCommit;
         this.journal = journal;
@@ -89,7 +89,7 @@ final class JournalReplay {
     }
 
     private PartitionSummary read(PartitionKey key, Selection selection, Map<UUID, SegmentRecord> into) {
-        return trust.read(() -> store.read(key, selection, row -> into.put(row.segmentId(), row)));
+        return checkedServer.read(() -> store.read(key, selection, row -> into.put(row.segmentId(), row)));
     }
 
     /**
@@ -317,7 +317,7 @@ final class JournalReplay {
         if (!mayCommit.getAsBoolean()) {
             throw new StoreException.Unavailable("this broker may no longer write to partition " + key, null);
         }
-        trust.require();
+        checkedServer.require();
         if (store.commit(key, commit) instanceof CommitResult.VersionConflict) {
             throw conflict(key);
         }

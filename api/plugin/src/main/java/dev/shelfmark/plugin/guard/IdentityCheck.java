@@ -19,7 +19,7 @@ final class IdentityCheck {
 
     private final BrokerIdentity broker;
     private final Checkpoints checkpoints;
-    private final DuplicateBrokerGuard duplicates;
+    private final DuplicateBrokerCheck duplicates;
     private final NewAddressCheck newAddress;
     private boolean hasCheckedDisks;
     private @Nullable String lostState;
@@ -30,7 +30,7 @@ final class IdentityCheck {
     IdentityCheck(
             BrokerIdentity broker,
             Checkpoints checkpoints,
-            DuplicateBrokerGuard duplicates,
+            DuplicateBrokerCheck duplicates,
             NewAddressCheck newAddress) {
         this.broker = broker;
         this.checkpoints = checkpoints;

@@ -2,7 +2,7 @@ package dev.shelfmark.plugin.writes;
 
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.plugin.cluster.CallGate;
-import dev.shelfmark.plugin.guard.CatalogueGuard;
+import dev.shelfmark.plugin.guard.DatabaseCheck;
 import dev.shelfmark.plugin.metrics.RlmmMetrics;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.SegmentState;
@@ -19,7 +19,7 @@ public final class CatalogueWrites {
     private final CallGate gate;
     private final WriteQueues queues;
     private final DeletionWrites deletions;
-    private final CatalogueGuard guard;
+    private final DatabaseCheck databaseCheck;
     private final RlmmMetrics metrics;
     private final Duration timeout;
     private final Ticker ticker;
@@ -29,14 +29,14 @@ public final class CatalogueWrites {
             CallGate gate,
             WriteQueues queues,
             DeletionWrites deletions,
-            CatalogueGuard guard,
+            DatabaseCheck databaseCheck,
             RlmmMetrics metrics,
             Duration timeout,
             Ticker ticker) {
         this.gate = gate;
         this.queues = queues;
         this.deletions = deletions;
-        this.guard = guard;
+        this.databaseCheck = databaseCheck;
         this.metrics = metrics;
         this.timeout = timeout;
         this.ticker = ticker;
@@ -88,7 +88,7 @@ public final class CatalogueWrites {
     }
 
     private void onCommitted(WriteRequest request) {
-        guard.onCommit();
+        databaseCheck.onCommit();
         if (request.event() instanceof MetadataEvent.UpdateSegment update
                 && update.state() == SegmentState.COPY_SEGMENT_FINISHED) {
             metrics.led().onUploadFinished(request.partition());

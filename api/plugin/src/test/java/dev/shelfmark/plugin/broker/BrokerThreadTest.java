@@ -2,7 +2,7 @@ package dev.shelfmark.plugin.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
+import dev.shelfmark.catalogue.ReadCircuitBreaker.ReadPolicy;
 import dev.shelfmark.config.RlmmConfig;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.catalogue.BoundedReads;
 import dev.shelfmark.catalogue.PartitionGuard;
-import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
-import dev.shelfmark.catalogue.StoreTrust;
+import dev.shelfmark.catalogue.ReadCircuitBreaker.ReadPolicy;
+import dev.shelfmark.catalogue.CheckedServer;
 import dev.shelfmark.plugin.config.PluginEnvironment;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.CatalogueStore;
@@ -67,7 +67,7 @@ class FailoverRulesTest {
                 environment.stateDirectory(directory, directory), "c", 1, new ManualThread(), Clock.systemUTC());
         journal.open("catalogue-1");
         ReadPolicy policy = new ReadPolicy(Duration.ofSeconds(5), Duration.ZERO, true);
-        BoundedReads reads = new BoundedReads(store, StoreTrust.unconditional(), Runnable::run, () -> policy);
+        BoundedReads reads = new BoundedReads(store, CheckedServer.unconditional(), Runnable::run, () -> policy);
         scheduler = new ReplayScheduler(
                 "c",
                 journal,

@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.catalogue.BoundedReads;
 import dev.shelfmark.catalogue.KnownSegments;
-import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
-import dev.shelfmark.catalogue.StoreTrust;
+import dev.shelfmark.catalogue.ReadCircuitBreaker.ReadPolicy;
+import dev.shelfmark.catalogue.CheckedServer;
 import dev.shelfmark.catalogue.index.IndexEditor;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.catalogue.rules.PartitionUpdate;
@@ -58,7 +58,7 @@ class JournalWriterTest {
         journal = open(thread);
         thread.pace = ManualThread.Pace.WHEN_AWAITED;
         ReadPolicy policy = new ReadPolicy(Duration.ofSeconds(5), Duration.ZERO, true);
-        BoundedReads reads = new BoundedReads(store, StoreTrust.unconditional(), Runnable::run, () -> policy);
+        BoundedReads reads = new BoundedReads(store, CheckedServer.unconditional(), Runnable::run, () -> policy);
         writer = new JournalWriter(journal, reads, key -> cached, Clock.systemUTC());
     }
 

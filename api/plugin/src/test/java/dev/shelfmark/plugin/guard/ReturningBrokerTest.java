@@ -6,8 +6,8 @@ import dev.shelfmark.catalogue.BoundedReads;
 import dev.shelfmark.catalogue.CatalogueListener;
 import dev.shelfmark.catalogue.CatalogueSettings;
 import dev.shelfmark.catalogue.SegmentCatalogue;
-import dev.shelfmark.catalogue.StoreHealth.ReadPolicy;
-import dev.shelfmark.catalogue.StoreTrust;
+import dev.shelfmark.catalogue.ReadCircuitBreaker.ReadPolicy;
+import dev.shelfmark.catalogue.CheckedServer;
 import dev.shelfmark.plugin.broker.LogDirectories;
 import dev.shelfmark.plugin.config.PluginEnvironment;
 import dev.shelfmark.plugin.config.StateDirectory;
@@ -59,10 +59,10 @@ class ReturningBrokerTest {
         return new BrokerIdentity("c", id, "new-" + id, Duration.ofHours(1));
     }
 
-    private CatalogueGuard guard(CatalogueStore on, Path directory) {
-        StoreTrust trust = new StoreTrust(() -> 0);
+    private DatabaseCheck databaseCheck(CatalogueStore on, Path directory) {
+        CheckedServer checkedServer = new CheckedServer(() -> 0);
         BoundedReads reads = new BoundedReads(
-                on, trust, Runnable::run, () -> new ReadPolicy(Duration.ofSeconds(5), Duration.ZERO, true));
+                on, checkedServer, Runnable::run, () -> new ReadPolicy(Duration.ofSeconds(5), Duration.ZERO, true));
         StateDirectory state = PluginEnvironment.SYSTEM.stateDirectory(directory, directory);
         LogDirectories logs = new LogDirectories(directory, 1);
         Failover failover = new Failover(
@@ -76,26 +76,26 @@ class ReturningBrokerTest {
                 PluginEnvironment.SYSTEM);
         failover.attach(new SegmentCatalogue(
                 reads, failover.guard(), CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run));
-        return new CatalogueGuard(on, broker(1), trust, failover, state, logs, PluginEnvironment.SYSTEM);
+        return new DatabaseCheck(on, broker(1), checkedServer, failover, state, logs, PluginEnvironment.SYSTEM);
     }
 
     @Test
     void aBrokerWithoutACheckpointClosesWhenAnotherBrokerReportsADifferentCatalogue(@TempDir Path directory) {
-        CatalogueGuard guard = guard(store, directory);
-        assertThat(guard.check(READY, 0)).isInstanceOf(Verdict.Admitted.class);
+        DatabaseCheck databaseCheck = databaseCheck(store, directory);
+        assertThat(databaseCheck.check(READY, 0)).isInstanceOf(Verdict.Admitted.class);
 
         Refusal refusal = new Refusal(Refusal.Kind.OTHER_CATALOGUE, "catalogue", Set.of("lost"), "it is another one");
         store.putRegistration(
                 "c", 2, BrokerRegistration.NONE.withRefusal(new ProcessRefusal("2@host", Instant.now(), refusal)));
 
-        assertThat(guard.check(READY, 0)).isEqualTo(new Verdict.Paused("broker 2 reports: it is another one"));
+        assertThat(databaseCheck.check(READY, 0)).isEqualTo(new Verdict.Paused("broker 2 reports: it is another one"));
     }
 
     @Test
     void brokersStartingTogetherDoNotRespondForEachOthersPredecessors() {
         store.putRegistration("c", 1, BrokerRegistration.running("old-1", ""));
         OwnRegistration registration = new OwnRegistration(store, broker(1));
-        DuplicateBrokerGuard first = new DuplicateBrokerGuard(broker(1), registration, () -> true, Ticker.SYSTEM);
+        DuplicateBrokerCheck first = new DuplicateBrokerCheck(broker(1), registration, () -> true, Ticker.SYSTEM);
         NewAddressCheck second = new NewAddressCheck(store, broker(2));
 
         registration.observe(coordination());
@@ -113,7 +113,7 @@ class ReturningBrokerTest {
         ByteArrayOutputStream log = new ByteArrayOutputStream();
         System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
         try {
-            assertThat(guard(store, anotherDirectory).check(READY, 0)).isInstanceOf(Verdict.Admitted.class);
+            assertThat(databaseCheck(store, anotherDirectory).check(READY, 0)).isInstanceOf(Verdict.Admitted.class);
         } finally {
             System.setErr(before);
         }

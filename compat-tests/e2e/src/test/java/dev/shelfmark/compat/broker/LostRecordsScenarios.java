@@ -2,7 +2,7 @@ package dev.shelfmark.compat.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.shelfmark.plugin.cluster.ClusterGate;
+import dev.shelfmark.plugin.cluster.ClusterLease;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Collections;
@@ -58,7 +58,7 @@ abstract class LostRecordsScenarios {
             other.awaitTiered(0);
             assertThat(brokers.shelfmark("check", quarantined).exits(1).output())
                     .contains("1 x QUARANTINED");
-            List<String> pauses = brokers.broker(2).warningsOf(ClusterGate.class.getName());
+            List<String> pauses = brokers.broker(2).warningsOf(ClusterLease.class.getName());
 
             ledger.write(300);
             long unlocked = brokers.coordination().repairLock().revision();
@@ -71,7 +71,7 @@ abstract class LostRecordsScenarios {
 
             other.awaitTiered(0);
             assertThat(ledger.verify().records()).isEqualTo(600);
-            assertThat(brokers.broker(2).warningsOf(ClusterGate.class.getName()))
+            assertThat(brokers.broker(2).warningsOf(ClusterLease.class.getName()))
                     .isEqualTo(pauses);
             brokers.shelfmark("check", quarantined).exits(0);
         }

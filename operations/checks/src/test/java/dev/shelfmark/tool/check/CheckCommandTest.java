@@ -146,25 +146,25 @@ final class CheckCommandTest {
 
     @Test
     void aHighestOffsetThatIsTooLow() {
-        AuditFixture isOurs = healthy();
-        PartitionSummary summary = isOurs.summary();
-        isOurs.summaryOf(summary.liveSegments(), summary.maxOffsetSpan(), Map.of(3, 555L));
+        AuditFixture partition = healthy();
+        PartitionSummary summary = partition.summary();
+        partition.summaryOf(summary.liveSegments(), summary.maxOffsetSpan(), Map.of(3, 555L));
         finds(FindingCause.HIGHEST_OFFSET_TOO_LOW, ",555,599,3,");
     }
 
     @Test
     void summaryWithAWrongSegmentCountIsFound() {
-        AuditFixture isOurs = healthy();
-        PartitionSummary summary = isOurs.summary();
-        isOurs.summaryOf(summary.liveSegments() + 1, summary.maxOffsetSpan(), Map.of());
+        AuditFixture partition = healthy();
+        PartitionSummary summary = partition.summary();
+        partition.summaryOf(summary.liveSegments() + 1, summary.maxOffsetSpan(), Map.of());
         finds(FindingCause.HEAD_MISMATCH, "counts 7 live segments, but there are 6");
     }
 
     @Test
     void summaryWithTooSmallAnOffsetSpanIsFound() {
-        AuditFixture isOurs = healthy();
-        PartitionSummary summary = isOurs.summary();
-        isOurs.summaryOf(summary.liveSegments(), 42, Map.of());
+        AuditFixture partition = healthy();
+        PartitionSummary summary = partition.summary();
+        partition.summaryOf(summary.liveSegments(), 42, Map.of());
         finds(FindingCause.HEAD_MISMATCH, "spans 42 offsets");
     }
 

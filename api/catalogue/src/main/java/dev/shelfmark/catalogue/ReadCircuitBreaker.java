@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A caller that can be answered from the cache does not try the store for a second after a failure.
  * </ul>
  */
-public final class StoreHealth {
+public final class ReadCircuitBreaker {
 
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
@@ -51,7 +51,7 @@ public final class StoreHealth {
      */
     public record ReadPolicy(Duration idleTimeout, Duration retryAfter, boolean cacheInOutage) {}
 
-    StoreHealth(CatalogueStore store, Executor background, Ticker ticker) {
+    ReadCircuitBreaker(CatalogueStore store, Executor background, Ticker ticker) {
         this.store = store;
         this.background = background;
         this.ticker = ticker;

@@ -21,7 +21,7 @@ import java.util.function.BooleanSupplier;
  *
  * <p>Not thread-safe, except for {@link #isRegistered}.
  */
-final class DuplicateBrokerGuard {
+final class DuplicateBrokerCheck {
 
     private final BrokerIdentity broker;
     private final OwnRegistration registration;
@@ -53,7 +53,7 @@ final class DuplicateBrokerGuard {
     }
 
     /** @param isAcceptedByKafka whether Kafka has assigned partitions to this process, which shows that it is the registered broker */
-    DuplicateBrokerGuard(
+    DuplicateBrokerCheck(
             BrokerIdentity broker, OwnRegistration registration, BooleanSupplier isAcceptedByKafka, Ticker ticker) {
         this.broker = broker;
         this.registration = registration;

@@ -14,9 +14,9 @@ import org.slf4j.LoggerFactory;
  * catalogue as the source of truth, and that poll's lease has not expired. In particular, a cluster without a record is
  * refused, rather than treated as empty.
  */
-public final class ClusterGate {
+public final class ClusterLease {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ClusterGate.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterLease.class);
 
     private final String clusterId;
     private final Runnable whenChanged;
@@ -25,12 +25,12 @@ public final class ClusterGate {
     private volatile boolean closed;
 
     /**
-     * Creates a gate that refuses calls until a poll has succeeded.
+     * Creates a lease that is invalid until a poll has succeeded.
      *
      * @param whenChanged runs when the revision of the cluster's record has changed, to discard data that was cached
      *     before the change
      */
-    public ClusterGate(String clusterId, Runnable whenChanged) {
+    public ClusterLease(String clusterId, Runnable whenChanged) {
         this.clusterId = clusterId;
         this.whenChanged = whenChanged;
     }

@@ -1,6 +1,6 @@
 package dev.shelfmark.plugin.guard;
 
-import dev.shelfmark.catalogue.StoreTrust;
+import dev.shelfmark.catalogue.CheckedServer;
 import dev.shelfmark.plugin.broker.LogDirectories;
 import dev.shelfmark.plugin.config.PluginEnvironment;
 import dev.shelfmark.plugin.config.StateDirectory;
@@ -40,19 +40,19 @@ import org.slf4j.LoggerFactory;
  * <p>The result of a poll is a {@link Verdict}, and docs/design/refusals.md describes each refusal. Only the polling
  * thread calls this class, except where a method says otherwise.
  */
-public final class CatalogueGuard {
+public final class DatabaseCheck {
 
-    private static final Logger LOG = LoggerFactory.getLogger(CatalogueGuard.class);
+    private static final Logger LOG = LoggerFactory.getLogger(DatabaseCheck.class);
 
     private final CatalogueStore store;
     private final BrokerIdentity broker;
-    private final StoreTrust trust;
+    private final CheckedServer checkedServer;
     private final Failover failover;
     private final Clock clock;
     private final ExecutorService checkpointWriter;
     private final Checkpoints checkpoints;
     private final OwnRegistration registration;
-    private final DuplicateBrokerGuard duplicates;
+    private final DuplicateBrokerCheck duplicates;
     private final RefusalNotices notices;
     private final BrokerRecordWriter writer;
     private final IdentityCheck identity;
@@ -67,13 +67,13 @@ public final class CatalogueGuard {
     /**
      * Tiered storage is paused until the first successful {@link #check}.
      *
-     * @param trust granted by this guard while the broker is admitted
+     * @param checkedServer accepted by this check while the broker is admitted
      * @param stateDirectory where the checkpoint is kept
      */
-    public CatalogueGuard(
+    public DatabaseCheck(
             CatalogueStore store,
             BrokerIdentity broker,
-            StoreTrust trust,
+            CheckedServer checkedServer,
             Failover failover,
             StateDirectory stateDirectory,
             LogDirectories logDirectories,
@@ -81,13 +81,13 @@ public final class CatalogueGuard {
         Ticker ticker = environment.ticker();
         this.store = store;
         this.broker = broker;
-        this.trust = trust;
+        this.checkedServer = checkedServer;
         this.failover = failover;
         this.clock = environment.clock();
         this.checkpointWriter = environment.pool(broker.brokerId(), "checkpoint", 1, 1);
         this.checkpoints = new Checkpoints(broker, stateDirectory, checkpointWriter);
         this.registration = new OwnRegistration(store, broker);
-        this.duplicates = new DuplicateBrokerGuard(broker, registration, failover::hasAssignments, ticker);
+        this.duplicates = new DuplicateBrokerCheck(broker, registration, failover::hasAssignments, ticker);
         this.notices = new RefusalNotices(broker, registration);
         this.writer = new BrokerRecordWriter(store, broker, checkpoints, ticker);
         this.identity = new IdentityCheck(broker, checkpoints, duplicates, new NewAddressCheck(store, broker));
@@ -111,7 +111,7 @@ public final class CatalogueGuard {
             next = new Verdict.Paused(String.valueOf(e.getMessage()));
         }
         if (!(next instanceof Verdict.Admitted)) {
-            trust.revoke();
+            checkedServer.revoke();
             silentBrokers.reset();
         }
         verdict = next;
@@ -185,7 +185,7 @@ public final class CatalogueGuard {
     }
 
     private Verdict refuse(Admission admission, Observation now) {
-        trust.revoke();
+        checkedServer.revoke();
         if (admission instanceof Admission.PauseAlone alone) {
             return refuseAlone(alone.refusal(), now);
         }
@@ -196,7 +196,7 @@ public final class CatalogueGuard {
     }
 
     private Verdict refuseAlone(Refusal refusal, Observation now) {
-        trust.revoke();
+        checkedServer.revoke();
         tryToPublish(() -> notices.publish(refusal, now));
         return new Verdict.Paused(refusal.reason());
     }
@@ -232,7 +232,7 @@ public final class CatalogueGuard {
         if (catalogueId.equals(journalledCatalogue)) {
             return;
         }
-        trust.revoke();
+        checkedServer.revoke();
         try {
             failover.useCatalogue(catalogueId);
         } catch (IOException | RuntimeException e) {
@@ -245,9 +245,9 @@ public final class CatalogueGuard {
     private Verdict admit(Observation now) {
         checkpoints.saveTrusted(now);
         failover.onPoll(now.cluster().state(), now.coordination().repairLock());
-        if (!trust.isGranted()) {
+        if (!checkedServer.isAccepted()) {
             failover.onServerChanged();
-            trust.grant(now.serverChanges());
+            checkedServer.accept(now.serverChanges());
         }
         // This comes last, because the background work can run only once the database is trusted.
         failover.afterPoll();
@@ -314,7 +314,7 @@ public final class CatalogueGuard {
 
     /** Whether commits may begin: the store is trusted, and no other process can be working as this broker. Thread-safe. */
     public boolean mayWrite() {
-        return duplicates.isRegistered() && trust.isGranted();
+        return duplicates.isRegistered() && checkedServer.isAccepted();
     }
 
     /**
@@ -322,7 +322,7 @@ public final class CatalogueGuard {
      * server. Thread-safe.
      */
     public boolean awaitsExamination() {
-        return verdict instanceof Verdict.Admitted && !trust.isGranted();
+        return verdict instanceof Verdict.Admitted && !checkedServer.isAccepted();
     }
 
     /** Returns why the checkpoint cannot be written, or empty if it can. Only for the polling thread. */

@@ -9,16 +9,16 @@ import org.jetbrains.lincheck.datastructures.Param;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A caller that races with a poll or with the gate's close sees the state before or after it. A closed gate stays closed. */
+/** A caller that races with a poll or with the lease's close sees the state before or after it. A closed lease stays closed. */
 @Tag("integration")
-public class ClusterGateLincheckTest {
+public class ClusterLeaseLincheckTest {
 
-    private final ClusterGate gate = new ClusterGate("a", () -> {});
+    private final ClusterLease lease = new ClusterLease("a", () -> {});
     private long revision;
 
     @Operation(nonParallelGroup = "watch")
     public void see(@Param(gen = BooleanGen.class) boolean ready) {
-        gate.onPoll(new ClusterSnapshot(
+        lease.onPoll(new ClusterSnapshot(
                 ready ? ClusterState.READY : ClusterState.IMPORTING,
                 "",
                 ++revision,
@@ -29,12 +29,12 @@ public class ClusterGateLincheckTest {
 
     @Operation
     public void close() {
-        gate.close();
+        lease.close();
     }
 
     @Operation
     public String pausedBecause() {
-        return gate.pausedBecause(System.nanoTime()).orElse("");
+        return lease.pausedBecause(System.nanoTime()).orElse("");
     }
 
     @Test
@@ -44,6 +44,6 @@ public class ClusterGateLincheckTest {
                 .invocationsPerIteration(100)
                 .threads(2)
                 .actorsPerThread(3)
-                .check(ClusterGateLincheckTest.class);
+                .check(ClusterLeaseLincheckTest.class);
     }
 }
