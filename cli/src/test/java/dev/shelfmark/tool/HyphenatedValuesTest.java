@@ -32,11 +32,11 @@ class HyphenatedValuesTest {
         shell.cluster(new ClusterRecord(clusterId, ClusterState.READY, 1, Shell.NOW, "bob", "new"));
 
         shell.runConfigured("topics", "--cluster", clusterId).exits(0);
-        shell.runConfigured("state", "set", clusterId, "restoring", "--yes", "--note", "-hush")
+        shell.runConfigured("state", "set", clusterId, "recovering", "--yes", "--note", "-hush")
                 .exits(0);
 
         assertThat(shell.provider.database.clusters()).singleElement().satisfies(cluster -> {
-            assertThat(cluster.state()).isEqualTo(ClusterState.RESTORING);
+            assertThat(cluster.state()).isEqualTo(ClusterState.RECOVERING);
             assertThat(cluster.note()).isEqualTo("-hush");
         });
     }
@@ -45,7 +45,7 @@ class HyphenatedValuesTest {
     void aMisspeltOptionBesideSuchAnIdIsStillRefused() {
         String clusterId = "-hjOkOTtQAaFZelarQRqqA";
 
-        assertThat(shell.runConfigured("state", "set", clusterId, "restoring", "--yess", "--note", "x")
+        assertThat(shell.runConfigured("state", "set", clusterId, "recovering", "--yess", "--note", "x")
                         .exits(2)
                         .err())
                 .contains("unknown option '--yess'");

@@ -141,7 +141,7 @@ class OneFileTest extends TieredCluster {
         localStart(100);
         assertThat(shell.run("init").exits(1).err()).contains("contains segments");
 
-        shell.registered(ClusterState.RESTORING);
+        shell.registered(ClusterState.RECOVERING);
         String open = "state set " + Shell.CLUSTER + " ready --yes --note test";
         assertThat(shell.run(open).exits(1).err()).contains("These records would be lost");
         assertThat(shell.run(open + " --bootstrap-server none").exits(2).err()).contains("--no-broker-check");

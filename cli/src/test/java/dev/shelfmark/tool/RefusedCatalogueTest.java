@@ -86,7 +86,7 @@ final class RefusedCatalogueTest {
 
     @Test
     void stateSetDoesNotClaimThatBrokersUseARefusedCatalogue() {
-        shell.registered(ClusterState.RESTORING);
+        shell.registered(ClusterState.RECOVERING);
 
         Shell.Result result =
                 shell.runConfigured("state set " + Shell.CLUSTER + " ready --note x --yes --no-broker-check");

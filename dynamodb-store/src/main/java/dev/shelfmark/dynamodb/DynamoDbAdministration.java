@@ -19,7 +19,7 @@ import dev.shelfmark.dynamodb.schema.SchemaMigrator;
 import dev.shelfmark.dynamodb.schema.TableSchema;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
+import dev.shelfmark.store.admin.BulkLoader.ImportPosition;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
@@ -123,7 +123,7 @@ record DynamoDbAdministration(
         TableSchema.require(table);
         coordinationTable.put(clusterId, brokerId, BrokerRegistration.NONE);
         Call call = table.changing("forget.broker", "removal of broker " + brokerId);
-        call.delete(ItemKeys.brokers(clusterId), List.of(ItemKeys.broker(brokerId)));
+        call.delete(ItemKeys.heartbeats(clusterId), List.of(ItemKeys.broker(brokerId)));
     }
 
     @Override
@@ -137,7 +137,7 @@ record DynamoDbAdministration(
             deleted.accept(partitions.incrementAndGet());
         });
         deleteAll(ItemKeys.imports(clusterId), unused -> {});
-        deleteAll(ItemKeys.brokers(clusterId), unused -> {});
+        deleteAll(ItemKeys.heartbeats(clusterId), unused -> {});
         deleteAll(ItemKeys.coordination(clusterId), unused -> {});
         deletion(clusterId).delete(ItemKeys.CLUSTERS, List.of(ItemKeys.cluster(clusterId)));
     }
@@ -181,7 +181,7 @@ record DynamoDbAdministration(
                 Write.delete(Item.of(ItemKeys.registry(key.clusterId()), ItemKeys.registered(key)))));
         int withSummary = Math.min(highest.size(), Call.MAX_ACTIONS - writes.size());
         highest.subList(0, withSummary).forEach(sortKey -> writes.add(Write.delete(Item.of(pk, sortKey))));
-        Call removal = table.changing("remove.head", "removal of the summary of " + key);
+        Call removal = table.changing("remove.summary", "removal of the summary of " + key);
         if (removal.transaction(UUID.randomUUID().toString(), writes).isPresent()) {
             return false;
         }
@@ -225,8 +225,8 @@ record DynamoDbAdministration(
     }
 
     @Override
-    public Map<Integer, Checkpoint> checkpoints(String clusterId) {
-        return new ImportProgress(table, clusterId).checkpoints();
+    public Map<Integer, ImportPosition> importPositions(String clusterId) {
+        return new ImportProgress(table, clusterId).positions();
     }
 
     @Override

@@ -54,8 +54,8 @@ final class AccessPoliciesTest {
     @Test
     void onlyTheOwnerWritesTheRepairLock() {
         assertThat(AccessPolicy.BROKER.json(TABLE))
-                .contains("StringNotEquals\": {\"dynamodb:Attributes\": [\"fencePartitions\", \"fenceRevision\"]}");
-        assertThat(AccessPolicy.OWNER.json(TABLE)).doesNotContain("fence");
+                .contains("StringNotEquals\": {\"dynamodb:Attributes\": [\"repairLockPartitions\", \"repairLockRevision\"]}");
+        assertThat(AccessPolicy.OWNER.json(TABLE)).doesNotContain("repairLock");
     }
 
     @Test

@@ -312,7 +312,7 @@ final class DynamoDbAdministrationTest {
                 .isInstanceOf(StoreException.SchemaMismatch.class)
                 .hasMessageContaining("upgrade Shelfmark");
         assertThatThrownBy(() -> administration.putCluster(
-                        new ClusterRecord("c", ClusterState.RESTORING, 1, Instant.EPOCH, "me", "")))
+                        new ClusterRecord("c", ClusterState.RECOVERING, 1, Instant.EPOCH, "me", "")))
                 .hasMessageContaining("upgrade Shelfmark");
     }
 
@@ -342,17 +342,17 @@ final class DynamoDbAdministrationTest {
         store.initCatalogueId("c", "first");
         List<Item> items = List.of(
                 Item.of("clusters", "c")
-                        .with("state", "RESTORING")
+                        .with("state", "RECOVERING")
                         .with("revision", 2)
                         .with("changedAt", "2026-01-01T00:00:00Z")
                         .with("changedBy", "ada")
                         .with("note", "replaced by cluster d"),
-                Item.of("progress#c", "0000000001")
+                Item.of("coordination#c", "0000000001")
                         .with("counter", 5)
                         .with("regressedId", "")
                         .with("seenIds", "")
                         .with("reason", ""),
-                Item.of("progress#c", "PRESENCE#0000000001")
+                Item.of("coordination#c", "REGISTRATION#0000000001")
                         .with("process", "stopped")
                         .with("askedBy", ""));
         items.forEach(item -> client.putItem(request -> request.tableName(table).item(item.attributes())));

@@ -16,7 +16,7 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.BulkLoader;
-import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
+import dev.shelfmark.store.admin.BulkLoader.ImportPosition;
 import dev.shelfmark.store.admin.BulkLoader.LoadResult;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.PartitionLoad;
@@ -93,14 +93,14 @@ final class DynamoDbBulkLoaderTest {
         PartitionKey key = partition();
 
         assertThat(first.load(List.of(load(key, 0, 1)))).isEqualTo(LoadResult.CLAIM_LOST);
-        assertThat(first.checkpoint(1, new Checkpoint("topic", 5))).isEqualTo(LoadResult.CLAIM_LOST);
+        assertThat(first.setPosition(1, new ImportPosition("topic", 5))).isEqualTo(LoadResult.CLAIM_LOST);
         assertThat(first.renew()).isEqualTo(LoadResult.CLAIM_LOST);
         first.close();
         assertThat(second.renew())
                 .as("closing the former holder does not release the claim")
                 .isEqualTo(LoadResult.LOADED);
         assertThat(second.empty()).isTrue();
-        assertThat(second.checkpoints()).isEmpty();
+        assertThat(second.positions()).isEmpty();
     }
 
     @Test
@@ -112,11 +112,11 @@ final class DynamoDbBulkLoaderTest {
         try (BulkLoader last = ((LoadClaim.Granted)
                         administration.claimLoad(clusterId, ClusterState.DRAINING_TO_READY, "anna", TERM))
                 .loader()) {
-            assertThat(last.checkpoint(5, new BulkLoader.Checkpoint("topic", 2)))
+            assertThat(last.setPosition(5, new BulkLoader.ImportPosition("topic", 2)))
                     .isEqualTo(LoadResult.LOADED);
         }
-        assertThat(administration.checkpoints(clusterId))
-                .containsExactly(java.util.Map.entry(5, new BulkLoader.Checkpoint("topic", 2)));
+        assertThat(administration.importPositions(clusterId))
+                .containsExactly(java.util.Map.entry(5, new BulkLoader.ImportPosition("topic", 2)));
     }
 
     @Test
@@ -290,12 +290,12 @@ final class DynamoDbBulkLoaderTest {
 
     /** Checks the items in the table. {@link dev.shelfmark.compat.store.LoadingContract} checks the behaviour. */
     @Test
-    void checkpointedProgressIsDeletedBeforeTheNextCheckpoint() {
+    void coveredProgressIsDeletedBeforeTheNextPosition() {
         BulkLoader loader = claim("anna", TERM);
         PartitionKey key = partition();
         for (int round = 1; round <= 12; round++) {
             assertThat(loader.load(List.of(load(key, round - 1, round)))).isEqualTo(LoadResult.LOADED);
-            assertThat(loader.checkpoint(3, new Checkpoint("topic-3", 10L * round)))
+            assertThat(loader.setPosition(3, new ImportPosition("topic-3", 10L * round)))
                     .isEqualTo(LoadResult.LOADED);
         }
         assertThat(dynamoDb.client()

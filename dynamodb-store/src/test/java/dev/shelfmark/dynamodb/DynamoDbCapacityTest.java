@@ -74,7 +74,7 @@ final class DynamoDbCapacityTest {
 
         commit(store, key, Commits.commit(0, 1, Map.of(), Commits.segment(1, 0, SegmentState.COPY_SEGMENT_STARTED, 1)));
         assertThat(meter.take())
-                .as("the partition's first: head 2, registry 2, segment 2, two index entries 2; history 2")
+                .as("the partition's first: summary 2, registry 2, segment 2, two index entries 2; history 2")
                 .isEqualTo(new Cost(1, 0, 8 + history));
 
         commit(
@@ -82,7 +82,7 @@ final class DynamoDbCapacityTest {
                 key,
                 Commits.commit(1, 2, Map.of(), Commits.segment(2, 100, SegmentState.COPY_SEGMENT_STARTED, 2)));
         assertThat(meter.take())
-                .as("upload begins: head 2, segment 2, two index entries 2; history 2")
+                .as("upload begins: summary 2, segment 2, two index entries 2; history 2")
                 .isEqualTo(new Cost(1, 0, 6 + history));
 
         commit(
@@ -94,7 +94,7 @@ final class DynamoDbCapacityTest {
                         Map.of(4, 149L, 5, 199L),
                         Commits.segment(2, 100, SegmentState.COPY_SEGMENT_FINISHED, 3)));
         assertThat(meter.take())
-                .as("the partition's first upload ends: head 2, segment 2, highest offsets 2; moved in changes 2, new"
+                .as("the partition's first upload ends: summary 2, segment 2, highest offsets 2; moved in changes 2, new"
                         + " in it 1, three more entries 3; history 2")
                 .isEqualTo(new Cost(1, 0, 12 + history));
 
@@ -103,7 +103,7 @@ final class DynamoDbCapacityTest {
                 key,
                 Commits.commit(3, 2, Map.of(), Commits.segment(2, 100, SegmentState.DELETE_SEGMENT_STARTED, 4)));
         assertThat(meter.take())
-                .as("deletion begins: head 2, segment 2; moved in changes 2, three more entries 3; history 2")
+                .as("deletion begins: summary 2, segment 2; moved in changes 2, three more entries 3; history 2")
                 .isEqualTo(new Cost(1, 0, 9 + history));
 
         commit(
@@ -111,7 +111,7 @@ final class DynamoDbCapacityTest {
                 key,
                 Commits.commit(4, 1, Map.of(), Commits.segment(2, 100, SegmentState.DELETE_SEGMENT_FINISHED, 5)));
         assertThat(meter.take())
-                .as("deletion ends: head 2, segment 2; moved in changes 2, taken out of live 1; history 2")
+                .as("deletion ends: summary 2, segment 2; moved in changes 2, taken out of live 1; history 2")
                 .isEqualTo(new Cost(1, 0, 7 + history));
 
         commit(
@@ -119,7 +119,7 @@ final class DynamoDbCapacityTest {
                 key,
                 Commits.commit(5, 1, Map.of(5, 299L), Commits.segment(1, 0, SegmentState.COPY_SEGMENT_FINISHED, 6)));
         assertThat(meter.take())
-                .as("upload ends: head 2, segment 2, highest offsets 2; both moved in changes 4, three more entries"
+                .as("upload ends: summary 2, segment 2, highest offsets 2; both moved in changes 4, three more entries"
                         + " 3; history 2")
                 .isEqualTo(new Cost(1, 0, 13 + history));
     }
@@ -132,7 +132,7 @@ final class DynamoDbCapacityTest {
         }
         commit(Commits.partition(), Commits.commit(0, 6, Map.of(), six));
         assertThat(meter.take())
-                .as("head 2, registry 2, six segments 12, their index entries 12, history 2")
+                .as("summary 2, registry 2, six segments 12, their index entries 12, history 2")
                 .isEqualTo(new Cost(1, 0, 30));
     }
 
@@ -143,27 +143,27 @@ final class DynamoDbCapacityTest {
         meter.take();
 
         assertThat(read(key, new Selection.ChangedSince(96))).isEmpty();
-        assertThat(meter.take()).as("nothing changed: the head alone").isEqualTo(new Cost(1, 1, 0));
+        assertThat(meter.take()).as("nothing changed: the summary alone").isEqualTo(new Cost(1, 1, 0));
 
         commit(
                 key,
                 Commits.commit(96, 97, Map.of(), Commits.segment(97, 9_600, SegmentState.COPY_SEGMENT_STARTED, 97)));
         meter.take();
         assertThat(read(key, new Selection.ChangedSince(96))).hasSize(1);
-        assertThat(meter.take()).as("one change: the head and one entry").isEqualTo(new Cost(2, 2, 0));
+        assertThat(meter.take()).as("one change: the summary and one entry").isEqualTo(new Cost(2, 2, 0));
 
         assertThat(read(key, new Selection.All())).hasSize(97);
         Cost load = meter.take();
-        assertThat(load.requests()).as("head, segments, changes").isEqualTo(3);
+        assertThat(load.requests()).as("summary, segments, changes").isEqualTo(3);
         assertThat(load.readUnits())
                 .as("97 segments of some 600 bytes, at 4 KB a unit")
                 .isBetween(10.0, 20.0);
 
         assertThat(read(key, new Selection.Holding(4_250))).hasSize(1);
-        assertThat(meter.take()).as("head, segments, changes").isEqualTo(new Cost(3, 3, 0));
+        assertThat(meter.take()).as("summary, segments, changes").isEqualTo(new Cost(3, 3, 0));
 
         assertThat(read(key, new Selection.SummaryOnly())).isEmpty();
-        assertThat(meter.take()).as("head with highest offsets").isEqualTo(new Cost(1, 1, 0));
+        assertThat(meter.take()).as("summary with highest offsets").isEqualTo(new Cost(1, 1, 0));
     }
 
     @Test

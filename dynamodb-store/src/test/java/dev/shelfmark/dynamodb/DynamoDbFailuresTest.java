@@ -99,7 +99,7 @@ final class DynamoDbFailuresTest {
 
         assertThat(version(store, key)).isZero();
 
-        assertThat(retries).containsExactly("read.head " + code);
+        assertThat(retries).containsExactly("read.summary " + code);
         assertThat(answers.calls("GetItem")).isEqualTo(2);
     }
 
@@ -307,7 +307,7 @@ final class DynamoDbFailuresTest {
         answers.setClockAhead(Duration.ofMinutes(20));
 
         assertThat(version(store, key)).isZero();
-        assertThat(retries).containsExactly("read.head InvalidSignatureException");
+        assertThat(retries).containsExactly("read.summary InvalidSignatureException");
     }
 
     @Test

@@ -165,7 +165,7 @@ final class DynamoDbListingTest {
         CatalogueStore store = dynamoDb.store(StoreListener.NONE);
         PartitionKey key = Commits.partition();
         store.commit(key, Commits.commit(0, 1, Map.of()));
-        Item copy = SummaryItem.NEW.toItem(ItemKeys.partition(key)).with(ItemKeys.SK, "HEAD.bak");
+        Item copy = SummaryItem.NEW.toItem(ItemKeys.partition(key)).with(ItemKeys.SK, "#SUMMARY.bak");
         dynamoDb.client().putItem(request -> request.tableName(dynamoDb.table()).item(copy.attributes()));
 
         assertThat(dynamoDb.listing().summary(key).version()).isEqualTo(1);

@@ -194,10 +194,10 @@ final class DynamoDbPermissionsTest {
                         administration.claimLoad("c", ClusterState.IMPORTING, "test", Duration.ofMinutes(1)))
                 .loader()) {
             loader.empty();
-            loader.checkpoints();
+            loader.positions();
             loader.load(List.of(load()));
-            loader.checkpoint(1, new BulkLoader.Checkpoint("topic", 1));
-            loader.checkpoint(1, new BulkLoader.Checkpoint("topic", 2));
+            loader.setPosition(1, new BulkLoader.ImportPosition("topic", 1));
+            loader.setPosition(1, new BulkLoader.ImportPosition("topic", 2));
         }
 
         Set<String> asBroker = Set.of("BatchGetItem");

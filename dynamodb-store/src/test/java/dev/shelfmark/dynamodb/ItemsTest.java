@@ -79,7 +79,7 @@ final class ItemsTest {
     void aClusterRoundTrips() {
         ClusterRecord cluster = new ClusterRecord(
                 "lkc-1 / Ünïcode",
-                ClusterState.RESTORING,
+                ClusterState.RECOVERING,
                 3,
                 Instant.parse("2026-01-01T00:00:00.123456789Z"),
                 "anna",

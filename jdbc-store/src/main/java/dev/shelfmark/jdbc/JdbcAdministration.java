@@ -13,7 +13,7 @@ import dev.shelfmark.jdbc.schema.Roles;
 import dev.shelfmark.jdbc.schema.SchemaMigrator;
 import dev.shelfmark.jdbc.schema.StartupChecks;
 import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
+import dev.shelfmark.store.admin.BulkLoader.ImportPosition;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.StoreAdministration;
@@ -182,7 +182,7 @@ record JdbcAdministration(
     public boolean replaceCatalogueId(String clusterId, Optional<String> current, String next, Set<String> replaces) {
         ensureSupported();
         return coordinationDao.putId(
-                Request.ownersChange("progress.accept", clusterId), clusterId, current.orElse(null), next, replaces);
+                Request.ownersChange("coordination.accept", clusterId), clusterId, current.orElse(null), next, replaces);
     }
 
     @Override
@@ -198,8 +198,8 @@ record JdbcAdministration(
     }
 
     @Override
-    public Map<Integer, Checkpoint> checkpoints(String clusterId) {
-        return JdbcBulkLoader.checkpoints(database, clusterId);
+    public Map<Integer, ImportPosition> importPositions(String clusterId) {
+        return JdbcBulkLoader.positions(database, clusterId);
     }
 
     @Override

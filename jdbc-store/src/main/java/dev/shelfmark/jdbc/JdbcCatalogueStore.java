@@ -132,7 +132,7 @@ final class JdbcCatalogueStore implements CatalogueStore, BatchVersionReader {
     @Override
     public void initCatalogueId(String clusterId, String catalogueId) {
         coordination.putId(
-                Request.change("progress.begin", clusterId).ofPoll(), clusterId, null, catalogueId, Set.of());
+                Request.change("coordination.begin", clusterId).ofPoll(), clusterId, null, catalogueId, Set.of());
     }
 
     @Override
@@ -142,7 +142,7 @@ final class JdbcCatalogueStore implements CatalogueStore, BatchVersionReader {
 
     @Override
     public void putRegistration(String clusterId, int brokerId, BrokerRegistration registration) {
-        Request request = Request.change("progress.presence", "broker " + brokerId + " of cluster " + clusterId)
+        Request request = Request.change("coordination.registration", "broker " + brokerId + " of cluster " + clusterId)
                 .ofPoll();
         coordination.put(request, clusterId, brokerId, registration);
     }

@@ -100,7 +100,7 @@ final class SingleJarIT {
             Awaitility.await("a heartbeat that names the version")
                     .atMost(Duration.ofSeconds(60))
                     .untilAsserted(() -> assertThat(
-                                    database.query("select version from shelfmark.broker_heartbeat where cluster_id = '"
+                                    database.query("select plugin_version from shelfmark.broker_heartbeat where cluster_id = '"
                                             + cluster + "'"))
                             .isEqualTo(List.of(VERSION)));
         } finally {

@@ -376,8 +376,8 @@ final class CatalogueTest {
         BrokerStatus quarantining = BrokerStatus.of("id")
                 .withQuarantine(QuarantineNotice.of(
                         List.of(
-                                new QuarantinedPartition(orders1, "orders", Quarantine.rolledBack(Long.MAX_VALUE)),
-                                new QuarantinedPartition(payments, "payments", Quarantine.rolledBack(1))),
+                                new QuarantinedPartition(orders1, "orders", Quarantine.lostCommits(Long.MAX_VALUE)),
+                                new QuarantinedPartition(payments, "payments", Quarantine.lostCommits(1))),
                         0));
         store.putBrokerRecord("c", new BrokerRecord(1, 1, quarantining));
 

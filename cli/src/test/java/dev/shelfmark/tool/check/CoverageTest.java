@@ -51,7 +51,7 @@ final class CoverageTest extends TieredCluster {
         whole(segment(0, 99));
         localStart(0);
         latestTiered(100);
-        shell.registered(ClusterState.RESTORING);
+        shell.registered(ClusterState.RECOVERING);
         String open = "state set " + Shell.CLUSTER + " ready --yes --note done" + BROKERS;
 
         assertThat(shell.runConfigured(open).exits(1).err()).contains("orders-7 (offsets 100 to 100)");

@@ -75,16 +75,16 @@ final class SafeguardsTest extends TieredCluster {
         report(1, Shell.NOW, Map.of());
     }
 
-    /** Leaves what a cutover leaves: a marker and a checkpoint for each metadata partition. */
+    /** Leaves what a cutover leaves: a marker and a position for each metadata partition. */
     private void cutOver() {
         shell.cluster(new ClusterRecord(Shell.CLUSTER, ClusterState.IMPORTING, 1, MONTH_AGO, "bob", ""));
         CutoverMarker.put(shell.brokers, shell.brokers.upTo(0), () -> {});
         try (BulkLoader loader = new ClusterRecords(shell.provider.administration(), Clock.systemUTC(), "bob")
                 .claim(Shell.CLUSTER, ClusterState.IMPORTING, line -> {}, () -> {})) {
             for (int partition = 0; partition < 3; partition++) {
-                assertThat(loader.checkpoint(
+                assertThat(loader.setPosition(
                                 partition,
-                                new BulkLoader.Checkpoint(
+                                new BulkLoader.ImportPosition(
                                         shell.brokers.upTo(0).id().toString(), 1)))
                         .isEqualTo(BulkLoader.LoadResult.LOADED);
             }
@@ -165,7 +165,7 @@ final class SafeguardsTest extends TieredCluster {
 
     private static Row ofBroker(Safeguard safeguard) {
         FindingCause finding = switch (safeguard) {
-            case JOURNAL, CHECKPOINT -> FindingCause.UNPROTECTED_BROKER;
+            case JOURNAL, POSITION -> FindingCause.UNPROTECTED_BROKER;
             case LOG_COMPARISON, THREAD_NAMES, RETENTION, DURABLE_COMMITS, STATEMENT_TIMEOUT, UNKNOWN ->
                 FindingCause.DEGRADED_BROKER;
             case PERSISTENT_STATE, TESTED_KAFKA, LEAST_PRIVILEGE, RETENTION_PROTECTION -> null;
@@ -302,7 +302,7 @@ final class SafeguardsTest extends TieredCluster {
         assertThat(statusWithoutImport().kind()).isEqualTo(MarkerStatus.Kind.NEVER_WRITTEN);
     }
 
-    /** A cluster that began with the catalogue has no checkpoints of an import, and a broker's login cannot read any. */
+    /** A cluster that began with the catalogue has no positions of an import, and a broker's login cannot read any. */
     @Test
     void aClusterThatWasNeverImportedNeedsTheMarkerOnceItHasSegments() {
         new AuditFixture(shell.store(), new PartitionKey("new", UUID.randomUUID(), 0), TOPIC).put(segment(0, 99));
@@ -359,7 +359,7 @@ final class SafeguardsTest extends TieredCluster {
     @Test
     void aRecoveryEndsWithTheMarker() {
         rollBackTheTopic();
-        shell.cluster(new ClusterRecord(Shell.CLUSTER, ClusterState.RESTORING, 3, MONTH_AGO, "bob", ""));
+        shell.cluster(new ClusterRecord(Shell.CLUSTER, ClusterState.RECOVERING, 3, MONTH_AGO, "bob", ""));
         letBrokerPoll();
 
         assertThat(repair("").err()).contains("would put the cutover marker back");

@@ -113,7 +113,7 @@ final class StandstillTest extends TieredCluster {
         };
         return switch (state) {
             case READY, IMPORTING, BRIDGED -> Stream.empty();
-            case RESTORING -> Stream.of(new Way(state.name(), FindingCause.CLOSED, "restoring", trace));
+            case RECOVERING -> Stream.of(new Way(state.name(), FindingCause.CLOSED, "recovering", trace));
             case DRAINING_TO_READY, DRAINING_TO_BRIDGED ->
                 Stream.of(new Way(state.name(), FindingCause.PAUSED_BROKER, "uploads pause", trace));
         };
@@ -338,9 +338,9 @@ final class StandstillTest extends TieredCluster {
     @Test
     void stateAndTheGuideGiveTheSameFirstStepAfterARestore() throws IOException {
         QuarantinedPartition behind =
-                new QuarantinedPartition(orders.key(), TOPIC, Quarantine.rolledBack(3_000_000_000L));
+                new QuarantinedPartition(orders.key(), TOPIC, Quarantine.lostCommits(3_000_000_000L));
         report(1, BrokerStatus.of(ID).withQuarantine(new QuarantineNotice(List.of(behind), 0, 0)));
-        String step = "shelfmark state set CLUSTER restoring --yes --note recovery";
+        String step = "shelfmark state set CLUSTER recovering --yes --note recovery";
 
         assertThat(Path.of("../docs/guides/restore.md")).content().contains(step);
         assertThat(shell.runConfigured("state").err()).contains(step.replace("CLUSTER", Shell.CLUSTER));

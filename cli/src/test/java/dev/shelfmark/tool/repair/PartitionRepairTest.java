@@ -48,12 +48,12 @@ final class PartitionRepairTest extends TieredCluster {
 
     private static final String ID = "catalogue";
 
-    private static final Quarantine BEHIND = Quarantine.rolledBack(3_000_000_000L);
+    private static final Quarantine BEHIND = Quarantine.lostCommits(3_000_000_000L);
 
     /** What broker 1 refuses. It names those that their versions have not ended. */
     private final List<QuarantinedPartition> refused = new ArrayList<>();
 
-    /** The partitions that it has found in the fence. */
+    /** The partitions that it has found in the repair lock. */
     private final Set<PartitionKey> everFenced = new HashSet<>();
 
     PartitionRepairTest(@TempDir Path directory) throws IOException {
@@ -80,7 +80,7 @@ final class PartitionRepairTest extends TieredCluster {
         return shell.store().listing().summary(key).version();
     }
 
-    /** Broker 1 reads the fence, and writes its notice. */
+    /** Broker 1 reads the repair lock, and writes its notice. */
     private void poll() {
         RepairLock repairLock = coordination().repairLock();
         assertThat(repairLock.partitions()).hasSizeLessThanOrEqualTo(QuarantineNotice.MAX_NAMED);
@@ -120,7 +120,7 @@ final class PartitionRepairTest extends TieredCluster {
         latestTiered(299);
         // The broker's clock is ahead of the command's.
         long required = Generations.begin(0, Shell.NOW.plusSeconds(3_600));
-        quarantine(orders, Quarantine.rolledBack(required));
+        quarantine(orders, Quarantine.lostCommits(required));
 
         assertThat(kinds()).containsExactly("QUARANTINED", "OUTDATED_ROWS", "OUTDATED_ROWS");
         for (String command : List.of("state", "explain orders", "check", "rollback --dry-run" + BROKERS)) {
@@ -278,7 +278,7 @@ final class PartitionRepairTest extends TieredCluster {
     void aRecoveryLeavesNoQuarantine() {
         quarantine(orders, BEHIND);
         shell.brokers.onRegistered = () -> {};
-        shell.registered(ClusterState.RESTORING);
+        shell.registered(ClusterState.RECOVERING);
 
         repair(" --yes").exits(0);
 
@@ -314,7 +314,7 @@ final class PartitionRepairTest extends TieredCluster {
 
     @Test
     void unregisteredProcessIsReportedButNeitherClosesTheCatalogueNorIsAccepted() {
-        refuseAlone(1, Refusal.Kind.STRANGER, "staging");
+        refuseAlone(1, Refusal.Kind.FOREIGN_PROCESS, "staging");
         refuseAlone(9, Refusal.Kind.OTHER_CATALOGUE, "laptop");
 
         assertThat(kinds()).containsExactly("BROKER_NOT_TIERING", "BROKER_NOT_TIERING");
@@ -334,7 +334,7 @@ final class PartitionRepairTest extends TieredCluster {
         AtomicInteger questions = new AtomicInteger();
         shell.brokers.onRegistered = () -> {
             if (questions.incrementAndGet() == 3) {
-                refuseAlone(1, Refusal.Kind.STRANGER, "staging");
+                refuseAlone(1, Refusal.Kind.FOREIGN_PROCESS, "staging");
             }
         };
 

@@ -129,14 +129,14 @@ final class RecoveryTest extends TieredCluster {
 
         repair(" --yes").exits(1);
 
-        assertThat(state()).isEqualTo(ClusterState.RESTORING);
+        assertThat(state()).isEqualTo(ClusterState.RECOVERING);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void failoverBeforeTheProofOpensNothing(boolean asksBrokers) {
         // No broker has used this catalogue, so it has no id.
-        shell.registered(ClusterState.RESTORING);
+        shell.registered(ClusterState.RECOVERING);
         whole(segment(0, 99));
         upload(segment(100, 199));
         shell.provider.beforeRecord = next -> {
@@ -148,16 +148,16 @@ final class RecoveryTest extends TieredCluster {
         Shell.Result result = asksBrokers ? repair(" --yes") : offline("repair --yes");
 
         assertThat(result.exits(1).err()).contains("failed over during the repair");
-        assertThat(state()).isEqualTo(ClusterState.RESTORING);
+        assertThat(state()).isEqualTo(ClusterState.RECOVERING);
     }
 
     @Test
     void failoverIsNoticedInALostCatalogueThatBrokersGiveAnIdDuringTheRepair() {
         upload(segment(0, 99));
-        AtomicInteger readsSinceClosure = new AtomicInteger();
+        AtomicInteger readsSincePause = new AtomicInteger();
         shell.provider.onProgress = () -> {
             // Brokers write nothing until the repair has registered the cluster, and then only at their next poll.
-            if (state() == ClusterState.RESTORING && readsSinceClosure.incrementAndGet() == 2) {
+            if (state() == ClusterState.RECOVERING && readsSincePause.incrementAndGet() == 2) {
                 shell.store().initCatalogueId(Shell.CLUSTER, "id");
             }
         };
@@ -170,12 +170,12 @@ final class RecoveryTest extends TieredCluster {
         Shell.Result result = repair(" --yes --yes-lose-history-of " + Shell.CLUSTER);
 
         assertThat(result.exits(1).err()).contains("failed over during the repair");
-        assertThat(state()).isEqualTo(ClusterState.RESTORING);
+        assertThat(state()).isEqualTo(ClusterState.RECOVERING);
     }
 
     @Test
     void failoverThatMayLoseTheNewCatalogueIdOpensNothing() {
-        shell.registered(ClusterState.RESTORING);
+        shell.registered(ClusterState.RECOVERING);
         shell.store().initCatalogueId(Shell.CLUSTER, "id");
         upload(segment(0, 99));
         shell.provider.beforeRecord = next -> {
@@ -189,7 +189,7 @@ final class RecoveryTest extends TieredCluster {
         };
 
         assertThat(repair(" --yes").exits(1).err()).contains("failed over during the repair");
-        assertThat(state()).isEqualTo(ClusterState.RESTORING);
+        assertThat(state()).isEqualTo(ClusterState.RECOVERING);
     }
 
     @Test
@@ -253,7 +253,7 @@ final class RecoveryTest extends TieredCluster {
                         .err())
                 .contains("repair", "has not finished");
         assertThat(repair(" --yes --topic orders").exits(1).err()).contains("again for all topics");
-        assertThat(state()).isEqualTo(ClusterState.RESTORING);
+        assertThat(state()).isEqualTo(ClusterState.RECOVERING);
         repair(" --yes").exits(0);
     }
 
@@ -269,7 +269,7 @@ final class RecoveryTest extends TieredCluster {
 
     @Test
     void oneRecoveryRunsAtATime() {
-        shell.registered(ClusterState.RESTORING);
+        shell.registered(ClusterState.RECOVERING);
         upload(segment(0, 99));
         try (Recovery running = begin(Duration.ofMillis(5))) {
             assertThat(repair(" --yes").exits(1).err()).contains("is running, started by ada");
@@ -280,7 +280,7 @@ final class RecoveryTest extends TieredCluster {
 
     @Test
     void aLostLastSegmentIsALossEvenWhileTheBrokersStillHaveIt() {
-        shell.registered(ClusterState.RESTORING);
+        shell.registered(ClusterState.RECOVERING);
         whole(segment(0, 99));
         row(upload(segment(100, 199), "log"));
         SegmentRecord withoutRow = upload(segment(100, 199), "log");
@@ -298,9 +298,9 @@ final class RecoveryTest extends TieredCluster {
 
     @Test
     void theClaimOfAKilledRunIsWaitedFor() {
-        shell.registered(ClusterState.RESTORING);
+        shell.registered(ClusterState.RECOVERING);
         upload(segment(0, 99));
-        shell.provider.administration().claimLoad(Shell.CLUSTER, ClusterState.RESTORING, "eve", Duration.ofSeconds(2));
+        shell.provider.administration().claimLoad(Shell.CLUSTER, ClusterState.RECOVERING, "eve", Duration.ofSeconds(2));
 
         repair(" --yes").exits(0);
         assertThat(rows()).hasSize(1);
@@ -318,7 +318,7 @@ final class RecoveryTest extends TieredCluster {
                 .contains("3 x DAMAGED_SEGMENT", "1 x GAP", LOSE)
                 .doesNotContain(SKIP);
         assertThat(rows()).map(SegmentRecord::startOffset).containsExactly(0L, 400L);
-        assertThat(state()).isEqualTo(ClusterState.RESTORING);
+        assertThat(state()).isEqualTo(ClusterState.RECOVERING);
 
         repair(" --yes --yes-lose-history-of another").exits(2);
         repair(" --yes" + LOSE).exits(0);
@@ -336,12 +336,12 @@ final class RecoveryTest extends TieredCluster {
         upload(AuditFixture.of(shell.store(), "secret", 0), segment(0, 99));
         shell.brokers.hidden.add("secret");
         assertThat(repair(" --yes").exits(1).err()).contains("remains paused", "hide topics from this login (secret)");
-        assertThat(state()).isEqualTo(ClusterState.RESTORING);
+        assertThat(state()).isEqualTo(ClusterState.RECOVERING);
     }
 
     @Test
     void lostRowsMustBeNamedBeforeTheCatalogueOpens() {
-        shell.registered(ClusterState.RESTORING);
+        shell.registered(ClusterState.RECOVERING);
         SegmentRecord lost = row(segment(0, 99));
         whole(segment(100, 199));
 
@@ -352,7 +352,7 @@ final class RecoveryTest extends TieredCluster {
 
     @Test
     void brokersThatLostTheirLogsAreKeptFromDeletingTheSegments() {
-        shell.registered(ClusterState.RESTORING);
+        shell.registered(ClusterState.RECOVERING);
         SegmentRecord known = whole(segment(0, 99));
         upload(segment(100, 199));
         shell.logStart(TOPIC, 7, 0, 3);
@@ -369,7 +369,7 @@ final class RecoveryTest extends TieredCluster {
 
     @Test
     void anUploadIsFinishedUnlessReadableSegmentsHaveAllItsRecords() {
-        shell.registered(ClusterState.RESTORING);
+        shell.registered(ClusterState.RECOVERING);
         SegmentRecord replaced = whole(in(COPY_SEGMENT_STARTED, segment(0, 99)));
         upload(segment(0, 149));
         SegmentRecord overlapping = whole(in(COPY_SEGMENT_STARTED, segment(100, 199)));
@@ -434,8 +434,8 @@ final class RecoveryTest extends TieredCluster {
 
         assertThat(orders.summary().topicName()).isEqualTo(TOPIC);
         assertThat(shell.store().cluster(Shell.CLUSTER).orElseThrow())
-                .returns(ClusterState.RESTORING, ClusterRecord::state)
-                .returns(CatalogueCondition.RECONCILED, ClusterRecord::condition);
+                .returns(ClusterState.RECOVERING, ClusterRecord::state)
+                .returns(CatalogueCondition.RECOVERED, ClusterRecord::condition);
     }
 
     @Test
@@ -477,7 +477,7 @@ final class RecoveryTest extends TieredCluster {
 
     @Test
     void aClusterThatAnotherHasReplacedNeverOpens() {
-        shell.registered(ClusterState.RESTORING);
+        shell.registered(ClusterState.RECOVERING);
         shell.registered("successor");
         new AuditFixture(
                         shell.store(),
@@ -552,7 +552,7 @@ final class RecoveryTest extends TieredCluster {
 
     @Test
     void aRecoveryThatDiesAfterTheNewIdCannotBeOpenedByHand() {
-        shell.registered(ClusterState.RESTORING);
+        shell.registered(ClusterState.RECOVERING);
         brokerRefuses();
         upload(segment(0, 99));
         leaderless("scratch");
@@ -584,7 +584,7 @@ final class RecoveryTest extends TieredCluster {
 
         assertThat(repair(" --yes" + LOSE).exits(1).err())
                 .contains("remains paused", "1,001 partitions have no leader");
-        assertThat(state()).isEqualTo(ClusterState.RESTORING);
+        assertThat(state()).isEqualTo(ClusterState.RECOVERING);
     }
 
     @Test
@@ -598,13 +598,13 @@ final class RecoveryTest extends TieredCluster {
 
     @Test
     void aClusterWhoseBrokersWaitForARecoveryIsNotDeleted() {
-        shell.registered(ClusterState.RESTORING);
+        shell.registered(ClusterState.RECOVERING);
         whole(segment(0, 99));
         brokerRefuses();
         String delete = "state delete --yes " + Shell.CLUSTER;
 
         assertThat(shell.runConfigured(delete).exits(1).err()).contains("may still be running");
-        assertThat(state()).isEqualTo(ClusterState.RESTORING);
+        assertThat(state()).isEqualTo(ClusterState.RECOVERING);
         assertThat(rows()).hasSize(1);
 
         shell.runConfigured(delete + " --brokers-are-gone").exits(0);
@@ -618,14 +618,14 @@ final class RecoveryTest extends TieredCluster {
                 shell.provider.administration(),
                 records,
                 Shell.CLUSTER,
-                () -> records.claim(Shell.CLUSTER, ClusterState.RESTORING, notice -> {}, () -> {}),
+                () -> records.claim(Shell.CLUSTER, ClusterState.RECOVERING, notice -> {}, () -> {}),
                 renewal);
     }
 
     private LoadClaim rival() {
         return shell.provider
                 .administration()
-                .claimLoad(Shell.CLUSTER, ClusterState.RESTORING, "eve", Duration.ofHours(1));
+                .claimLoad(Shell.CLUSTER, ClusterState.RECOVERING, "eve", Duration.ofHours(1));
     }
 
     @Test

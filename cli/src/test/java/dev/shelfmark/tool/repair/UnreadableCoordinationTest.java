@@ -35,7 +35,7 @@ final class UnreadableCoordinationTest extends TieredCluster {
 
         repair(" --yes").exits(0);
 
-        assertThat(shell.provider.discardedIn).containsExactly(ClusterState.RESTORING);
+        assertThat(shell.provider.discardedIn).containsExactly(ClusterState.RECOVERING);
         assertThat(state(lost)).isEqualTo(SegmentState.COPY_SEGMENT_FINISHED);
         assertThat(shell.store().coordination(Shell.CLUSTER).orElseThrow().replaces())
                 .containsExactly("id");

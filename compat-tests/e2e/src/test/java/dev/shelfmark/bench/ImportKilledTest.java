@@ -40,7 +40,7 @@ final class ImportKilledTest {
             """;
 
     private static final String MIDDLE_SOURCE =
-            "select percentile_disc(0.5) within group (order by source) from shelfmark.import_checkpoint";
+            "select percentile_disc(0.5) within group (order by source) from shelfmark.import_position";
 
     @TempDir
     private Path directory = Path.of("");
@@ -94,7 +94,7 @@ final class ImportKilledTest {
                 Statement statement = holder.createStatement()) {
             holder.setAutoCommit(false);
             // Never committed. The command's own checkpoint has the same key, and waits for this transaction.
-            statement.execute("insert into shelfmark.import_checkpoint (cluster_id, source, source_id, next_offset)"
+            statement.execute("insert into shelfmark.import_position (cluster_id, source, source_id, next_offset)"
                     + " values ('" + clusterId + "', " + source + ", 'held', 0)");
             ShelfmarkCommand.Run run = command.start("migrate", "--import-only");
             try {

@@ -64,7 +64,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code shelfmark repair} on every store: with lost summaries, lost responses, a concurrent broker and kills. */
-@DisplayName("Repair: repairs rows and heads, with the same result wherever it is interrupted")
+@DisplayName("Repair: repairs rows and summaries, with the same result wherever it is interrupted")
 abstract class RepairContract extends StoreContract {
 
     private static final String TOPIC = "orders";
@@ -164,7 +164,7 @@ abstract class RepairContract extends StoreContract {
     }
 
     private void close() {
-        run(0, "state set CONFIG --yes --note test " + key.clusterId() + " restoring");
+        run(0, "state set CONFIG --yes --note test " + key.clusterId() + " recovering");
     }
 
     /** A partition without its summary, and with a segment that has no row. */

@@ -112,7 +112,7 @@ class ScenariosTest {
         loop.runFor(A_MINUTE);
         assertThat(operator.quarantinesOf(partition))
                 .extracting(Quarantine::cause)
-                .containsExactly(Quarantine.Cause.ROLLED_BACK);
+                .containsExactly(Quarantine.Cause.LOST_COMMITS);
         assertThat(Objects.requireNonNull(partition.leadership).broker.plugin.isReady(partition.id))
                 .isFalse();
         operator.repairQuarantinedPartitions();
@@ -545,7 +545,7 @@ class ScenariosTest {
     }
 
     @Test
-    @DisplayName("Brokers that were down while a deleted topic's head was removed neither miss it nor write it again")
+    @DisplayName("Brokers that were down while a deleted topic's summary was removed neither miss it nor write it again")
     void theSummaryOfADeletedTopicIsRemoved() {
         Partition deleted = ledBy(1);
         // The journal of broker 2 keeps the uploads, and that of broker 1 the deletion.
@@ -758,7 +758,7 @@ class ScenariosTest {
         assertThat(misled.plugin.isReady(ledBy(1).id)).isFalse();
         BrokerRegistration registration = database.coordination().broker(1).registration();
         assertThat(Objects.requireNonNull(registration.refusal()).refusal().kind())
-                .isEqualTo(Refusal.Kind.STRANGER);
+                .isEqualTo(Refusal.Kind.FOREIGN_PROCESS);
     }
 
     @Test

@@ -32,16 +32,16 @@ import java.util.Optional;
  * note       ""
  * condition  "ORDINARY", may be missing: see {@link CatalogueCondition#infer}
  *
- * pk                    "brokers#lkc-1"
+ * pk                    "heartbeats#lkc-1"
  * sk                    "0000000003", the broker's id
- * incarnation           "1b4e28ba-2fa1-11d2-883f-0016d3cca427"
+ * process               "4711@kafka-1/1b4e28ba-2fa1-11d2-883f-0016d3cca427"
  * beats                 17
  * mode                  "BRIDGE"
  * pluginVersion         "1.0.0"
- * acknowledged          "IMPORTING", missing until the broker has acknowledged a state
+ * acknowledgedState     "IMPORTING", missing until the broker has acknowledged a state
  * acknowledgedRevision  4
  * leaseMs               15000
- * at                    "2026-01-01T00:00:00Z"
+ * writtenAt             "2026-01-01T00:00:00Z"
  * waitingFor            ""
  * topicManager          "RUNNING", may be missing
  * safeguardsOff         "JOURNAL: the disk is full", one line per safeguard; may be missing
@@ -114,16 +114,16 @@ public final class ClusterTable {
 
     /** Replaces the broker's previous heartbeat. */
     public void put(BrokerHeartbeat beat) {
-        Item item = Item.of(ItemKeys.brokers(beat.clusterId()), ItemKeys.broker(beat.brokerId()))
-                .with("incarnation", beat.incarnation())
+        Item item = Item.of(ItemKeys.heartbeats(beat.clusterId()), ItemKeys.broker(beat.brokerId()))
+                .with("process", beat.process())
                 .with("beats", beat.beats())
                 .with("mode", beat.mode())
                 // An attribute named "version" would put the heartbeat into the local index of changes.
                 .with("pluginVersion", beat.version())
-                .with("acknowledged", beat.acknowledged())
+                .with("acknowledgedState", beat.acknowledged())
                 .with("acknowledgedRevision", beat.acknowledgedRevision())
                 .with("leaseMs", beat.lease().toMillis())
-                .with("at", beat.at().toString())
+                .with("writtenAt", beat.at().toString())
                 .with("waitingFor", beat.waitingFor())
                 .with("topicManager", beat.topicManager())
                 .with("safeguardsOff", String.join("\n", Safeguard.toLines(beat.safeguardsOff())));
@@ -134,7 +134,7 @@ public final class ClusterTable {
     /** Reads the last heartbeat of each broker of a cluster. */
     public List<BrokerHeartbeat> heartbeats(String clusterId) {
         Call call = table.reading("heartbeats", "heartbeats of cluster " + clusterId);
-        List<Item> items = call.list(new Query(ItemKeys.brokers(clusterId)));
+        List<Item> items = call.list(new Query(ItemKeys.heartbeats(clusterId)));
         return items.stream().map(item -> heartbeat(clusterId, item)).toList();
     }
 
@@ -142,14 +142,14 @@ public final class ClusterTable {
         return item.parse(() -> new BrokerHeartbeat(
                 clusterId,
                 Integer.parseInt(item.sortKey()),
-                item.text("incarnation"),
+                item.text("process"),
                 item.number("beats"),
                 item.constant("mode", BrokerHeartbeat.Mode.class),
                 item.text("pluginVersion"),
-                item.has("acknowledged") ? item.constant("acknowledged", ClusterState.class) : null,
+                item.has("acknowledgedState") ? item.constant("acknowledgedState", ClusterState.class) : null,
                 item.number("acknowledgedRevision"),
                 Duration.ofMillis(item.number("leaseMs")),
-                Instant.parse(item.text("at")),
+                Instant.parse(item.text("writtenAt")),
                 item.text("waitingFor"),
                 item.has("topicManager")
                         ? item.constant("topicManager", TopicManagerStatus.class)

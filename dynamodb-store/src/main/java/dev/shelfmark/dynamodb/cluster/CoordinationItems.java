@@ -15,54 +15,44 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Converts a broker's status and registration to and from attributes. Some attribute names are older than the terms in
- * the code: {@code closure} is the reason for a pause, and {@code acknowledgedFence} is the revision of the repair lock
- * that the broker has acknowledged.
+ * Converts a broker's status and registration to and from attributes.
  *
  * <pre>
- * status                                                     registration
- * catalogueId  "xtzWWN4bTjitpL3kfd9s5g"                      state        "RUNNING"
- * mark         {number}, the status's beat                   process      "4711@kafka-1/..."
- * closure      {kind, catalogueId, seenIds, reason}, if any  directoryId  "..."
- * quarantine   {partitions, omitted, acknowledgedFence}      asking       "", or BrokerRegistration.askedBy
- *                                                            refusal      like closure, plus process and at, if any
+ * status                                                      registration
+ * catalogueId  "xtzWWN4bTjitpL3kfd9s5g"                       state        "RUNNING"
+ * beat         17                                             process      "4711@kafka-1/..."
+ * pause        {kind, catalogueId, seenIds, reason}, if any   directoryId  "..."
+ * quarantine   {partitions, omitted, acknowledgedRepairLock}  askedBy      "", or another process
+ *                                                             refusal      like pause, plus process and at, if any
  * </pre>
- *
- * <p>An item gets the current format only when it is rewritten, so a broker that was removed long ago may have left
- * items in the format of schema version 1. We treat these items as empty, which matches the PostgreSQL store, where the
- * upgrade dropped the old columns.
  *
  * <p>Each quarantined partition takes at most 370 bytes, so a list of {@link QuarantineNotice#MAX_NAMED} partitions
  * stays within DynamoDB's limit of 400 KB per item.
  */
 final class CoordinationItems {
 
-    private static final String ONLY_IN_STATUS_OF_VERSION_1 = "regressedId";
-    private static final String ONLY_IN_REGISTRATION_OF_VERSION_1 = "askedBy";
-
     private CoordinationItems() {}
 
     static Item withStatus(Item item, BrokerStatus status) {
-
         QuarantineNotice notice = status.quarantine();
         return item.with("catalogueId", status.catalogueId())
-                .with("mark", Item.nested().with("number", status.beat()))
+                .with("beat", status.beat())
                 .with(
-                        "closure",
+                        "pause",
                         status.pausedBecause().map(CoordinationItems::encode).orElse(null))
                 .with(
                         "quarantine",
                         Item.nested()
                                 .with("partitions", encode(notice.partitions()))
                                 .with("omitted", notice.omitted())
-                                .with("acknowledgedFence", notice.acknowledgedLock()));
+                                .with("acknowledgedRepairLock", notice.acknowledgedLock()));
     }
 
     static Item withRegistration(Item item, BrokerRegistration registration) {
         return item.with("state", registration.state())
                 .with("process", registration.process())
                 .with("directoryId", registration.directoryId())
-                .with("asking", registration.askedBy())
+                .with("askedBy", registration.askedBy())
                 .with(
                         "refusal",
                         registration
@@ -98,30 +88,23 @@ final class CoordinationItems {
     }
 
     static BrokerStatus readStatus(String clusterId, Item item) {
-        if (item.has(ONLY_IN_STATUS_OF_VERSION_1)) {
-            return BrokerStatus.NONE;
-        }
-
         Item notice = item.item("quarantine");
         return new BrokerStatus(
                 item.text("catalogueId"),
-                item.item("mark").number("number"),
-                item.has("closure") ? readRefusal(item.item("closure")) : null,
+                item.number("beat"),
+                item.has("pause") ? readRefusal(item.item("pause")) : null,
                 new QuarantineNotice(
                         readPartitions(clusterId, notice.items("partitions")),
                         notice.integer("omitted"),
-                        notice.number("acknowledgedFence")));
+                        notice.number("acknowledgedRepairLock")));
     }
 
     static BrokerRegistration readRegistration(Item item) {
-        if (item.has(ONLY_IN_REGISTRATION_OF_VERSION_1)) {
-            return BrokerRegistration.NONE;
-        }
         return new BrokerRegistration(
                 item.constant("state", BrokerRegistration.State.class),
                 item.text("process"),
                 item.text("directoryId"),
-                item.text("asking"),
+                item.text("askedBy"),
                 item.has("refusal") ? readProcessRefusal(item.item("refusal")) : null);
     }
 

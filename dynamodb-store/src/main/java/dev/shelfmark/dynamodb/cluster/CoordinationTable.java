@@ -28,12 +28,12 @@ import org.jspecify.annotations.Nullable;
  * {@link CoordinationItems} lists the attributes of a status and of a registration.
  *
  * <pre>
- * pk               "progress#lkc-1"               the same                 the same
- * sk               "CATALOGUE"                    "0000000003"             "PRESENCE#0000000003"
- * id               "xtzWWN4bTjitpL3kfd9s5g"       counter  500             the broker's registration
- * replaces         "", or space-separated ids     the broker's status
- * fenceRevision    2, missing for 0
- * fencePartitions  [], may be missing
+ * pk                    "coordination#lkc-1"         the same               the same
+ * sk                    "CATALOGUE"                  "0000000003"           "REGISTRATION#0000000003"
+ * id                    "xtzWWN4bTjitpL3kfd9s5g"     counter  500           the broker's registration
+ * replaces              "", or space-separated ids   the broker's status
+ * repairLockRevision    2, missing for 0
+ * repairLockPartitions  [], may be missing
  * </pre>
  */
 public final class CoordinationTable {
@@ -42,7 +42,7 @@ public final class CoordinationTable {
     private static final String ID = "id";
     private static final String REPLACES = "replaces";
     private static final String COUNTER = "counter";
-    private static final String PRESENCE_PREFIX = "PRESENCE#";
+    private static final String REGISTRATION_PREFIX = "REGISTRATION#";
 
     private final DynamoDbTable table;
 
@@ -52,7 +52,7 @@ public final class CoordinationTable {
 
     /** Reads the whole coordination state with one strongly consistent query; empty if the catalogue has no id. */
     public Optional<CoordinationState> find(String clusterId) {
-        Call call = table.reading("progress", "coordination state of cluster " + clusterId);
+        Call call = table.reading("coordination", "coordination state of cluster " + clusterId);
         Item catalogue = null;
         Map<Integer, BrokerRecord> brokers = new TreeMap<>();
         for (Item item : call.list(new Query(ItemKeys.coordination(clusterId)))) {
@@ -79,7 +79,7 @@ public final class CoordinationTable {
     private static BrokerRecord broker(String clusterId, Item item, Map<Integer, BrokerRecord> before) {
         int brokerId = brokerId(item);
         try {
-            if (item.sortKey().startsWith(PRESENCE_PREFIX)) {
+            if (item.sortKey().startsWith(REGISTRATION_PREFIX)) {
                 BrokerRecord known = before.getOrDefault(brokerId, new BrokerRecord(brokerId, 0, BrokerStatus.NONE));
                 return known.withRegistration(item.parse(() -> CoordinationItems.readRegistration(item)));
             }
@@ -91,7 +91,7 @@ public final class CoordinationTable {
     }
 
     private static int brokerId(Item item) {
-        return item.parse(() -> Integer.parseInt(item.sortKey().replace(PRESENCE_PREFIX, "")));
+        return item.parse(() -> Integer.parseInt(item.sortKey().replace(REGISTRATION_PREFIX, "")));
     }
 
     private static RepairLock repairLock(String clusterId, Item item) {
@@ -111,7 +111,7 @@ public final class CoordinationTable {
      * Resets any status, registration or repair lock that cannot be read. A broker's counter is kept if it is readable.
      */
     public void discardUnreadable(String clusterId) {
-        Call call = table.reading("progress", "coordination state of cluster " + clusterId);
+        Call call = table.reading("coordination", "coordination state of cluster " + clusterId);
         for (Item item : call.list(new Query(ItemKeys.coordination(clusterId)))) {
             if (!item.sortKey().equals(CATALOGUE)) {
                 if (!isReadable(() -> broker(clusterId, item, Map.of()))) {
@@ -125,14 +125,14 @@ public final class CoordinationTable {
 
     private void resetBroker(String clusterId, Item item) {
         int brokerId = brokerId(item);
-        if (item.sortKey().startsWith(PRESENCE_PREFIX)) {
+        if (item.sortKey().startsWith(REGISTRATION_PREFIX)) {
             put(clusterId, brokerId, BrokerRegistration.NONE);
             return;
         }
         long counter = isReadable(() -> item.number(COUNTER)) ? Math.max(0, item.number(COUNTER)) : 0;
         Item counted = Item.of(ItemKeys.coordination(clusterId), item.sortKey()).with(COUNTER, counter);
         // Write unconditionally, because the counter itself may be the unreadable part.
-        table.changing("progress.discard", "record of broker " + brokerId + " of cluster " + clusterId)
+        table.changing("coordination.discard", "record of broker " + brokerId + " of cluster " + clusterId)
                 .transaction(Write.put(CoordinationItems.withStatus(counted, BrokerStatus.NONE)));
     }
 
@@ -158,7 +158,7 @@ public final class CoordinationTable {
         Write write = current == null
                 ? Write.put(item).ifAbsent()
                 : Write.update(item.with(ItemKeys.LOCK_PARTITIONS, List.of())).onlyIf("#id = ?", current);
-        Call call = table.changing("progress.id", "id of the catalogue of cluster " + clusterId);
+        Call call = table.changing("coordination.id", "id of the catalogue of cluster " + clusterId);
         return call.transaction(write).isEmpty();
     }
 
@@ -171,9 +171,9 @@ public final class CoordinationTable {
                 .with(ItemKeys.LOCK_REVISION, next.revision())
                 .with(ItemKeys.LOCK_PARTITIONS, CoordinationItems.encode(next.partitions())));
         Write conditional = next.revision() == 1
-                ? update.onlyIf("attribute_exists(#id) and attribute_not_exists(#fenceRevision)")
-                : update.onlyIf("#fenceRevision = ?", next.revision() - 1);
-        ConditionFailedException refusal = table.changing("progress.fence", "repair lock of cluster " + clusterId)
+                ? update.onlyIf("attribute_exists(#id) and attribute_not_exists(#repairLockRevision)")
+                : update.onlyIf("#repairLockRevision = ?", next.revision() - 1);
+        ConditionFailedException refusal = table.changing("coordination.repair-lock", "repair lock of cluster " + clusterId)
                 .transaction(conditional)
                 .orElse(null);
         return refusal == null
@@ -188,13 +188,13 @@ public final class CoordinationTable {
         Item item = CoordinationItems.withStatus(counted, brokerRecord.status());
         Write put = Write.put(item).onlyIf("attribute_not_exists(#counter) or #counter <= ?", brokerRecord.counter());
         String about = "record of broker " + brokerRecord.brokerId() + " of cluster " + clusterId;
-        table.changing("progress.put", about).transaction(put);
+        table.changing("coordination.put", about).transaction(put);
     }
 
     public void put(String clusterId, int brokerId, BrokerRegistration registration) {
-        Item key = Item.of(ItemKeys.coordination(clusterId), PRESENCE_PREFIX + ItemKeys.broker(brokerId));
+        Item key = Item.of(ItemKeys.coordination(clusterId), REGISTRATION_PREFIX + ItemKeys.broker(brokerId));
         Item item = CoordinationItems.withRegistration(key, registration);
         String about = "registration of broker " + brokerId + " of cluster " + clusterId;
-        table.changing("progress.presence", about).transaction(Write.put(item));
+        table.changing("coordination.registration", about).transaction(Write.put(item));
     }
 }

@@ -21,15 +21,15 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
  * pk                                   sk                       contents
  * shelfmark                            schema                   the version of this layout
  * clusters                             <cluster id>             ClusterRecord
- * brokers#<cluster id>                 <broker id>, ten digits  BrokerHeartbeat
- * progress#<cluster id>                CATALOGUE                the catalogue's id, and the RepairLock
- * progress#<cluster id>                <broker id>, ten digits  the counter and status of a BrokerRecord
- * progress#<cluster id>                PRESENCE#<broker id>     BrokerRegistration
+ * heartbeats#<cluster id>              <broker id>, ten digits  BrokerHeartbeat
+ * coordination#<cluster id>            CATALOGUE                the catalogue's id, and the RepairLock
+ * coordination#<cluster id>            <broker id>, ten digits  the counter and status of a BrokerRecord
+ * coordination#<cluster id>            REGISTRATION#<broker id> BrokerRegistration
  * registry#<cluster id>                <topic id>-0000000007    one per partition, so that listings need no scan
  * import#<cluster id>                  CLAIM                    who holds the import lock, and until when
- * import#<cluster id>                  CHECKPOINT#<source>      how far a source was imported
- * import#<cluster id>                  PROGRESS#<source>#...    a partition's progress beyond the checkpoint
- * partition#<cluster id>/<topic id>-7  HEAD                     PartitionSummary and the last commit's extent
+ * import#<cluster id>                  POSITION#<source>        how far a source was imported
+ * import#<cluster id>                  PROGRESS#<source>#...    a partition's progress beyond the position
+ * partition#<cluster id>/<topic id>-7  #SUMMARY                 PartitionSummary and the last commit's extent
  * partition#<cluster id>/<topic id>-7  HIGHEST#<epoch / 64>     highest offsets of 64 epochs, an attribute each
  * partition#<cluster id>/<topic id>-7  HIGHEST#at-<version>     the same, for a commit that raised very many epochs
  * partition#<cluster id>/<topic id>-7  HIGHEST#removed          the last version in which an import removed records
@@ -44,7 +44,7 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
  * }</pre>
  *
  * <p>All items of a Kafka partition, except its history, share one partition key, because only local indexes support
- * strongly consistent reads. DynamoDB limits such an item collection to 10 GB. {@code HEAD} and {@code HIGHEST#} sort
+ * strongly consistent reads. DynamoDB limits such an item collection to 10 GB. {@code #SUMMARY} and {@code HIGHEST#} sort
  * before {@code SEGMENT#}, so one short query reads the summary and the highest offsets. The keys of two clusters
  * cannot collide, whatever characters their ids contain, because the parts before and after the cluster id have a fixed
  * format. A <em>source</em> is a partition of the metadata topic, and {@link SummaryItem} explains the <em>extent</em>.
@@ -58,7 +58,7 @@ public final class ItemKeys {
     public static final String FINISHED_POSITION = "finishedPosition";
     public static final String TXN_POSITION = "txnPosition";
     /** The attribute of a registry item that holds the topic's name at the partition's first commit. */
-    public static final String FIRST_TOPIC_NAME = "topicNameAtFirst";
+    public static final String FIRST_TOPIC_NAME = "firstTopicName";
     /** The attribute that DynamoDB's time to live uses: the time of expiry, in seconds since 1970. */
     public static final String EXPIRES_AT = "expiresAt";
 
@@ -85,8 +85,9 @@ public final class ItemKeys {
 
     public static final String CLUSTERS = "clusters";
     public static final String CLAIM = "CLAIM";
-    public static final String CHECKPOINT_PREFIX = "CHECKPOINT#";
-    public static final String SUMMARY = "HEAD";
+    public static final String IMPORT_POSITION_PREFIX = "POSITION#";
+    /** The {@code #} makes the summary sort before all other items of its partition, so a query reads it first. */
+    public static final String SUMMARY = "#SUMMARY";
     static final String HIGHEST_PREFIX = "HIGHEST#";
     /** The prefix of the {@linkplain HighestItem extra items} of highest offsets. */
     public static final String HIGHEST_AT_PREFIX = HIGHEST_PREFIX + "at-";
@@ -100,10 +101,10 @@ public final class ItemKeys {
 
     /** Patterns for the partition keys that brokers may write to. Only the table's owner may write to other keys. */
     public static final List<String> WRITTEN_BY_BROKERS =
-            List.of("brokers#*", "history#*", "partition#*", PROBE, "progress#*", "registry#*");
+            List.of("coordination#*", "heartbeats#*", "history#*", "partition#*", PROBE, "registry#*");
 
-    public static final String LOCK_REVISION = "fenceRevision";
-    public static final String LOCK_PARTITIONS = "fencePartitions";
+    public static final String LOCK_REVISION = "repairLockRevision";
+    public static final String LOCK_PARTITIONS = "repairLockPartitions";
 
     /** Sorts after the {@code #} that follows the start offset in a position. */
     private static final char AFTER_IDS = '~';
@@ -141,8 +142,8 @@ public final class ItemKeys {
     }
 
     /** Returns the partition key of a cluster's heartbeats. */
-    public static String brokers(String clusterId) {
-        return "brokers#" + cluster(clusterId);
+    public static String heartbeats(String clusterId) {
+        return "heartbeats#" + cluster(clusterId);
     }
 
     /** Returns the sort key of a broker's heartbeat, and of the item with its counter and status. */
@@ -152,7 +153,7 @@ public final class ItemKeys {
 
     /** Returns the partition key of a cluster's coordination state. */
     public static String coordination(String clusterId) {
-        return "progress#" + cluster(clusterId);
+        return "coordination#" + cluster(clusterId);
     }
 
     /** Returns the partition key of a cluster's registry, which has one item for each Kafka partition. */
@@ -181,14 +182,14 @@ public final class ItemKeys {
                 Integer.parseInt(registered.substring(dash + 1)));
     }
 
-    /** Returns the partition key of an import's claim, checkpoints and progress. */
+    /** Returns the partition key of an import's claim, positions and progress. */
     public static String imports(String clusterId) {
         return "import#" + cluster(clusterId);
     }
 
-    /** Returns the sort key of the import's checkpoint for one partition of the metadata topic. */
-    public static String checkpoint(int source) {
-        return CHECKPOINT_PREFIX + source;
+    /** Returns the sort key of the import's position for one partition of the metadata topic. */
+    public static String importPosition(int source) {
+        return IMPORT_POSITION_PREFIX + source;
     }
 
     /** Returns the sort key prefix of all progress items for one partition of the metadata topic. */
@@ -196,9 +197,9 @@ public final class ItemKeys {
         return "PROGRESS#" + source + "#";
     }
 
-    /** Returns the prefix for the progress that was saved while the source's checkpoint was at the given offset. */
-    public static String progress(int source, long checkpoint) {
-        return progress(source) + offset(checkpoint) + "#";
+    /** Returns the prefix for the progress that was saved while the source's position was at the given offset. */
+    public static String progress(int source, long position) {
+        return progress(source) + offset(position) + "#";
     }
 
     public static String segment(UUID segmentId) {

@@ -19,7 +19,7 @@ import java.util.UUID;
  *
  * <pre>
  * pk                 "partition#lkc-1/AAAAAAAAAAAAAAAAAAAAAQ-7"
- * sk                 "HEAD"
+ * sk                 "#SUMMARY"
  * currentVersion     12       not named "version", to keep the summary out of the index "changes"
  * stamp              8301776920311254417; absent if the commit had none
  * topicName          "orders"

@@ -15,7 +15,7 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.BulkLoader;
-import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
+import dev.shelfmark.store.admin.BulkLoader.ImportPosition;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.PartitionLoad;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -31,7 +31,7 @@ import java.util.UUID;
 
 /**
  * Writes the data of an import to DynamoDB. A loader must hold the <em>claim</em>, a lock that allows only one import
- * per cluster at a time. Each transaction that loads data or writes a checkpoint begins with two actions: the first
+ * per cluster at a time. Each transaction that loads data or writes a position begins with two actions: the first
  * renews the claim if it still has our token, and the second checks that the cluster is still in the expected state.
  * Several small loads can share a transaction. The claim's item looks like this:
  *
@@ -109,8 +109,8 @@ public final class DynamoDbBulkLoader implements BulkLoader {
     }
 
     @Override
-    public Map<Integer, Checkpoint> checkpoints() {
-        return ledger.checkpoints();
+    public Map<Integer, ImportPosition> positions() {
+        return ledger.positions();
     }
 
     @Override
@@ -209,11 +209,11 @@ public final class DynamoDbBulkLoader implements BulkLoader {
     }
 
     @Override
-    public LoadResult checkpoint(int source, Checkpoint checkpoint) {
+    public LoadResult setPosition(int source, ImportPosition position) {
         ledger.sweep(source);
         List<Write> actions = claimAndStateChecks();
-        actions.add(ledger.put(source, checkpoint));
-        return send("import.checkpoint", "checkpoint of source " + source, actions);
+        actions.add(ledger.put(source, position));
+        return send("import.position", "position of source " + source, actions);
     }
 
     @Override

@@ -7,7 +7,7 @@ import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.dynamodb.items.Query;
 import dev.shelfmark.dynamodb.items.Write;
 import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
+import dev.shelfmark.store.admin.BulkLoader.ImportPosition;
 import dev.shelfmark.store.admin.PartitionLoad;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,17 +18,17 @@ import java.util.function.Consumer;
 
 /**
  * Records how far an import has got, so that it can resume after a crash. Each partition of the metadata topic (a
- * <em>source</em>) has a checkpoint, below which all events are imported. A tiered partition that has been loaded
- * beyond the checkpoint also has a progress item. Readers ignore progress at or below the checkpoint, so advancing the
- * checkpoint makes older progress items obsolete with a single write. These items are deleted just before the next
- * checkpoint is written.
+ * <em>source</em>) has a position, below which all events are imported. A tiered partition that has been loaded
+ * beyond the position also has a progress item. Readers ignore progress at or below the position, so advancing the
+ * position makes older progress items obsolete with a single write. These items are deleted just before the next
+ * position is written.
  *
- * <p>The key of a progress item includes the checkpoint that was current when the item was written. We only delete
- * items whose keys have an earlier checkpoint, and such keys are never written again. A loader that has lost its claim
+ * <p>The key of a progress item includes the position that was current when the item was written. We only delete
+ * items whose keys have an earlier position, and such keys are never written again. A loader that has lost its claim
  * therefore cannot delete its successor's progress.
  *
  * <pre>
- * pk  "import#lkc-1"   sk  "CHECKPOINT#3"
+ * pk  "import#lkc-1"   sk  "POSITION#3"
  *     sourceId, nextOffset 5000
  * pk  "import#lkc-1"   sk  "PROGRESS#3#0000000000000005000#AAAAAAAAAAAAAAAAAAAAAQ-0000000007"
  *     nextOffset 5017
@@ -44,31 +44,31 @@ public final class ImportProgress {
 
     private final DynamoDbTable table;
     private final String clusterId;
-    /** Caches the next offset of each source's checkpoint. */
-    private final Map<Integer, Long> checkpointOffsets = new HashMap<>();
+    /** Caches the next offset of each source's position. */
+    private final Map<Integer, Long> positionOffsets = new HashMap<>();
 
     public ImportProgress(DynamoDbTable table, String clusterId) {
         this.table = table;
         this.clusterId = clusterId;
     }
 
-    /** Returns the checkpoints by metadata partition. */
-    public Map<Integer, Checkpoint> checkpoints() {
-        Map<Integer, Checkpoint> checkpoints = new TreeMap<>();
-        query(ItemKeys.CHECKPOINT_PREFIX, ItemKeys.CHECKPOINT_PREFIX + LAST, item -> {
+    /** Returns the positions by metadata partition. */
+    public Map<Integer, ImportPosition> positions() {
+        Map<Integer, ImportPosition> positions = new TreeMap<>();
+        query(ItemKeys.IMPORT_POSITION_PREFIX, ItemKeys.IMPORT_POSITION_PREFIX + LAST, item -> {
             int source = item.parse(() -> Integer.parseInt(lastKeyPart(item)));
-            checkpointOffsets.put(source, item.number(NEXT_OFFSET));
-            checkpoints.put(source, new Checkpoint(item.text(SOURCE_ID), item.number(NEXT_OFFSET)));
+            positionOffsets.put(source, item.number(NEXT_OFFSET));
+            positions.put(source, new ImportPosition(item.text(SOURCE_ID), item.number(NEXT_OFFSET)));
         });
-        return checkpoints;
+        return positions;
     }
 
     Map<PartitionKey, Long> progress(int source) {
         Map<PartitionKey, Long> progress = new HashMap<>();
-        long checkpoint = checkpointOffset(source);
-        // The items sort by checkpoint, so a partition's latest load overwrites its earlier ones.
+        long position = positionOffset(source);
+        // The items sort by position, so a partition's latest load overwrites its earlier ones.
         query(ItemKeys.progress(source), ItemKeys.progress(source) + LAST, item -> {
-            if (item.number(NEXT_OFFSET) > checkpoint) {
+            if (item.number(NEXT_OFFSET) > position) {
                 PartitionKey key = item.parse(() -> ItemKeys.registered(clusterId, lastKeyPart(item)));
                 progress.put(key, item.number(NEXT_OFFSET));
             }
@@ -77,30 +77,30 @@ public final class ImportProgress {
     }
 
     Write put(PartitionLoad load) {
-        long checkpoint = checkpointOffset(load.source());
-        return Write.put(item(ItemKeys.progress(load.source(), checkpoint) + ItemKeys.registered(load.key()))
+        long position = positionOffset(load.source());
+        return Write.put(item(ItemKeys.progress(load.source(), position) + ItemKeys.registered(load.key()))
                 .with(NEXT_OFFSET, load.nextOffset()));
     }
 
     /**
-     * Returns the action that writes a checkpoint. The action may fail, so we drop the cached offset and read the
+     * Returns the action that writes a position. The action may fail, so we drop the cached offset and read the
      * stored one again later.
      */
-    Write put(int source, Checkpoint checkpoint) {
-        checkpointOffsets.remove(source);
-        Item item = item(ItemKeys.checkpoint(source)).with(SOURCE_ID, checkpoint.sourceId());
-        return Write.put(item.with(NEXT_OFFSET, checkpoint.nextOffset()));
+    Write put(int source, ImportPosition position) {
+        positionOffsets.remove(source);
+        Item item = item(ItemKeys.importPosition(source)).with(SOURCE_ID, position.sourceId());
+        return Write.put(item.with(NEXT_OFFSET, position.nextOffset()));
     }
 
     /**
-     * Deletes the progress items that the current checkpoint has made obsolete. Call this before writing the next
-     * checkpoint, so that a failure here leaves the checkpoint unchanged and the whole step can be repeated.
+     * Deletes the progress items that the current position has made obsolete. Call this before writing the next
+     * position, so that a failure here leaves the position unchanged and the whole step can be repeated.
      */
     void sweep(int source) {
         List<String> forgotten = new ArrayList<>();
-        long checkpoint = checkpointOffset(source);
-        query(ItemKeys.progress(source), ItemKeys.progress(source, checkpoint), item -> {
-            if (item.number(NEXT_OFFSET) <= checkpoint) {
+        long position = positionOffset(source);
+        query(ItemKeys.progress(source), ItemKeys.progress(source, position), item -> {
+            if (item.number(NEXT_OFFSET) <= position) {
                 forgotten.add(item.sortKey());
             }
         });
@@ -108,11 +108,11 @@ public final class ImportProgress {
         call.delete(ItemKeys.imports(clusterId), forgotten);
     }
 
-    private long checkpointOffset(int source) {
-        return checkpointOffsets.computeIfAbsent(
+    private long positionOffset(int source) {
+        return positionOffsets.computeIfAbsent(
                 source,
                 unused -> reading()
-                        .get(ItemKeys.imports(clusterId), ItemKeys.checkpoint(source))
+                        .get(ItemKeys.imports(clusterId), ItemKeys.importPosition(source))
                         .map(item -> item.number(NEXT_OFFSET))
                         .orElse(0L));
     }

@@ -1,4 +1,4 @@
-/** Bulk loading for an import, and the checkpoints from which an interrupted import resumes. */
+/** Bulk loading for an import, and the positions from which an interrupted import resumes. */
 @NullMarked
 package dev.shelfmark.dynamodb.load;
 

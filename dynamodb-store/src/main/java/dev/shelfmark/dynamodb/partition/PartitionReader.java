@@ -317,7 +317,7 @@ public final class PartitionReader {
     }
 
     private SummaryItem readSummary() {
-        return call("read.head")
+        return call("read.summary")
                 .get(partition, ItemKeys.SUMMARY)
                 .map(item -> known.withoutVisibleExtent(key, SummaryItem.parse(item)))
                 .orElse(SummaryItem.NEW);
@@ -338,7 +338,7 @@ public final class PartitionReader {
         int ofLastCommit = 0;
         boolean later = false;
         // The summary sorts first.
-        for (Item item : call("read.head").list(new Query(partition).where("sk < ?", ItemKeys.SEGMENT_PREFIX))) {
+        for (Item item : call("read.summary").list(new Query(partition).where("sk < ?", ItemKeys.SEGMENT_PREFIX))) {
             if (HighestItem.is(item)) {
                 long version = item.number(ItemKeys.VERSION);
                 later |= version > summary.version();

@@ -91,7 +91,7 @@ public final class PartitionWriter {
                     new Query(ItemKeys.partition(key)).where("begins_with(sk, ?)", ItemKeys.HIGHEST_AT_PREFIX);
             Map<String, NavigableMap<Integer, Long>> items = HighestItem.overwriteEverywhere(
                     changed,
-                    table.reading("read.head", "read of " + key, deadline).list(extraItems));
+                    table.reading("read.summary", "read of " + key, deadline).list(extraItems));
             if (items.size() <= room) {
                 return items;
             }

@@ -18,17 +18,17 @@ import java.util.Optional;
  * <pre>
  * pk             "shelfmark"
  * sk             "schema"
- * schemaVersion  2
- * oldestBuild    2    builds whose own version is lower must not use the table
+ * schemaVersion  3
+ * oldestBuild    3    builds whose own version is lower must not use the table
  * </pre>
  */
 public record TableSchema(int version, int oldestBuild) {
 
     /** The layout version of this build. */
-    public static final int SUPPORTED = 2;
+    public static final int SUPPORTED = 3;
 
     /** The schema item that this build writes. */
-    public static final TableSchema CURRENT = new TableSchema(SUPPORTED, 2);
+    public static final TableSchema CURRENT = new TableSchema(SUPPORTED, 3);
 
     private static final String SCHEMA_VERSION = "schemaVersion";
     private static final String OLDEST_BUILD = "oldestBuild";

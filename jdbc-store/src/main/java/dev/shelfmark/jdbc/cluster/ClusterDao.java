@@ -50,21 +50,21 @@ public final class ClusterDao {
 
     private static final String PUT_HEARTBEAT = """
             insert into <schema>.broker_heartbeat
-              (cluster_id, broker_id, incarnation, beats, mode, version, acknowledged, acknowledged_revision, lease_ms, at, waiting_for,
-               topic_manager)
+              (cluster_id, broker_id, process, beats, mode, plugin_version, acknowledged_state, acknowledged_revision, lease_ms,
+               written_at, waiting_for, topic_manager)
             values
-              (:clusterId, :brokerId, :incarnation, :beats, :mode, :version, :acknowledged, :acknowledgedRevision, :leaseMs, :at,
-               :waitingFor, :topicManager)
+              (:clusterId, :brokerId, :process, :beats, :mode, :version, :acknowledged, :acknowledgedRevision, :leaseMs,
+               :at, :waitingFor, :topicManager)
             on conflict (cluster_id, broker_id) do update
-            set incarnation = excluded.incarnation, beats = excluded.beats, mode = excluded.mode, version = excluded.version,
-                acknowledged = excluded.acknowledged, acknowledged_revision = excluded.acknowledged_revision,
-                lease_ms = excluded.lease_ms, at = excluded.at, waiting_for = excluded.waiting_for,
+            set process = excluded.process, beats = excluded.beats, mode = excluded.mode, plugin_version = excluded.plugin_version,
+                acknowledged_state = excluded.acknowledged_state, acknowledged_revision = excluded.acknowledged_revision,
+                lease_ms = excluded.lease_ms, written_at = excluded.written_at, waiting_for = excluded.waiting_for,
                 topic_manager = excluded.topic_manager
             """;
 
     private static final String HEARTBEATS = """
-            select cluster_id, broker_id, incarnation, beats, mode, version, acknowledged, acknowledged_revision, lease_ms, at, waiting_for,
-                   topic_manager
+            select cluster_id, broker_id, process, beats, mode, plugin_version, acknowledged_state, acknowledged_revision, lease_ms,
+                   written_at, waiting_for, topic_manager
             from <schema>.broker_heartbeat
             where cluster_id = :clusterId
             order by broker_id
@@ -102,10 +102,10 @@ public final class ClusterDao {
     /** Deletes a cluster's remaining rows once its partitions have been deleted. */
     private static final String DELETE_CLUSTER = """
             with claims as (delete from <schema>.import_claim where cluster_id = :clusterId),
-              checkpoints as (delete from <schema>.import_checkpoint where cluster_id = :clusterId),
+              positions as (delete from <schema>.import_position where cluster_id = :clusterId),
               imported as (delete from <schema>.import_progress where cluster_id = :clusterId),
               heartbeats as (delete from <schema>.broker_heartbeat where cluster_id = :clusterId),
-              progress as (delete from <schema>.broker_progress where cluster_id = :clusterId),
+              coordination as (delete from <schema>.broker_coordination where cluster_id = :clusterId),
               ids as (delete from <schema>.catalogue_id where cluster_id = :clusterId)
             delete from <schema>.cluster where cluster_id = :clusterId
             """;
@@ -151,7 +151,7 @@ public final class ClusterDao {
     public boolean put(ClusterRecord next) {
         boolean creates = next.revision() == 1;
         int written = database.update(
-                Request.ownersChange("put.cluster", next.clusterId()),
+                Request.ownersChange("cluster.put", next.clusterId()),
                 session -> bind(session.update(creates ? CREATE : UPDATE), next));
         return written == 1;
     }
@@ -180,7 +180,7 @@ public final class ClusterDao {
         return statement
                 .bind("clusterId", beat.clusterId())
                 .bind("brokerId", beat.brokerId())
-                .bind("incarnation", beat.incarnation())
+                .bind("process", beat.process())
                 .bind("beats", beat.beats())
                 .bind("mode", StateCodes.word(beat.mode()))
                 .bind("version", beat.version())
@@ -194,8 +194,7 @@ public final class ClusterDao {
 
     /**
      * Encodes the column {@code waiting_for}. Its first line says what the broker is waiting for, and each further line
-     * describes a safeguard that is off. The safeguards share this column so that brokers can report them without a
-     * schema upgrade.
+     * describes a safeguard that is off.
      */
     private static String waitingForColumn(BrokerHeartbeat beat) {
         StringJoiner lines = new StringJoiner("\n").add(beat.waitingFor().replace('\n', ' '));
@@ -239,7 +238,7 @@ public final class ClusterDao {
      */
     public boolean removeSummary(PartitionKey key, long version) {
         return database.update(
-                        Request.ownersChange("remove.head", key),
+                        Request.ownersChange("remove.summary", key),
                         session -> session.update(REMOVE_SUMMARY, key).bind("version", version))
                 > 0;
     }
@@ -275,19 +274,19 @@ public final class ClusterDao {
     }
 
     private static BrokerHeartbeat parseHeartbeat(ResultSet row) throws SQLException {
-        String acknowledged = row.getString("acknowledged");
+        String acknowledged = row.getString("acknowledged_state");
         List<String> waitingFor = List.of(row.getString("waiting_for").split("\n", -1));
         return new BrokerHeartbeat(
                 row.getString("cluster_id"),
                 row.getInt("broker_id"),
-                row.getString("incarnation"),
+                row.getString("process"),
                 row.getLong("beats"),
                 StateCodes.mode(row.getString("mode")),
-                row.getString("version"),
+                row.getString("plugin_version"),
                 acknowledged == null ? null : StateCodes.clusterState(acknowledged),
                 row.getLong("acknowledged_revision"),
                 Duration.ofMillis(row.getLong("lease_ms")),
-                Rows.instant(row, "at"),
+                Rows.instant(row, "written_at"),
                 waitingFor.get(0),
                 StateCodes.topicManager(row.getString("topic_manager")),
                 Safeguard.fromLines(waitingFor.subList(1, waitingFor.size())));

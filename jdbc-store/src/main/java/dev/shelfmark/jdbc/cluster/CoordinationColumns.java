@@ -29,29 +29,27 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts brokers' statuses and registrations, and the repair lock, to and from columns. Some column names are older
- * than the terms in the code: {@code closure_*} holds the reason for a pause, and {@code fence_*} holds the repair
- * lock.
+ * Converts brokers' statuses and registrations, and the repair lock, to and from columns.
  *
  * <p>An empty array is stored as null, so that an ordinary poll does not make the driver load its classes for arrays.
  */
 final class CoordinationColumns {
 
-    private static final String PAUSE = "closure_";
+    private static final String PAUSE = "pause_";
     private static final String REFUSAL = "refusal_";
     private static final String QUARANTINE = "quarantine_";
-    private static final String LOCK_PREFIX = "fence_";
+    private static final String LOCK_PREFIX = "repair_lock_";
 
     private CoordinationColumns() {}
 
     static Map<String, @Nullable Object> of(BrokerStatus status) {
         Map<String, @Nullable Object> columns = new LinkedHashMap<>();
         columns.put("status_catalogue_id", status.catalogueId());
-        columns.put("mark_number", status.beat());
+        columns.put("beat", status.beat());
         putRefusal(columns, PAUSE, status.pause());
         putPartitions(columns, QUARANTINE, status.quarantine().partitions());
         columns.put("quarantine_omitted", status.quarantine().omitted());
-        columns.put("acknowledged_fence", status.quarantine().acknowledgedLock());
+        columns.put("acknowledged_repair_lock", status.quarantine().acknowledgedLock());
         return columns;
     }
 
@@ -60,7 +58,7 @@ final class CoordinationColumns {
         columns.put("registration_state", StateCodes.word(registration.state()));
         columns.put("registered_process", registration.process());
         columns.put("directory_id", registration.directoryId());
-        columns.put("asking_process", registration.askedBy());
+        columns.put("asked_by", registration.askedBy());
         ProcessRefusal notice = registration.refusal();
         columns.put("refusal_process", notice == null ? null : notice.process());
         columns.put("refusal_at", notice == null ? null : notice.at().atOffset(ZoneOffset.UTC));
@@ -101,12 +99,12 @@ final class CoordinationColumns {
     static BrokerStatus readStatus(String clusterId, ResultSet row) throws SQLException {
         return new BrokerStatus(
                 row.getString("status_catalogue_id"),
-                row.getLong("mark_number"),
+                row.getLong("beat"),
                 readRefusal(row, PAUSE),
                 new QuarantineNotice(
                         readPartitions(clusterId, row, QUARANTINE),
                         row.getInt("quarantine_omitted"),
-                        row.getLong("acknowledged_fence")));
+                        row.getLong("acknowledged_repair_lock")));
     }
 
     static BrokerRegistration readRegistration(ResultSet row) throws SQLException {
@@ -116,7 +114,7 @@ final class CoordinationColumns {
                         BrokerRegistration.State.class, "state of a registration", row.getString("registration_state")),
                 row.getString("registered_process"),
                 row.getString("directory_id"),
-                row.getString("asking_process"),
+                row.getString("asked_by"),
                 refusal == null
                         ? null
                         : new ProcessRefusal(
@@ -124,7 +122,7 @@ final class CoordinationColumns {
     }
 
     static RepairLock readRepairLock(String clusterId, ResultSet row) throws SQLException {
-        return new RepairLock(row.getLong("fence_revision"), readPartitions(clusterId, row, LOCK_PREFIX));
+        return new RepairLock(row.getLong("repair_lock_revision"), readPartitions(clusterId, row, LOCK_PREFIX));
     }
 
     private static @Nullable Refusal readRefusal(ResultSet row, String prefix) throws SQLException {

@@ -46,12 +46,12 @@ public final class CoordinationDao {
      */
     private static final String FIND = """
             with server as materialized (<server>)
-            select server_id, c.id, c.replaces, f.fence_revision, <lock>, b.broker_id, b.counter, <broker>
+            select server_id, c.id, c.replaces, f.repair_lock_revision, <lock>, b.broker_id, b.counter, <broker>
             from server
             cross join <schema>.catalogue_id c
-            left join <schema>.broker_progress b on b.cluster_id = c.cluster_id
+            left join <schema>.broker_coordination b on b.cluster_id = c.cluster_id
             left join <schema>.catalogue_id f on f.cluster_id = c.cluster_id
-              and b.broker_id is not distinct from (select min(broker_id) from <schema>.broker_progress where cluster_id = :clusterId)
+              and b.broker_id is not distinct from (select min(broker_id) from <schema>.broker_coordination where cluster_id = :clusterId)
             where c.cluster_id = :clusterId
             order by b.broker_id
             """.replace("<lock>", each(LOCK_COLUMNS, "f.?"))
@@ -74,12 +74,12 @@ public final class CoordinationDao {
 
     private static final String PUT_REPAIR_LOCK = """
             update <schema>.catalogue_id
-            set fence_revision = :revision, <assignments>
-            where cluster_id = :clusterId and fence_revision = :revision - 1
+            set repair_lock_revision = :revision, <assignments>
+            where cluster_id = :clusterId and repair_lock_revision = :revision - 1
             """.replace("<assignments>", each(LOCK_COLUMNS, "? = :?"));
 
     private static final String PUT_STATUS = withColumns(STATUS, """
-            insert into <schema>.broker_progress as last (cluster_id, broker_id, counter, <columns>)
+            insert into <schema>.broker_coordination as last (cluster_id, broker_id, counter, <columns>)
             values (:clusterId, :brokerId, :counter, <values>)
             on conflict (cluster_id, broker_id) do update
             set counter = excluded.counter, <assignments>
@@ -87,7 +87,7 @@ public final class CoordinationDao {
             """);
 
     private static final String PUT_REGISTRATION = withColumns(REGISTRATION, """
-            insert into <schema>.broker_progress (cluster_id, broker_id, <columns>)
+            insert into <schema>.broker_coordination (cluster_id, broker_id, <columns>)
             values (:clusterId, :brokerId, <values>)
             on conflict (cluster_id, broker_id) do update
             set <assignments>
@@ -121,7 +121,7 @@ public final class CoordinationDao {
     public Optional<CoordinationState> find(String clusterId) {
         long serverChanges = database.servers().changes();
         return database.run(
-                Request.read("progress", clusterId).ofPoll(), session -> find(session, clusterId, serverChanges));
+                Request.read("coordination", clusterId).ofPoll(), session -> find(session, clusterId, serverChanges));
     }
 
     private Optional<CoordinationState> find(Session session, String clusterId, long serverChanges) {
@@ -179,13 +179,13 @@ public final class CoordinationDao {
 
     private static StoreException unreadable(String clusterId, int broker, RuntimeException cause) {
         return CoordinationState.unreadable(
-                "the row of broker " + broker + " of cluster " + clusterId + " in table broker_progress", cause);
+                "the row of broker " + broker + " of cluster " + clusterId + " in table broker_coordination", cause);
     }
 
     /** Resets any status, registration or repair lock that cannot be read. The brokers' counters are kept. */
     public void discardUnreadable(String clusterId) {
         List<List<Runnable>> resets = database.run(
-                Request.read("progress", clusterId).ofPoll(),
+                Request.read("coordination", clusterId).ofPoll(),
                 session -> session.query(FIND_WITHOUT_SERVER)
                         .bind("clusterId", clusterId)
                         .map(session.counting(row -> resetsOf(clusterId, row)))
@@ -195,7 +195,7 @@ public final class CoordinationDao {
 
     /** Returns the writes that reset the unreadable parts of a row. */
     private List<Runnable> resetsOf(String clusterId, ResultSet row) throws SQLException {
-        Request request = Request.ownersChange("progress.discard", clusterId);
+        Request request = Request.ownersChange("coordination.discard", clusterId);
         List<Runnable> resets = new ArrayList<>();
         if (!isReadable(row, each -> readRepairLock(clusterId, each))) {
             String id = row.getString("id");
@@ -246,7 +246,7 @@ public final class CoordinationDao {
      */
     public boolean putRepairLock(String clusterId, RepairLock next) {
         int written = database.update(
-                Request.ownersChange("progress.fence", clusterId),
+                Request.ownersChange("coordination.repair-lock", clusterId),
                 session -> bind(session.update(PUT_REPAIR_LOCK), CoordinationColumns.ofRepairLock(next.partitions()))
                         .bind("clusterId", clusterId)
                         .bind("revision", next.revision()));
@@ -256,7 +256,7 @@ public final class CoordinationDao {
     /** Writes a broker's counter and status, unless the stored counter is higher. The registration is left alone. */
     public void put(String clusterId, BrokerRecord brokerRecord) {
         write(
-                Request.change("progress.put", "broker " + brokerRecord.brokerId() + " of cluster " + clusterId)
+                Request.change("coordination.put", "broker " + brokerRecord.brokerId() + " of cluster " + clusterId)
                         .ofPoll(),
                 session -> bind(session.update(PUT_STATUS), CoordinationColumns.of(brokerRecord.status()))
                         .bind("clusterId", clusterId)

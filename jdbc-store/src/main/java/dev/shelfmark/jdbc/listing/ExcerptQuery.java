@@ -66,7 +66,7 @@ public final class ExcerptQuery {
               offset 0
             ) bounds
             cross join lateral (
-              select p.version as head_version, p.topic_name, p.live_segments, p.max_offset_span, p.deletion,
+              select p.version as summary_version, p.topic_name, p.live_segments, p.max_offset_span, p.deletion,
                      array_send(highest.epochs) as highest_epochs, array_send(highest.offsets) as highest_offsets,
                      bounds.omitted_after, bounds.omitted_before,
             """ + SegmentColumns.SELECTED + """
@@ -144,7 +144,7 @@ public final class ExcerptQuery {
 
         void add(ResultSet row) throws SQLException {
             try {
-                if (row.getObject("head_version") == null) {
+                if (row.getObject("summary_version") == null) {
                     SegmentRecord segment = SegmentColumns.read(row);
                     segments.put(segment.segmentId(), segment);
                 } else {

@@ -37,7 +37,7 @@ final class PartitionPrefetch {
               limit 1
             ) p
             cross join lateral (
-              select p.version as head_version, p.topic_name, p.live_segments, p.max_offset_span, p.deletion,
+              select p.version as summary_version, p.topic_name, p.live_segments, p.max_offset_span, p.deletion,
                      array_send(highest.epochs) as highest_epochs, array_send(highest.offsets) as highest_offsets,
                      false as is_deleted,
             """ + SegmentColumns.SELECTED + """

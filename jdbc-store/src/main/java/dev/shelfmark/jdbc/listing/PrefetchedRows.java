@@ -36,7 +36,7 @@ final class PrefetchedRows {
     /** Adds a row, which holds either the summary or a segment. */
     void add(ResultSet row) throws SQLException {
         try {
-            if (row.getObject("head_version") != null) {
+            if (row.getObject("summary_version") != null) {
                 summary = Rows.summary(row);
             } else {
                 (row.getBoolean("is_deleted") ? deleted : live).add(SegmentColumns.read(row));

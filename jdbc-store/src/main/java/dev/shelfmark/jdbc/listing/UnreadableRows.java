@@ -14,14 +14,14 @@ import java.util.UUID;
 public record UnreadableRows(Database database, CatalogueListing listing) {
 
     private static final String DISCARD = """
-            with head as (
+            with summary as (
               update <schema>.topic_partition
               set live_segments = greatest(live_segments, 0), max_offset_span = greatest(max_offset_span, 0),
                   deletion = case when deletion between 0 and 3 then deletion end
               where cluster_id = :clusterId and topic_id = :topicId and partition = :partition
               returning partition_id as id
             )
-            delete from <schema>.segment where partition_id = (select id from head) and segment_id = any (:segmentIds)""";
+            delete from <schema>.segment where partition_id = (select id from summary) and segment_id = any (:segmentIds)""";
 
     /** Deletes the partition's unreadable segment rows, and resets any invalid values in its summary. */
     public void discard(PartitionKey key) {

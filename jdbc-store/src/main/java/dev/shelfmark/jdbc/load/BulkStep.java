@@ -86,10 +86,10 @@ final class BulkStep {
      * Writes all loads. If the result is {@code VERSION_CONFLICT}, the caller must roll back, because some summaries
      * may already have been written.
      *
-     * @param checkpointed true for loads that are covered by a checkpoint in the same transaction, and so need no
+     * @param isCovered true for loads that are covered by a position in the same transaction, and so need no
      *     progress row
      */
-    LoadResult apply(List<PartitionLoad> loads, Predicate<PartitionLoad> checkpointed) throws SQLException {
+    LoadResult apply(List<PartitionLoad> loads, Predicate<PartitionLoad> isCovered) throws SQLException {
         writeSummaries(CREATE_SUMMARIES, loads, load -> load.expectedVersion() == 0);
         writeSummaries(UPDATE_SUMMARIES, loads, load -> load.expectedVersion() > 0);
         if (ids.size() < loads.size()) {
@@ -98,7 +98,7 @@ final class BulkStep {
         deleteSegments(loads);
         copySegments(loads);
         raiseHighestOffsets(loads);
-        putProgress(loads.stream().filter(checkpointed.negate()).toList());
+        putProgress(loads.stream().filter(isCovered.negate()).toList());
         return LoadResult.LOADED;
     }
 

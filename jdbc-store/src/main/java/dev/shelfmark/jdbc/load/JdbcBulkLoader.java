@@ -8,7 +8,7 @@ import dev.shelfmark.jdbc.partition.StateCodes;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.BulkLoader;
-import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
+import dev.shelfmark.store.admin.BulkLoader.ImportPosition;
 import dev.shelfmark.store.admin.BulkLoader.LoadResult;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.PartitionLoad;
@@ -89,15 +89,15 @@ public final class JdbcBulkLoader implements BulkLoader {
     private static final String EMPTY =
             "select not exists (select from <schema>.topic_partition where cluster_id = :clusterId)";
 
-    private static final String CHECKPOINTS =
-            "select source, source_id, next_offset from <schema>.import_checkpoint where cluster_id = :clusterId";
+    private static final String POSITIONS =
+            "select source, source_id, next_offset from <schema>.import_position where cluster_id = :clusterId";
 
-    private static final String PUT_CHECKPOINT = """
+    private static final String PUT_POSITION = """
             with forgotten as (
               delete from <schema>.import_progress
               where cluster_id = :clusterId and source = :source and next_offset <= :nextOffset
             )
-            insert into <schema>.import_checkpoint (cluster_id, source, source_id, next_offset)
+            insert into <schema>.import_position (cluster_id, source, source_id, next_offset)
             values (:clusterId, :source, :sourceId, :nextOffset)
             on conflict (cluster_id, source) do update
             set source_id = excluded.source_id, next_offset = excluded.next_offset
@@ -126,7 +126,7 @@ public final class JdbcBulkLoader implements BulkLoader {
     /** Takes the claim, unless someone else's is still valid. */
     public LoadClaim claim(String holder) {
         Optional<LoadClaim> claim = twiceIfUnknown(() -> database.run(
-                Request.ownersChange("claim", clusterId),
+                Request.ownersChange("import.claim", clusterId),
                 session -> bindClaim(session.query(CLAIM))
                         .bind("holder", holder)
                         .map(session.counting(this::claimInForce))
@@ -156,23 +156,23 @@ public final class JdbcBulkLoader implements BulkLoader {
     }
 
     @Override
-    public Map<Integer, Checkpoint> checkpoints() {
-        return checkpoints(database, clusterId);
+    public Map<Integer, ImportPosition> positions() {
+        return positions(database, clusterId);
     }
 
-    /** Reads the checkpoint of each partition of the metadata topic. The caller does not need to hold the claim. */
-    public static Map<Integer, Checkpoint> checkpoints(Database database, String clusterId) {
-        Map<Integer, Checkpoint> found = database.run(
-                Request.read("import.checkpoints", clusterId),
-                session -> session.query(CHECKPOINTS)
+    /** Reads the position of each partition of the metadata topic. The caller does not need to hold the claim. */
+    public static Map<Integer, ImportPosition> positions(Database database, String clusterId) {
+        Map<Integer, ImportPosition> found = database.run(
+                Request.read("import.positions", clusterId),
+                session -> session.query(POSITIONS)
                         .bind("clusterId", clusterId)
-                        .map(session.counting(JdbcBulkLoader::checkpointBySource))
+                        .map(session.counting(JdbcBulkLoader::positionBySource))
                         .collectToMap(Map.Entry::getKey, Map.Entry::getValue));
         return new TreeMap<>(found);
     }
 
-    private static Map.Entry<Integer, Checkpoint> checkpointBySource(ResultSet row) throws SQLException {
-        return Map.entry(row.getInt("source"), new Checkpoint(row.getString("source_id"), row.getLong("next_offset")));
+    private static Map.Entry<Integer, ImportPosition> positionBySource(ResultSet row) throws SQLException {
+        return Map.entry(row.getInt("source"), new ImportPosition(row.getString("source_id"), row.getLong("next_offset")));
     }
 
     @Override
@@ -204,20 +204,20 @@ public final class JdbcBulkLoader implements BulkLoader {
     }
 
     /**
-     * Combines the loads and the checkpoint in one transaction if possible, because each commit waits for the disk and
+     * Combines the loads and the position in one transaction if possible, because each commit waits for the disk and
      * for the standby.
      */
     @Override
-    public LoadResult loadAndCheckpoint(List<PartitionLoad> loads, int source, Checkpoint checkpoint) {
+    public LoadResult loadAndSetPosition(List<PartitionLoad> loads, int source, ImportPosition position) {
         if (steps(loads).size() != 1) {
-            return BulkLoader.super.loadAndCheckpoint(loads, source, checkpoint);
+            return BulkLoader.super.loadAndSetPosition(loads, source, position);
         }
         Predicate<PartitionLoad> covered =
-                load -> load.source() == source && load.nextOffset() <= checkpoint.nextOffset();
+                load -> load.source() == source && load.nextOffset() <= position.nextOffset();
         return change("import.load", rows(loads) + 1, session -> {
             LoadResult result = bulkStep(session).apply(loads, covered);
             if (result == LoadResult.LOADED) {
-                putCheckpoint(session, source, checkpoint);
+                putPosition(session, source, position);
             }
             return result;
         });
@@ -253,19 +253,19 @@ public final class JdbcBulkLoader implements BulkLoader {
     }
 
     @Override
-    public LoadResult checkpoint(int source, Checkpoint checkpoint) {
-        return change("import.checkpoint", 1, session -> {
-            putCheckpoint(session, source, checkpoint);
+    public LoadResult setPosition(int source, ImportPosition position) {
+        return change("import.position", 1, session -> {
+            putPosition(session, source, position);
             return LoadResult.LOADED;
         });
     }
 
-    private void putCheckpoint(Session session, int source, Checkpoint checkpoint) {
-        session.update(PUT_CHECKPOINT)
+    private void putPosition(Session session, int source, ImportPosition position) {
+        session.update(PUT_POSITION)
                 .bind("clusterId", clusterId)
                 .bind("source", source)
-                .bind("sourceId", checkpoint.sourceId())
-                .bind("nextOffset", checkpoint.nextOffset())
+                .bind("sourceId", position.sourceId())
+                .bind("nextOffset", position.nextOffset())
                 .execute();
     }
 

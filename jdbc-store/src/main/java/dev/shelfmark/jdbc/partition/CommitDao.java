@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Writes commits. Each commit is a single statement in autocommit mode, so it is atomic and takes one round trip.
  *
  * <p>The statement's first part updates the summary if the partition still has the expected version and stamp, after
- * waiting for the row lock of any concurrent commit. That part returns the partition's id as {@code head}. All other
- * parts select from {@code head}, so they do nothing if the version or the stamp does not match.
+ * waiting for the row lock of any concurrent commit. That part returns the partition's id as {@code summary}. All other
+ * parts select from {@code summary}, so they do nothing if the version or the stamp does not match.
  *
  * <p>At READ COMMITTED, the first part sees what the concurrent commit wrote, while the other parts see the snapshot
  * taken when the statement began. This is safe because the writer has already read the version that it expects. The
@@ -50,8 +50,8 @@ public final class CommitDao {
                 deleted_from = excluded.deleted_from
             ), raised as (
               insert into <schema>.epoch_highest_offset (partition_id, leader_epoch, highest_offset, version)
-              select head.id, e.leader_epoch, e.highest_offset, :version
-              from head cross join unnest(:epochs, :offsets) as e (leader_epoch, highest_offset)
+              select summary.id, e.leader_epoch, e.highest_offset, :version
+              from summary cross join unnest(:epochs, :offsets) as e (leader_epoch, highest_offset)
               on conflict (partition_id, leader_epoch) do update set
                 highest_offset = excluded.highest_offset, version = excluded.version
             """;
@@ -84,19 +84,19 @@ public final class CommitDao {
               where :expectedVersion = 0
               on conflict (cluster_id, topic_id, partition) do nothing
               returning partition_id as id
-            ), head as (
+            ), summary as (
               select id from updated union all select id from created
             ), put as (
               insert into <schema>.segment (
                 partition_id, segment_id, start_offset, end_offset, max_timestamp_ms, event_timestamp_ms, version,
                 finished_version, size_in_bytes, broker_id, state, txn_index_empty, leader_epochs, epoch_start_offsets,
                 custom_metadata, deleted_at, deleted_from)
-              select head.id, s.segment_id, s.start_offset, s.end_offset, s.max_timestamp, s.event_timestamp, s.version,
+              select summary.id, s.segment_id, s.start_offset, s.end_offset, s.max_timestamp, s.event_timestamp, s.version,
                      s.finished_version, s.size, s.broker_id, s.state, s.txn_index_empty,
                      cast(s.leader_epochs as int[]), cast(s.epoch_start_offsets as bigint[]),
                      decode(s.custom_metadata, 'hex'),
                      case when s.live then null else now() end, case when s.live then null else :clusterId end
-              from head cross join unnest(
+              from summary cross join unnest(
                   :segmentId, :startOffset, :endOffset, :maxTimestamp, :eventTimestamp, :segmentVersion, :finishedVersion,
                   :size, :brokerId, :state, :live, :txnIndexEmpty, :leaderEpochs, :epochStartOffsets, :customMetadata)
                 as s (
@@ -107,9 +107,9 @@ public final class CommitDao {
               insert into <schema>.state_change (
                 partition_id, version, recorded_at, expires_at, event_timestamp_ms, segment_id, broker_id, from_state,
                 to_state, reason)
-              select head.id, c.version, now(), now() + :historyMillis * interval '1 millisecond', c.event_timestamp,
+              select summary.id, c.version, now(), now() + :historyMillis * interval '1 millisecond', c.event_timestamp,
                      c.segment_id, c.broker_id, c.from_state, c.to_state, c.reason
-              from head cross join unnest(
+              from summary cross join unnest(
                   :changeVersion, :changeTimestamp, :changeSegment, :changeBroker, :changeFrom, :changeTo, :changeReason)
                 as c (version, event_timestamp, segment_id, broker_id, from_state, to_state, reason)
               where :historyMillis > 0 and cardinality(:changeVersion) = 1
@@ -118,21 +118,21 @@ public final class CommitDao {
               insert into <schema>.state_change_group (
                 partition_id, version, recorded_at, expires_at, versions, event_timestamps_ms, segment_ids, broker_ids,
                 from_states, to_states, reasons)
-              select head.id, :version, now(), now() + :historyMillis * interval '1 millisecond', :changeVersion,
+              select summary.id, :version, now(), now() + :historyMillis * interval '1 millisecond', :changeVersion,
                      :changeTimestamp, :changeSegment, :changeBroker,
                      cast(:changeFrom as smallint[]), cast(:changeTo as smallint[]), :changeReason
-              from head
+              from summary
               where :historyMillis > 0 and cardinality(:changeVersion) > 1
               on conflict do nothing
             )
-            select exists (select from head)""";
+            select exists (select from summary)""";
 
     /**
      * The statement for the usual commit, which changes one segment of an existing partition. It binds plain values
      * instead of arrays, which saves a third of the time.
      */
     static final String COMMIT_ONE = """
-            with head as (
+            with summary as (
               update <schema>.topic_partition
               set version = :version, stamp = :stamp, topic_name = :topicName, live_segments = :liveSegments,
                   max_offset_span = :maxOffsetSpan, deletion = cast(:deletionCode as smallint)
@@ -148,24 +148,24 @@ public final class CommitDao {
                 partition_id, segment_id, start_offset, end_offset, max_timestamp_ms, event_timestamp_ms, version,
                 finished_version, size_in_bytes, broker_id, state, txn_index_empty, leader_epochs, epoch_start_offsets,
                 custom_metadata, deleted_at, deleted_from)
-              select head.id, :segmentId, :startOffset, :endOffset, :maxTimestamp, :eventTimestamp, :segmentVersion,
+              select summary.id, :segmentId, :startOffset, :endOffset, :maxTimestamp, :eventTimestamp, :segmentVersion,
                      :finishedVersion, :size, :brokerId, :state, :txnIndexEmpty,
                      cast(:leaderEpochs as int[]), cast(:epochStartOffsets as bigint[]), decode(:customMetadata, 'hex'),
                      case when :live then null else now() end, case when :live then null else :clusterId end
-              from head
+              from summary
             """ + REPLACE_AND_RAISE + """
             ), kept as (
               insert into <schema>.state_change (
                 partition_id, version, recorded_at, expires_at, event_timestamp_ms, segment_id, broker_id, from_state,
                 to_state, reason)
-              select head.id, :changeVersion, now(), now() + :historyMillis * interval '1 millisecond', :changeTimestamp,
+              select summary.id, :changeVersion, now(), now() + :historyMillis * interval '1 millisecond', :changeTimestamp,
                      cast(:changeSegment as uuid), :changeBroker, cast(:changeFrom as int), :changeTo,
                      cast(:changeReason as text)
-              from head
+              from summary
               where :historyMillis > 0
               on conflict do nothing
             )
-            select exists (select from head)""";
+            select exists (select from summary)""";
 
     private final Database database;
     private final long historyMillis;

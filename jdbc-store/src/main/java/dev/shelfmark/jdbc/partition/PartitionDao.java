@@ -24,7 +24,7 @@ import org.jdbi.v3.core.statement.Query;
  * Reads partitions. Each read is a single statement, so it takes one round trip and sees one snapshot, even at
  * PostgreSQL's default isolation level. The statement returns the summary, if there is one, and the selected segments.
  *
- * <p>The statements call the summary {@code head}, and materialise it so that its row is looked up only once. The
+ * <p>The statements materialise the summary so that its row is looked up only once. The
  * summary includes only the highest offsets that changed after the version {@code :since}, which is 0 unless the caller
  * asks for changes. If the partition has not changed since that version, the statement reads neither highest offsets
  * nor segments, and costs one index lookup.
@@ -32,7 +32,7 @@ import org.jdbi.v3.core.statement.Query;
 public final class PartitionDao {
 
     public static final String SUMMARY = """
-            with head as materialized (
+            with summary as materialized (
               select p.partition_id as id, p.version, p.topic_name, p.live_segments, p.max_offset_span, p.deletion,
                      highest.epochs, highest.offsets, p.stamp
               from <schema>.topic_partition p
@@ -43,10 +43,10 @@ public final class PartitionDao {
               ) highest
               where p.cluster_id = :clusterId and p.topic_id = :topicId and p.partition = :partition
             )
-            select h.version as head_version, h.stamp, h.topic_name, h.live_segments, h.max_offset_span, h.deletion,
+            select h.version as summary_version, h.stamp, h.topic_name, h.live_segments, h.max_offset_span, h.deletion,
                    array_send(h.epochs) as highest_epochs, array_send(h.offsets) as highest_offsets,
             """ + SegmentColumns.SELECTED + """
-            from head h
+            from summary h
             left join <schema>.segment s on false
             """;
 
@@ -54,7 +54,7 @@ public final class PartitionDao {
             union all
             select null, null, null, null, null, null, null, null,
             """ + SegmentColumns.SELECTED + """
-            from head h
+            from summary h
             """;
 
     /**
@@ -62,7 +62,7 @@ public final class PartitionDao {
      * planner to scan a whole index that it believes to be empty.
      */
     private static final String LIVE = SEGMENTS + """
-            join <schema>.segment s on s.partition_id = (select id from head) and s.deleted_at is null
+            join <schema>.segment s on s.partition_id = (select id from summary) and s.deleted_at is null
             """;
 
     /** Selects all live segments, in two branches, because finished and unfinished ones are in separate indexes. */
@@ -87,7 +87,7 @@ public final class PartitionDao {
             """;
 
     private static final String LIVE_HOLDING = LIVE + """
-            and s.start_offset between :offset - (select max_offset_span from head) and :lastOffset and s.end_offset >= :offset
+            and s.start_offset between :offset - (select max_offset_span from summary) and :lastOffset and s.end_offset >= :offset
             """;
 
     public static final String FINISHED_HOLDING = SUMMARY + LIVE_HOLDING + "and s.state = 1 ";
@@ -130,7 +130,7 @@ public final class PartitionDao {
      * partition.
      */
     public static final String SET = """
-            with head as materialized (
+            with summary as materialized (
                 select wanted.ordinal, wanted.first_offset, wanted.last_offset, wanted.with_unfinished, found.*, highest.*
                 from unnest(:topicIds, :partitions, :firstOffsets, :lastOffsets, :withUnfinished)
                     with ordinality as wanted (topic_id, partition, first_offset, last_offset, with_unfinished, ordinal)
@@ -146,15 +146,15 @@ public final class PartitionDao {
                     where e.partition_id = found.id
                 ) highest
             )
-            select h.ordinal, h.version as head_version, h.stamp, h.topic_name, h.live_segments, h.max_offset_span, h.deletion,
+            select h.ordinal, h.version as summary_version, h.stamp, h.topic_name, h.live_segments, h.max_offset_span, h.deletion,
                 array_send(h.epochs) as highest_epochs, array_send(h.offsets) as highest_offsets,
             """ + SegmentColumns.SELECTED + """
-            from head h
+            from summary h
             left join <schema>.segment s on false
             union all
             select h.ordinal, null, null, null, null, null, null, null, null,
             """ + SegmentColumns.SELECTED + """
-            from head h
+            from summary h
             cross join lateral (
                 select *
                 from <schema>.segment t
@@ -188,7 +188,7 @@ public final class PartitionDao {
 
     private static Select selectFor(Selection selection) {
         if (selection instanceof Selection.SummaryOnly) {
-            return new Select("read.head", SUMMARY, Map.of());
+            return new Select("read.summary", SUMMARY, Map.of());
         } else if (selection instanceof Selection.All) {
             return new Select("read.all", ALL, Map.of());
         } else if (selection instanceof Selection.ChangedSince changed) {
@@ -239,7 +239,7 @@ public final class PartitionDao {
     }
 
     private static boolean isSummary(ResultSet row) throws SQLException {
-        return row.getObject("head_version") != null;
+        return row.getObject("summary_version") != null;
     }
 
     private static PartitionSummary summary(ResultSet row) throws SQLException {

@@ -32,7 +32,7 @@ public final class Rows {
      */
     public static PartitionSummary summary(ResultSet row) throws SQLException {
         return new PartitionSummary(
-                row.getLong("head_version"),
+                row.getLong("summary_version"),
                 row.getString("topic_name"),
                 row.getLong("live_segments"),
                 row.getLong("max_offset_span"),

@@ -40,13 +40,13 @@ public final class SchemaMigrator {
             "segment",
             "epoch_highest_offset",
             "import_claim",
-            "import_checkpoint",
+            "import_position",
             "import_progress",
             "broker_heartbeat",
             "state_change",
             "state_change_group",
             "catalogue_id",
-            "broker_progress");
+            "broker_coordination");
 
     private static final String LOCK = """
             select set_config('lock_timeout', :timeout, true),
@@ -76,8 +76,6 @@ public final class SchemaMigrator {
                 .schemas(schema.name())
                 .createSchemas(true)
                 .table(HISTORY)
-                // A schema from 0.6.0 has the migrations V1 to V5 in its history, where a new one has only B5.
-                .ignoreMigrationPatterns("versioned:missing", "*:future")
                 // One transaction, so that an interrupted installation leaves no tables without their views.
                 .group(true)
                 .cleanDisabled(true)

@@ -12,7 +12,7 @@ import dev.shelfmark.store.StoreException;
  */
 public record SchemaVersion(int oldest, int supported) {
 
-    public static final SchemaVersion CURRENT = new SchemaVersion(5, 5);
+    public static final SchemaVersion CURRENT = new SchemaVersion(6, 6);
 
     /** Throws {@link StoreException.SchemaMismatch} unless this build can work with the version found. */
     public void require(int found, SchemaName schema) {

@@ -44,7 +44,7 @@ final class ClusterRecordTest {
             assertThat(administration.putCluster(record(ClusterState.READY, 1))).isFalse();
             assertThat(administration.putCluster(record(ClusterState.READY, 3))).isFalse();
             assertThat(store.cluster("cluster-ä")).contains(record(ClusterState.IMPORTING, 1));
-            assertThat(administration.putCluster(record(ClusterState.RESTORING, 2)))
+            assertThat(administration.putCluster(record(ClusterState.RECOVERING, 2)))
                     .isTrue();
             assertThat(administration.putCluster(record(ClusterState.READY, 3))).isTrue();
             assertThat(store.cluster("cluster-ä")).contains(record(ClusterState.READY, 3));

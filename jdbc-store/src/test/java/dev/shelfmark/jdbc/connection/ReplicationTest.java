@@ -84,7 +84,7 @@ final class ReplicationTest {
                 BrokerRecord brokerRecord = new BrokerRecord(1, 1, BrokerStatus.NONE);
                 List<Throwable> ends = Arrays.asList(
                         cancelled(database, () -> counting.putBrokerRecord(cluster, brokerRecord)),
-                        cancelled(database, () -> loader.checkpoint(0, new BulkLoader.Checkpoint("topic", 1))),
+                        cancelled(database, () -> loader.setPosition(0, new BulkLoader.ImportPosition("topic", 1))),
                         ended(database, "pg_terminate_backend", () -> Fixtures.commit(committing, key, 0)));
                 Throwable readBack = cancelled(database, () -> summary(committing));
                 standby(database, "");

@@ -19,7 +19,7 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.BulkLoader;
-import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
+import dev.shelfmark.store.admin.BulkLoader.ImportPosition;
 import dev.shelfmark.store.admin.BulkLoader.LoadResult;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.PartitionLoad;
@@ -183,17 +183,17 @@ class BulkLoaderTest {
     }
 
     @Test
-    void loadsAndTheirCheckpointAreOneTransaction() {
+    void loadsAndTheirPositionAreOneTransaction() {
         PartitionKey key = Fixtures.partition();
         SegmentRecord added = segment(0, SegmentState.COPY_SEGMENT_FINISHED, 1);
         List<PartitionLoad> loads = List.of(load(key, 0, List.of(added), List.of(), Set.of()));
-        database.execute("alter table shelfmark.import_checkpoint add check (source_id <> 'refused')");
+        database.execute("alter table shelfmark.import_position add check (source_id <> 'refused')");
 
-        assertThatThrownBy(() -> loader.loadAndCheckpoint(loads, 5, new Checkpoint("refused", 10)))
+        assertThatThrownBy(() -> loader.loadAndSetPosition(loads, 5, new ImportPosition("refused", 10)))
                 .isInstanceOf(StoreException.class);
         assertThat(loader.empty()).isTrue();
 
-        assertThat(loader.loadAndCheckpoint(loads, 5, new Checkpoint("topic", 10)))
+        assertThat(loader.loadAndSetPosition(loads, 5, new ImportPosition("topic", 10)))
                 .isEqualTo(LoadResult.LOADED);
         assertThat(segments(key)).containsExactly(added);
     }
@@ -209,8 +209,8 @@ class BulkLoaderTest {
                                 hurried.claimLoad(CLUSTER, ClusterState.IMPORTING, "ada", TERM))
                         .loader()) {
             other.setAutoCommit(false);
-            statement.execute("lock table shelfmark.import_checkpoint");
-            assertThatThrownBy(blocked::checkpoints)
+            statement.execute("lock table shelfmark.import_position");
+            assertThatThrownBy(blocked::positions)
                     .isInstanceOf(StoreException.Unavailable.class)
                     .hasMessageContaining("57014")
                     .hasMessageContaining("jdbc.migration.timeout.ms")
@@ -263,7 +263,7 @@ class BulkLoaderTest {
         PartitionKey key = Fixtures.partition();
         assertThat(loader.load(List.of(load(key, 0, List.of(), List.of(), Set.of()))))
                 .isEqualTo(LoadResult.CLAIM_LOST);
-        assertThat(loader.checkpoint(5, new Checkpoint("topic", 1))).isEqualTo(LoadResult.CLAIM_LOST);
+        assertThat(loader.setPosition(5, new ImportPosition("topic", 1))).isEqualTo(LoadResult.CLAIM_LOST);
         assertThat(loader.renew()).isEqualTo(LoadResult.CLAIM_LOST);
         assertThat(store.read(key, new Selection.SummaryOnly(), s -> {})).isEqualTo(PartitionSummary.NEW);
         loader.close();
@@ -279,7 +279,7 @@ class BulkLoaderTest {
 
     @Test
     void aClaimIsValidForOneClusterState() {
-        loader.checkpoint(5, new Checkpoint("topic", 1));
+        loader.setPosition(5, new ImportPosition("topic", 1));
         loader.close();
         put(ClusterState.DRAINING_TO_READY, 2);
         StoreAdministration loading = administration;
@@ -290,11 +290,11 @@ class BulkLoaderTest {
         try (BulkLoader last = ((LoadClaim.Granted)
                         loading.claimLoad(CLUSTER, ClusterState.DRAINING_TO_READY, "ada", TERM))
                 .loader()) {
-            assertThat(last.checkpoint(5, new Checkpoint("topic", 2))).isEqualTo(LoadResult.LOADED);
+            assertThat(last.setPosition(5, new ImportPosition("topic", 2))).isEqualTo(LoadResult.LOADED);
             put(ClusterState.IMPORTING, 3);
             assertThat(last.renew()).isEqualTo(LoadResult.NOT_IMPORTING);
         }
-        assertThat(loading.checkpoints(CLUSTER)).containsExactly(Map.entry(5, new Checkpoint("topic", 2)));
+        assertThat(loading.importPositions(CLUSTER)).containsExactly(Map.entry(5, new ImportPosition("topic", 2)));
     }
 
     @Test
@@ -304,9 +304,9 @@ class BulkLoaderTest {
 
         assertThat(loader.load(List.of(load(key, 0, List.of(), List.of(), Set.of()))))
                 .isEqualTo(LoadResult.NOT_IMPORTING);
-        assertThat(loader.checkpoint(5, new Checkpoint("topic", 1))).isEqualTo(LoadResult.NOT_IMPORTING);
+        assertThat(loader.setPosition(5, new ImportPosition("topic", 1))).isEqualTo(LoadResult.NOT_IMPORTING);
         assertThat(loader.renew()).isEqualTo(LoadResult.NOT_IMPORTING);
         assertThat(store.read(key, new Selection.SummaryOnly(), s -> {})).isEqualTo(PartitionSummary.NEW);
-        assertThat(loader.checkpoints()).isEmpty();
+        assertThat(loader.positions()).isEmpty();
     }
 }

@@ -46,7 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("integration")
 final class MigrationTest {
 
-    private static final List<String> STEPS = List.of("schema version 5: catalogue", "audit views");
+    private static final List<String> STEPS = List.of("schema version 6: catalogue", "audit views");
 
     @Test
     void migratingTwiceDoesNothingTheSecondTime() {
@@ -95,8 +95,8 @@ final class MigrationTest {
         TestDatabase database = TestServer.shared().database();
         database.execute("""
                 insert into shelfmark.cluster (cluster_id, state, revision, changed_at, changed_by, note)
-                values ('c', 'restoring', 2, now(), 'ada', 'replaced by cluster d');
-                insert into shelfmark.broker_progress (cluster_id, broker_id, counter) values ('c', 1, 5)""");
+                values ('c', 'recovering', 2, now(), 'ada', 'replaced by cluster d');
+                insert into shelfmark.broker_coordination (cluster_id, broker_id, counter) values ('c', 1, 5)""");
         try (CatalogueStore store = database.store()) {
             store.initCatalogueId("c", "first");
 
@@ -173,7 +173,7 @@ final class MigrationTest {
                     .hasMessageContaining("newer");
             for (ThrowingCallable change : List.<ThrowingCallable>of(
                     () -> administration.putCluster(
-                            new ClusterRecord("c", ClusterState.RESTORING, 1, Instant.EPOCH, "me", "")),
+                            new ClusterRecord("c", ClusterState.RECOVERING, 1, Instant.EPOCH, "me", "")),
                     () -> administration.replaceCatalogueId("c", Optional.empty(), "next", Set.of()),
                     () -> administration.claimLoad("c", ClusterState.IMPORTING, "me", Duration.ofMinutes(1)),
                     () -> administration.forgetBroker("c", 1),

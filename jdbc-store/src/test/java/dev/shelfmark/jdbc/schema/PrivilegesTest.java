@@ -68,7 +68,7 @@ final class PrivilegesTest {
         assertThat(privileges("broker"))
                 .containsExactly(
                         "broker_heartbeat insert select update",
-                        "broker_progress insert select update",
+                        "broker_coordination insert select update",
                         "catalogue_id insert select",
                         "cluster select",
                         "epoch_highest_offset insert select update",
@@ -88,11 +88,11 @@ final class PrivilegesTest {
         assertThat(privileges("auditor"))
                 .containsExactly(
                         "broker_heartbeat select",
-                        "broker_progress select",
+                        "broker_coordination select",
                         "catalogue_id select",
                         "cluster select",
                         "epoch_highest_offset select",
-                        "import_checkpoint select",
+                        "import_position select",
                         "import_claim select",
                         "import_progress select",
                         "schema_history select",
@@ -490,7 +490,7 @@ final class PrivilegesTest {
                 .administration()) {
             assertThat(administration.migrate())
                     .containsExactly(
-                            "schema version 5: catalogue",
+                            "schema version 6: catalogue",
                             "audit views",
                             "privileges of a broker: shelfmark_broker",
                             "privileges of an auditor: shelfmark_auditor");

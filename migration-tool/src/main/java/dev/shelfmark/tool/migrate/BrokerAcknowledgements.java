@@ -84,7 +84,7 @@ final class BrokerAcknowledgements {
     private record Pulse(String value, long nanos) {}
 
     private static String pulse(BrokerHeartbeat beat) {
-        return beat.incarnation() + " " + beat.beats();
+        return beat.process() + " " + beat.beats();
     }
 
     /**
@@ -208,7 +208,7 @@ final class BrokerAcknowledgements {
             case READY, DRAINING_TO_BRIDGED ->
                 route.to() == ClusterState.BRIDGED && status != TopicManagerStatus.STARTABLE;
             case BRIDGED -> status != TopicManagerStatus.RUNNING;
-            case DRAINING_TO_READY, RESTORING -> false;
+            case DRAINING_TO_READY, RECOVERING -> false;
         };
     }
 

@@ -2,7 +2,7 @@ package dev.shelfmark.tool.migrate;
 
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.admin.BulkLoader;
-import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
+import dev.shelfmark.store.admin.BulkLoader.ImportPosition;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.check.BucketComparison;
 import dev.shelfmark.tool.migrate.importer.EventDecoder;
@@ -94,7 +94,7 @@ final class Cutover implements Switchover.Work {
 
     @Override
     public void postpone() {
-        // There is nothing to undo: an import writes nothing to Kafka, and the next run continues from its checkpoints.
+        // There is nothing to undo: an import writes nothing to Kafka, and the next run continues from its positions.
     }
 
     @Override
@@ -158,8 +158,8 @@ final class Cutover implements Switchover.Work {
         run.state.move(ClusterState.DRAINING_TO_READY, "shelfmark migrate: the topic is marked and imported");
         Map<Integer, Long> reached = new HashMap<>();
         run.administration
-                .checkpoints(run.clusterId)
-                .forEach((partition, checkpoint) -> reached.put(partition, checkpoint.nextOffset()));
+                .importPositions(run.clusterId)
+                .forEach((partition, position) -> reached.put(partition, position.nextOffset()));
         if (imported.from(reached).records() > 0) {
             throw CommandException.refused("the database has lost part of the import, for example in a failover");
         }
@@ -209,9 +209,9 @@ final class Cutover implements Switchover.Work {
      * at which that import stopped.
      */
     private void requireSameHistory(BulkLoader loader, MetadataTopic topic) {
-        Map<Integer, Checkpoint> checkpoints = loader.checkpoints();
+        Map<Integer, ImportPosition> positions = loader.positions();
         Map<Integer, Long> ends = topic.ends();
-        if (checkpoints.isEmpty()
+        if (positions.isEmpty()
                 && !loader.empty()
                 && ends.keySet().stream()
                         .allMatch(partition -> loader.progress(partition).isEmpty())) {
@@ -219,20 +219,20 @@ final class Cutover implements Switchover.Work {
                     "the catalogue already contains rows of this cluster that did not come from an import. "
                             + START_AGAIN);
         }
-        checkpoints.forEach((partition, checkpoint) -> {
-            if (!checkpoint.sourceId().equals(topic.id().toString())) {
+        positions.forEach((partition, position) -> {
+            if (!position.sourceId().equals(topic.id().toString())) {
                 throw CommandException.refused("the topic " + MetadataTopic.NAME
                         + " has been deleted and created again since an earlier import, which read the topic id "
-                        + checkpoint.sourceId() + ". To recover, " + run.recovery());
+                        + position.sourceId() + ". To recover, " + run.recovery());
             }
-            if (checkpoint.nextOffset() > ends.getOrDefault(partition, 0L)) {
+            if (position.nextOffset() > ends.getOrDefault(partition, 0L)) {
                 throw CommandException.refused("partition " + partition + " of " + MetadataTopic.NAME
                         + " ends at offset "
-                        + ends.get(partition) + ", but an earlier import read up to " + checkpoint.nextOffset()
+                        + ends.get(partition) + ", but an earlier import read up to " + position.nextOffset()
                         + ". To recover, " + run.recovery());
             }
         });
-        if (checkpoints.isEmpty() && topic.removed() > 0) {
+        if (positions.isEmpty() && topic.removed() > 0) {
             run.progress.warning("the first " + topic.removed()
                     + " records of the topic were deleted, so Kafka may have forgotten some segments and moved the log start"
                     + " offset past them. After the migration, 'shelfmark check' with the bucket reports their objects as"

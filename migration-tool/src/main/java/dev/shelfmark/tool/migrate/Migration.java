@@ -108,10 +108,10 @@ final class Migration {
         String first = "";
         if (administration.schema().current() == 0) {
             first = "run 'shelfmark upgrade-schema', ";
-        } else if (state.stored().filter(now -> now != ClusterState.RESTORING).isPresent()) {
+        } else if (state.stored().filter(now -> now != ClusterState.RECOVERING).isPresent()) {
             first = "make sure that no other cluster with the same id uses this database, pause tiered storage with"
                     + " 'shelfmark state set " + clusterId
-                    + " restoring --yes --note recovery', ";
+                    + " recovering --yes --note recovery', ";
         }
         return first
                 + "restart any broker that lacks the plugin with the plugin (the leaders of the affected partitions last),"

@@ -29,7 +29,7 @@ final class MistakenInit {
      */
     static void undo(Migration run) {
         run.state.move(
-                ClusterState.RESTORING, CatalogueCondition.REGISTERED_AS_NEW, "shelfmark migrate: undoing 'init'");
+                ClusterState.RECOVERING, CatalogueCondition.REGISTERED_AS_NEW, "shelfmark migrate: undoing 'init'");
         Deadline deadline = Deadline.in(run.options.deadline());
         for (List<Integer> active = brokersNotYetPaused(run); !active.isEmpty(); active = brokersNotYetPaused(run)) {
             if (deadline.passed()) {

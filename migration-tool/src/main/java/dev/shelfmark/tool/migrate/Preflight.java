@@ -253,7 +253,7 @@ final class Preflight {
         boolean fits = switch (record.state()) {
             case IMPORTING, BRIDGED -> true;
             case DRAINING_TO_READY, READY -> goal != Goal.IMPORT;
-            case DRAINING_TO_BRIDGED, RESTORING -> false;
+            case DRAINING_TO_BRIDGED, RECOVERING -> false;
         };
         return fits
                 ? Optional.empty()

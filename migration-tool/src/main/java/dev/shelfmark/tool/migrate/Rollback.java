@@ -7,7 +7,7 @@ import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.BulkLoader;
-import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
+import dev.shelfmark.store.admin.BulkLoader.ImportPosition;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.migrate.importer.EventDecoder;
@@ -54,7 +54,7 @@ final class Rollback implements Switchover.Work {
 
     private final RemoteLogMetadataSerde serde = new RemoteLogMetadataSerde();
     private final Migration run;
-    private final Map<Integer, Long> afterFence;
+    private final Map<Integer, Long> afterMarker;
     private Map<Integer, Long> compared = Map.of();
     private Deadline permitted = Deadline.in(Duration.ZERO);
 
@@ -67,9 +67,9 @@ final class Rollback implements Switchover.Work {
     private boolean lifted;
     private Optional<String> hiddenOffsets = Optional.empty();
 
-    Rollback(Migration run, Map<Integer, Long> afterFence) {
+    Rollback(Migration run, Map<Integer, Long> afterMarker) {
         this.run = run;
-        this.afterFence = afterFence;
+        this.afterMarker = afterMarker;
     }
 
     /** Exports the catalogue while the brokers keep changing it. Nothing is paused yet, so there is no time limit. */
@@ -121,7 +121,7 @@ final class Rollback implements Switchover.Work {
         }
         lifted = true;
         run.state.requireUnchangedRecord();
-        run.kafka.deleteBefore(afterFence);
+        run.kafka.deleteBefore(afterMarker);
     }
 
     @Override
@@ -147,7 +147,7 @@ final class Rollback implements Switchover.Work {
      *     in the meantime
      */
     boolean exportAndCompare(Verification verification) {
-        MetadataTopic topic = run.topic.describe().from(afterFence);
+        MetadataTopic topic = run.topic.describe().from(afterMarker);
         compared = topic.ends();
         Map<Uuid, TopicInfo> topics = run.kafka.topics();
         Map<Integer, List<TopicIdPartition>> partitions = new HashMap<>();
@@ -276,12 +276,12 @@ final class Rollback implements Switchover.Work {
         return hiddenOffsets;
     }
 
-    /** Moves the import's checkpoints past the export, so that a later migration reads only newer records. */
+    /** Moves the import's positions past the export, so that a later migration reads only newer records. */
     private void skipInNextImport() {
         String topicId = run.topic.describe().id().toString();
         try (BulkLoader loader = run.state.claim()) {
             compared.forEach((partition, end) ->
-                    TopicImport.require(loader.checkpoint(partition, new Checkpoint(topicId, end))));
+                    TopicImport.require(loader.setPosition(partition, new ImportPosition(topicId, end))));
         }
     }
 }

@@ -2,7 +2,7 @@ package dev.shelfmark.tool.migrate;
 
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.BulkLoader;
-import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
+import dev.shelfmark.store.admin.BulkLoader.ImportPosition;
 import dev.shelfmark.store.admin.BulkLoader.LoadResult;
 import dev.shelfmark.store.admin.PartitionLoad;
 import java.util.List;
@@ -44,8 +44,8 @@ final class FaultyLoader implements BulkLoader {
     }
 
     @Override
-    public LoadResult checkpoint(int source, Checkpoint checkpoint) {
-        return faulty(() -> loader.checkpoint(source, checkpoint));
+    public LoadResult setPosition(int source, ImportPosition position) {
+        return faulty(() -> loader.setPosition(source, position));
     }
 
     private LoadResult faulty(Supplier<LoadResult> change) {
@@ -65,8 +65,8 @@ final class FaultyLoader implements BulkLoader {
     }
 
     @Override
-    public Map<Integer, Checkpoint> checkpoints() {
-        return loader.checkpoints();
+    public Map<Integer, ImportPosition> positions() {
+        return loader.positions();
     }
 
     @Override

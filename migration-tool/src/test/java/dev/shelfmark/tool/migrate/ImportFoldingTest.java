@@ -159,7 +159,7 @@ class ImportFoldingTest {
         upload(0, 10 * LIVE);
         killedAfterRows = LIVE / 2;
         assertThatThrownBy(() -> run(fixture)).isInstanceOf(Killed.class);
-        assertThat(fixture.store.administration().checkpoints(ImportFixture.CLUSTER))
+        assertThat(fixture.store.administration().importPositions(ImportFixture.CLUSTER))
                 .as("the proof that the rows come from an import of this topic")
                 .containsOnlyKeys(0);
         upload(10 * LIVE, 10 * LIVE + 5);

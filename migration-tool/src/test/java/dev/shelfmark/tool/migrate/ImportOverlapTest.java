@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.BulkLoader;
-import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
+import dev.shelfmark.store.admin.BulkLoader.ImportPosition;
 import dev.shelfmark.store.admin.BulkLoader.LoadResult;
 import dev.shelfmark.store.admin.PartitionLoad;
 import dev.shelfmark.tool.migrate.ImportFixture.Kept;
@@ -202,10 +202,10 @@ class ImportOverlapTest {
                 .isInstanceOf(CommandException.class)
                 .hasMessageContaining("partition 2, offset ");
 
-        Map<Integer, Checkpoint> checkpoints = parts.claim().checkpoints();
+        Map<Integer, ImportPosition> positions = parts.claim().positions();
         for (Offsets offsets : brokers.upTo(Long.MAX_VALUE).partitions()) {
-            Checkpoint checkpoint = checkpoints.get(offsets.partition());
-            long unread = offsets.end() - (checkpoint == null ? 0 : checkpoint.nextOffset());
+            ImportPosition position = positions.get(offsets.partition());
+            long unread = offsets.end() - (position == null ? 0 : position.nextOffset());
             boolean last = offsets.partition() == 2;
             assertThat(unread)
                     .as("what is left of partition " + offsets.partition())

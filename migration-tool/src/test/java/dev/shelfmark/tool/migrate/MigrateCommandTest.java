@@ -3,7 +3,7 @@ package dev.shelfmark.tool.migrate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.StoreException;
-import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
+import dev.shelfmark.store.admin.BulkLoader.ImportPosition;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.cluster.BrokerHeartbeat.Mode;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -71,8 +71,8 @@ class MigrateCommandTest extends MigratingCluster {
 
         migrate().exits(0);
 
-        assertThat(shell.provider.administration().checkpoints(Shell.CLUSTER).values().stream()
-                        .mapToLong(Checkpoint::nextOffset)
+        assertThat(shell.provider.administration().importPositions(Shell.CLUSTER).values().stream()
+                        .mapToLong(ImportPosition::nextOffset)
                         .sum())
                 .isEqualTo(shell.brokers.size());
     }
@@ -122,7 +122,7 @@ class MigrateCommandTest extends MigratingCluster {
 
     @Test
     void runSuspendedDuringACutoverAndARollbackWritesNoMarker() {
-        // The second description while draining is the one for the fence.
+        // The second description while draining is the one for the marker.
         AtomicInteger described = new AtomicInteger();
         shell.brokers.onDescribed = () -> {
             if (now().state() == ClusterState.DRAINING_TO_READY && described.incrementAndGet() == 2) {
@@ -149,7 +149,7 @@ class MigrateCommandTest extends MigratingCluster {
 
     @Test
     void recoveredClusterGetsTheMarkerUnlessABrokerUsesTheTopic() {
-        shell.runConfigured("state set " + Shell.CLUSTER + " restoring --yes --note missing")
+        shell.runConfigured("state set " + Shell.CLUSTER + " recovering --yes --note missing")
                 .exits(0);
         brokers.time = Shell.NOW;
 
@@ -173,8 +173,8 @@ class MigrateCommandTest extends MigratingCluster {
 
     @Test
     void aDatabaseFromBeforeTheCutoverIsNotMigratedAgain() {
-        byte[] fence = "Shelfmark fence: ".getBytes(StandardCharsets.US_ASCII);
-        shell.brokers.write(1, fence);
+        byte[] marker = "Shelfmark fence: ".getBytes(StandardCharsets.US_ASCII);
+        shell.brokers.write(1, marker);
         String record =
                 "1:" + (shell.brokers.upTo(Long.MAX_VALUE).partitions().get(1).end() - 1);
 
@@ -478,7 +478,7 @@ class MigrateCommandTest extends MigratingCluster {
         long records = shell.brokers.size();
         migrate().exits(0);
         assertThat(shell.brokers.size())
-                .as("the fence is still at each partition's end")
+                .as("the marker is still at each partition's end")
                 .isEqualTo(records);
 
         // A question would be answered with "no".

@@ -6,7 +6,7 @@ import static dev.shelfmark.store.cluster.ClusterState.READY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.admin.BulkLoader;
-import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
+import dev.shelfmark.store.admin.BulkLoader.ImportPosition;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
@@ -120,11 +120,11 @@ final class MigrateFailoverTest extends MigratingCluster {
         assertThat(fenced()).isEmpty();
     }
 
-    /** The failover comes before this write of the cluster's record, counted from the fence. */
+    /** The failover comes before this write of the cluster's record, counted from the marker. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void aCatalogueThatHasLostTheLastImportDoesNotOpen(int write) {
-        Map<Integer, Checkpoint> imported = shell.provider.administration().checkpoints(Shell.CLUSTER);
+        Map<Integer, ImportPosition> imported = shell.provider.administration().importPositions(Shell.CLUSTER);
         List<ClusterRecord> draining = new ArrayList<>();
         atChange(DRAINING_TO_READY, 1, () -> draining.add(now()));
         AtomicInteger writes = new AtomicInteger();
@@ -136,7 +136,7 @@ final class MigrateFailoverTest extends MigratingCluster {
                         .claimLoad(Shell.CLUSTER, DRAINING_TO_READY, "the failover", Duration.ofMinutes(1));
                 try (BulkLoader loader = ((LoadClaim.Granted) claim).loader()) {
                     imported.forEach(
-                            (source, checkpoint) -> TopicImport.require(loader.checkpoint(source, checkpoint)));
+                            (source, position) -> TopicImport.require(loader.setPosition(source, position)));
                 }
             }
         };

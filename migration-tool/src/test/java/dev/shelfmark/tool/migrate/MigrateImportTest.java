@@ -67,7 +67,7 @@ class MigrateImportTest extends MigratingCluster {
         assertThat(migrate("--skip-record", "2:0").exits(4).err()).contains("--skip-record " + record);
         migrate("--skip-record", record).exits(0);
         rollback().exits(0);
-        assertThat(fenced()).as("the record has gone with the fence").isEmpty();
+        assertThat(fenced()).as("the record has gone with the marker").isEmpty();
     }
 
     @Test
@@ -124,7 +124,7 @@ class MigrateImportTest extends MigratingCluster {
         deadline = "1";
 
         assertThat(migrate("--import-only").exits(1).err()).contains("broker 1 may still write to the catalogue");
-        assertThat(now().state()).isEqualTo(ClusterState.RESTORING);
+        assertThat(now().state()).isEqualTo(ClusterState.RECOVERING);
 
         brokers.deaf.clear();
         deadline = "60";
@@ -135,14 +135,14 @@ class MigrateImportTest extends MigratingCluster {
     void aMistakenInitIsNotUndoneIfABrokerWritesBeforeItCloses() {
         registerWithADeafBroker();
         shell.provider.beforeRecord = next -> {
-            if (next.state() == ClusterState.RESTORING) {
+            if (next.state() == ClusterState.RECOVERING) {
                 tier();
                 brokers.deaf.clear();
             }
         };
 
         assertThat(migrate().exits(1).err()).contains("has written to the catalogue in the meantime");
-        assertThat(now().state()).isEqualTo(ClusterState.RESTORING);
+        assertThat(now().state()).isEqualTo(ClusterState.RECOVERING);
     }
 
     @Test

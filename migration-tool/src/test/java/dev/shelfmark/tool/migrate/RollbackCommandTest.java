@@ -106,7 +106,7 @@ class RollbackCommandTest extends MigratingCluster {
         assertThat(migrate("--import-only").exits(0).out()).contains(setting);
     }
 
-    /** While it puts its fence, while it writes, and before and while it lifts the fence. */
+    /** While it puts its marker, while it writes, and before and while it lifts the marker. */
     @ParameterizedTest
     @CsvSource({"READY,3,3", "READY,20,3", "DRAINING_TO_BRIDGED,1,3", "DRAINING_TO_BRIDGED,3,1"})
     void rollbackKilledAtAnyStepIsFinishedByTheNextRun(ClusterState state, int change, int stillFenced) {
@@ -270,7 +270,7 @@ class RollbackCommandTest extends MigratingCluster {
     }
 
     @Test
-    void aManagerThatFailsItsLastProbeKeepsTheFence() {
+    void aManagerThatFailsItsLastProbeKeepsTheMarker() {
         brokers.topicManagers.put(2, Map.of(ClusterState.DRAINING_TO_BRIDGED, TopicManagerStatus.NOT_AUTHORIZED));
         deadline = "2";
 

@@ -110,7 +110,7 @@ class SharedIdTest extends MigratingCluster {
     @Test
     void aPausedCatalogueIsNotVerifiedWithTheOtherCluster() {
         migrate().exits(0);
-        move(ClusterState.RESTORING);
+        move(ClusterState.RECOVERING);
         tierInOther();
 
         assertRefused("state set " + Shell.CLUSTER + " ready --yes --note x --yes-lose-history-of " + Shell.CLUSTER);

@@ -2,7 +2,7 @@ package dev.shelfmark.tool.migrate;
 
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.BulkLoader;
-import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
+import dev.shelfmark.store.admin.BulkLoader.ImportPosition;
 import dev.shelfmark.store.admin.BulkLoader.LoadResult;
 import dev.shelfmark.store.admin.PartitionLoad;
 import java.util.List;
@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 
 /**
  * Fails the test's import when it is asked by two threads at once, and when anything is changed between a failure and the reading of the
- * checkpoints: nobody knows by then what is there.
+ * positions: nobody knows by then what is there.
  */
 class WatchedLoader implements BulkLoader {
 
@@ -38,7 +38,7 @@ class WatchedLoader implements BulkLoader {
     private LoadResult changing(Supplier<LoadResult> change) {
         return alone(() -> {
             if (failed) {
-                throw new AssertionError("changed after a failure, before the checkpoints were read");
+                throw new AssertionError("changed after a failure, before the positions were read");
             }
             boolean made = false;
             try {
@@ -57,8 +57,8 @@ class WatchedLoader implements BulkLoader {
     }
 
     @Override
-    public LoadResult checkpoint(int source, Checkpoint checkpoint) {
-        return changing(() -> loader.checkpoint(source, checkpoint));
+    public LoadResult setPosition(int source, ImportPosition position) {
+        return changing(() -> loader.setPosition(source, position));
     }
 
     @Override
@@ -67,11 +67,11 @@ class WatchedLoader implements BulkLoader {
     }
 
     @Override
-    public Map<Integer, Checkpoint> checkpoints() {
+    public Map<Integer, ImportPosition> positions() {
         return alone(() -> {
-            Map<Integer, Checkpoint> checkpoints = loader.checkpoints();
+            Map<Integer, ImportPosition> positions = loader.positions();
             failed = false;
-            return checkpoints;
+            return positions;
         });
     }
 

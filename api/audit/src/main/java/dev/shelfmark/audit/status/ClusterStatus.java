@@ -112,9 +112,9 @@ public final class ClusterStatus {
         return stored.record();
     }
 
-    /** The cluster's state. An unregistered cluster counts as restoring, because brokers are paused in both cases. */
+    /** The cluster's state. An unregistered cluster counts as recovering, because brokers are paused in both cases. */
     public ClusterState state() {
-        return record().map(ClusterRecord::state).orElse(ClusterState.RESTORING);
+        return record().map(ClusterRecord::state).orElse(ClusterState.RECOVERING);
     }
 
     /** Returns everything that is wrong with the cluster and its brokers, except for its {@link #quarantines}. */

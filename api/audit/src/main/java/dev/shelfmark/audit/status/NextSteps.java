@@ -45,7 +45,7 @@ public final class NextSteps {
     public static String forQuarantine(String clusterId) {
         return "run 'shelfmark repair'. However, if the database was restored from a backup, first pause tiered storage with"
                 + " 'shelfmark state set " + clusterId
-                + " restoring --yes --note recovery', and follow docs/guides/restore.md";
+                + " recovering --yes --note recovery', and follow docs/guides/restore.md";
     }
 
     /** Returns a step with a capital letter and a full stop. */

@@ -23,7 +23,7 @@ public record Problem(
         /** Brokers refuse the whole catalogue. */
         REFUSED,
         UNREGISTERED,
-        RESTORING,
+        RECOVERING,
         /** A cutover or a rollback holds up all uploads. */
         DRAINING,
         PREPARING_ROLLBACK,
@@ -48,7 +48,7 @@ public record Problem(
 
         /** Whether the catalogue may lack rows that the brokers have written. */
         public boolean mayLackRows() {
-            return this == REFUSED || this == RESTORING || this == READ_ONLY || this == QUARANTINED;
+            return this == REFUSED || this == RECOVERING || this == READ_ONLY || this == QUARANTINED;
         }
     }
 

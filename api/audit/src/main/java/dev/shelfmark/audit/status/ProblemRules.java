@@ -84,10 +84,10 @@ record ProblemRules(ClusterStatus status) {
             return problem.apply(
                     Kind.DRAINING, "the cluster is " + StateMeaning.name(cluster.state()) + ", so uploads pause");
         }
-        if (cluster.state() == ClusterState.RESTORING) {
+        if (cluster.state() == ClusterState.RECOVERING) {
             return problem.apply(
-                    Kind.RESTORING,
-                    "the cluster was set to restoring by " + cluster.changedBy()
+                    Kind.RECOVERING,
+                    "the cluster was set to recovering by " + cluster.changedBy()
                             + (cluster.note().isEmpty()
                                     ? ""
                                     : ": " + cluster.note().replaceAll("\\s+", " ")));
@@ -133,7 +133,7 @@ record ProblemRules(ClusterStatus status) {
             // A silent broker may rightly run Kafka's own manager.
             case IMPORTING, BRIDGED -> waiting;
             // These states stop all brokers.
-            case DRAINING_TO_READY, DRAINING_TO_BRIDGED, RESTORING -> Optional.empty();
+            case DRAINING_TO_READY, DRAINING_TO_BRIDGED, RECOVERING -> Optional.empty();
         };
     }
 

@@ -102,8 +102,8 @@ public final class Refusals {
             return;
         }
         hasDuplicateBroker |=
-                refusal.kind() == Refusal.Kind.DUPLICATE_BROKER || refusal.kind() == Refusal.Kind.STRANGER;
-        if (refusal.kind() == Refusal.Kind.STRANGER || (blamesCatalogue && isInactiveInKafka(id))) {
+                refusal.kind() == Refusal.Kind.DUPLICATE_BROKER || refusal.kind() == Refusal.Kind.FOREIGN_PROCESS;
+        if (refusal.kind() == Refusal.Kind.FOREIGN_PROCESS || (blamesCatalogue && isInactiveInKafka(id))) {
             String text = "the process " + notice.process() + " is not this cluster's broker " + id
                     + ", so tiered storage is paused only in that process. It reports: " + refusal.reason();
             ofProcesses.add(new Problem(Kind.PAUSED_BROKER, text, NextSteps.FOR_OTHER_PROCESS, id, null));

@@ -25,7 +25,7 @@ public final class StateMeaning {
             case DRAINING_TO_BRIDGED ->
                 "a rollback is under way: uploads and remote deletions pause; brokers read the catalogue";
             case BRIDGED -> "rolled back: brokers use Kafka's topic";
-            case RESTORING ->
+            case RECOVERING ->
                 "tiered storage is paused for a recovery or a move. Producers and local reads are"
                         + " unaffected, but reads of tiered data fail and are retried";
         };
@@ -36,7 +36,7 @@ public final class StateMeaning {
         if (cluster.preparingRollback()) {
             return Optional.of(NextSteps.FOR_UNFINISHED_ROLLBACK);
         }
-        if (cluster.state() == ClusterState.RESTORING && cluster.registeredAsNew()) {
+        if (cluster.state() == ClusterState.RECOVERING && cluster.registeredAsNew()) {
             return Optional.of("run 'shelfmark migrate' again, unless it is running");
         }
         return nextStep(cluster.state());
@@ -54,7 +54,7 @@ public final class StateMeaning {
             case BRIDGED ->
                 Optional.of("brokers need the database until they are restarted without the plugin; to migrate again, "
                         + "run 'shelfmark migrate'");
-            case RESTORING ->
+            case RECOVERING ->
                 Optional.of(
                         "do not restart brokers. Unless a repair is already running, follow docs/guides/restore.md (during a move: docs/guides/lifecycle.md)");
             case READY -> Optional.empty();

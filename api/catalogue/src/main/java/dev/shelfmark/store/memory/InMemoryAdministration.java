@@ -1,7 +1,7 @@
 package dev.shelfmark.store.memory;
 
 import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
+import dev.shelfmark.store.admin.BulkLoader.ImportPosition;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
@@ -119,8 +119,8 @@ public class InMemoryAdministration implements StoreAdministration {
     }
 
     @Override
-    public Map<Integer, Checkpoint> checkpoints(String clusterId) {
-        return Map.copyOf(of(clusterId).checkpoints);
+    public Map<Integer, ImportPosition> importPositions(String clusterId) {
+        return Map.copyOf(of(clusterId).positions);
     }
 
     @Override

@@ -53,8 +53,8 @@ final class InMemoryBulkLoader implements BulkLoader {
     }
 
     @Override
-    public Map<Integer, Checkpoint> checkpoints() {
-        return Map.copyOf(cluster.checkpoints);
+    public Map<Integer, ImportPosition> positions() {
+        return Map.copyOf(cluster.positions);
     }
 
     @Override
@@ -97,12 +97,12 @@ final class InMemoryBulkLoader implements BulkLoader {
     }
 
     @Override
-    public LoadResult checkpoint(int source, Checkpoint checkpoint) {
+    public LoadResult setPosition(int source, ImportPosition position) {
         synchronized (cluster) {
             LoadResult permitted = renew();
             if (permitted == LoadResult.LOADED) {
-                cluster.checkpoints.put(source, checkpoint);
-                loaded(source).values().removeIf(reached -> reached <= checkpoint.nextOffset());
+                cluster.positions.put(source, position);
+                loaded(source).values().removeIf(reached -> reached <= position.nextOffset());
             }
             return permitted;
         }

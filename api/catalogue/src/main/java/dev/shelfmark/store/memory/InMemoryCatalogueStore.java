@@ -249,22 +249,22 @@ public final class InMemoryCatalogueStore implements CatalogueStore, CatalogueLi
 
     @Override
     public Optional<CoordinationState> coordination(String clusterId) {
-        return request("progress", 1).of(clusterId).coordination();
+        return request("coordination", 1).of(clusterId).coordination();
     }
 
     @Override
     public void initCatalogueId(String clusterId, String catalogueId) {
-        request("progress.begin", 1).of(clusterId).replaceCatalogueId(Optional.empty(), catalogueId, Set.of());
+        request("coordination.begin", 1).of(clusterId).replaceCatalogueId(Optional.empty(), catalogueId, Set.of());
     }
 
     @Override
     public void putBrokerRecord(String clusterId, BrokerRecord brokerRecord) {
-        request("progress.put", 1).of(clusterId).putBrokerRecord(brokerRecord);
+        request("coordination.put", 1).of(clusterId).putBrokerRecord(brokerRecord);
     }
 
     @Override
     public void putRegistration(String clusterId, int brokerId, BrokerRegistration registration) {
-        request("progress.presence", 1).of(clusterId).putRegistration(brokerId, registration);
+        request("coordination.registration", 1).of(clusterId).putRegistration(brokerId, registration);
     }
 
     @Override

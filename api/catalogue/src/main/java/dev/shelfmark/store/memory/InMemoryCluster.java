@@ -6,7 +6,7 @@ import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.ZeroPadded;
-import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
+import dev.shelfmark.store.admin.BulkLoader.ImportPosition;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
@@ -41,9 +41,9 @@ final class InMemoryCluster {
     final Map<PartitionKey, Partition> partitions = new HashMap<>();
     final Map<Integer, BrokerHeartbeat> heartbeats = new ConcurrentSkipListMap<>();
     final Map<Integer, BrokerRecord> brokers = new ConcurrentSkipListMap<>();
-    final Map<Integer, Checkpoint> checkpoints = new ConcurrentHashMap<>();
+    final Map<Integer, ImportPosition> positions = new ConcurrentHashMap<>();
 
-    /** For each source of an import, how far its partitions have been loaded beyond its checkpoint. */
+    /** For each source of an import, how far its partitions have been loaded beyond its position. */
     final Map<Integer, Map<PartitionKey, Long>> loaded = new HashMap<>();
 
     Optional<InMemoryBulkLoader> claim = Optional.empty();

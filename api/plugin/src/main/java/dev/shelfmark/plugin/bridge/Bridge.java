@@ -138,7 +138,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
                 () -> switch (sourceWithinLease()) {
                     case TOPIC -> 1;
                     case CATALOGUE -> 2;
-                    case NOWHERE -> 0;
+                    case NEITHER -> 0;
                 });
         metrics.gauge("bridge-waiting-writes", "writes in progress", confirmedWrites::waiting);
     }
@@ -185,7 +185,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
         return switch (snapshot.source()) {
             case TOPIC -> topic.status();
             case CATALOGUE -> readiness.status();
-            case NOWHERE -> TopicManagerStatus.CHECKING;
+            case NEITHER -> TopicManagerStatus.CHECKING;
         };
     }
 
@@ -251,7 +251,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
         // If the cluster is draining or the short lease has expired, the source of truth may have changed without this
         // broker knowing.
         boolean mayBeOutdated = snapshot.migrating()
-                && (snapshot.writable() == SourceOfTruth.NOWHERE || snapshot.expired(ticker.nanoTime()));
+                && (snapshot.writable() == SourceOfTruth.NEITHER || snapshot.expired(ticker.nanoTime()));
         return (mayBeOutdated ? awaitPoll() : snapshot).source();
     }
 
@@ -290,13 +290,13 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
         return switch (sourceWithinLease()) {
             case CATALOGUE -> catalogue.gate().isReady(partition, ticker.nanoTime());
             case TOPIC -> topic.isReady(partition);
-            case NOWHERE -> false;
+            case NEITHER -> false;
         };
     }
 
     private SourceOfTruth sourceWithinLease() {
         ClusterSnapshot snapshot = permits.snapshot();
-        return snapshot.expired(ticker.nanoTime()) ? SourceOfTruth.NOWHERE : snapshot.source();
+        return snapshot.expired(ticker.nanoTime()) ? SourceOfTruth.NEITHER : snapshot.source();
     }
 
     /** Tells Kafka's manager which partitions this broker now leads and follows. Never blocks. */

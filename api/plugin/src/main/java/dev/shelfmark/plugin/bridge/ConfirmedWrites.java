@@ -224,7 +224,7 @@ final class ConfirmedWrites {
         if (pending.isDone()) {
             return;
         }
-        if (snapshot.writable() == SourceOfTruth.NOWHERE) {
+        if (snapshot.writable() == SourceOfTruth.NEITHER) {
             unconfirmed.add(written);
         } else if (snapshot.writable() == written.where()) {
             pending.complete(null);

@@ -65,7 +65,7 @@ final class InFlightWrites {
 
     /** Returns a permit if the last poll allows writes and its lease is valid. Release the permit with {@link #end}. */
     synchronized Optional<Permit> begin() {
-        boolean allowed = snapshot.writable() != SourceOfTruth.NOWHERE && !snapshot.expired(ticker.nanoTime());
+        boolean allowed = snapshot.writable() != SourceOfTruth.NEITHER && !snapshot.expired(ticker.nanoTime());
         return allowed ? Optional.of(count()) : Optional.empty();
     }
 

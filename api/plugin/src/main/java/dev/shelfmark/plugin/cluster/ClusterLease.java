@@ -64,9 +64,9 @@ public final class ClusterLease {
             case DRAINING_TO_BRIDGED ->
                 "reads use the catalogue; uploads and remote deletions pause until the rollback is done";
             case BRIDGED -> "the rollback has finished; reads and writes use Kafka's metadata topic";
-            case RESTORING ->
+            case RECOVERING ->
                 "the catalogue of cluster " + clusterId
-                        + " is being restored; 'shelfmark state' shows how to make it ready";
+                        + " is being recovered; 'shelfmark state' shows how to make it ready";
         };
     }
 

@@ -50,13 +50,13 @@ public record ClusterSnapshot(
         return nowNanos - seenAtNanos > lease.toNanos();
     }
 
-    /** Returns the source of truth, or {@code NOWHERE} if the state is unknown. */
+    /** Returns the source of truth, or {@code NEITHER} if the state is unknown. */
     public SourceOfTruth source() {
-        return state == null ? SourceOfTruth.NOWHERE : state.sourceOfTruth();
+        return state == null ? SourceOfTruth.NEITHER : state.sourceOfTruth();
     }
 
-    /** Returns where writes may go, which is {@code NOWHERE} while the cluster is draining. */
+    /** Returns where writes may go, which is {@code NEITHER} while the cluster is draining. */
     public SourceOfTruth writable() {
-        return state != null && state.draining() ? SourceOfTruth.NOWHERE : source();
+        return state != null && state.draining() ? SourceOfTruth.NEITHER : source();
     }
 }

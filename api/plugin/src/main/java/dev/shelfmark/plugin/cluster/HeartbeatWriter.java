@@ -25,7 +25,7 @@ final class HeartbeatWriter {
 
     private final CatalogueStore store;
     private final RlmmConfig config;
-    private final String incarnation;
+    private final String process;
     private final PluginEnvironment environment;
     private final Safeguards safeguards;
     private final Duration migrationInterval;
@@ -40,13 +40,13 @@ final class HeartbeatWriter {
     HeartbeatWriter(
             CatalogueStore store,
             RlmmConfig config,
-            String incarnation,
+            String process,
             Safeguards safeguards,
             Duration fastPoll,
             PluginEnvironment environment) {
         this.store = store;
         this.config = config;
-        this.incarnation = incarnation;
+        this.process = process;
         this.safeguards = safeguards;
         this.environment = environment;
         // Use half of the poll interval, so that a poll that comes early because of jitter still sends a heartbeat.
@@ -100,7 +100,7 @@ final class HeartbeatWriter {
 
     /**
      * Whether a heartbeat may be written outside a migration. A process that the check of the database has refused writes none, because
-     * it may be a copy of the broker. The state {@code restoring} is reported only at the second poll that sees it, so
+     * it may be a copy of the broker. The state {@code recovering} is reported only at the second poll that sees it, so
      * that a running replay of the journal has time to finish. The state {@code ready} is reported at once, so that the
      * broker does not look silent.
      */
@@ -114,7 +114,7 @@ final class HeartbeatWriter {
         return new BrokerHeartbeat(
                 config.clusterId(),
                 config.brokerId(),
-                incarnation,
+                process,
                 beats + 1,
                 polled.migrating() ? BrokerHeartbeat.Mode.BRIDGE : BrokerHeartbeat.Mode.CATALOGUE,
                 ClusterWatch.VERSION,

@@ -60,13 +60,13 @@ public final class Failover {
 
     private volatile @Nullable SegmentCatalogue catalogue;
 
-    private volatile ClusterState clusterState = ClusterState.RESTORING;
+    private volatile ClusterState clusterState = ClusterState.RECOVERING;
     private Deadline nextUpkeep;
 
     /**
      * Builds the parts without reading any files. The caller must {@link #attach} the catalogue before the first poll.
      *
-     * @param mayWrite whether the database is trusted, and no other process can be working as this broker
+     * @param mayWrite whether the database is accepted, and no other process can be working as this broker
      */
     public Failover(
             String clusterId,

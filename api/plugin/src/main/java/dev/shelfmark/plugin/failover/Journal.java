@@ -152,17 +152,17 @@ final class Journal {
         Partition partition = partitions.get(key);
         if (partition != null && partition.isStopped && lastRemote.equals(EpochOffset.NONE)) {
             // The whole log is local, in a new replica or after tiering has ended, so forget the old offset.
-            append(key, new JournalEntry.Position(Watermark.NONE, Optional.of(EpochOffset.NONE)));
+            append(key, new JournalEntry.WatermarkOnly(Watermark.NONE, Optional.of(EpochOffset.NONE)));
         } else if (partition != null && !partition.knowsHighestRecorded) {
             // We cannot tell whether a repair has accepted a loss, so record the offset without raising the watermark.
             append(
                     key,
-                    new JournalEntry.Position(Watermark.NONE, Optional.of(lastRemote.max(partition.highestRecorded))));
+                    new JournalEntry.WatermarkOnly(Watermark.NONE, Optional.of(lastRemote.max(partition.highestRecorded))));
         } else if (lastRemote.isAbove(partition == null ? EpochOffset.NONE : partition.highestRecorded)) {
             long version = watermark(key).minVersion();
             append(
                     key,
-                    new JournalEntry.Position(
+                    new JournalEntry.WatermarkOnly(
                             Watermark.of(version, lastRemote.epoch(), lastRemote.offset(), clock.instant())));
         }
     }
@@ -174,7 +174,7 @@ final class Journal {
     synchronized void acceptDropped(PartitionKey key, EpochOffset lastDropped) {
         Partition partition = partitions.get(key);
         if (lastDropped.isAbove(partition == null ? EpochOffset.NONE : partition.highestRecorded)) {
-            append(key, new JournalEntry.Position(Watermark.NONE, Optional.of(lastDropped)));
+            append(key, new JournalEntry.WatermarkOnly(Watermark.NONE, Optional.of(lastDropped)));
         }
     }
 
@@ -207,7 +207,7 @@ final class Journal {
     synchronized void append(PartitionKey key, JournalEntry entry) {
         if (!partitions.containsKey(key)) {
             // Without this entry, the next start would treat the highest recorded offset as unknown.
-            JournalEntry first = new JournalEntry.Position(Watermark.NONE, Optional.of(EpochOffset.NONE));
+            JournalEntry first = new JournalEntry.WatermarkOnly(Watermark.NONE, Optional.of(EpochOffset.NONE));
             write(key, first);
         }
         write(key, entry);
@@ -256,7 +256,7 @@ final class Journal {
         partition.knowsHighestRecorded |= recorded.isPresent();
         partition.highestRecorded =
                 recorded.orElse(partition.highestRecorded).max(Watermark.latestOf(watermark.offsets()));
-        if (line.kind() != Kind.POSITION) {
+        if (line.kind() != Kind.WATERMARK) {
             partition.lines.add(line);
             bytes += line.size();
         }
@@ -384,7 +384,7 @@ final class Journal {
             Optional<EpochOffset> highest =
                     partition.knowsHighestRecorded ? Optional.of(partition.highestRecorded) : Optional.empty();
             lines.add(JournalLine.of(
-                    key, partition.changedAtMs, new JournalEntry.Position(partition.watermark, highest)));
+                    key, partition.changedAtMs, new JournalEntry.WatermarkOnly(partition.watermark, highest)));
             if (partition.isStopped) {
                 lines.add(JournalLine.of(key, partition.changedAtMs, new JournalEntry.Stopped()));
             }

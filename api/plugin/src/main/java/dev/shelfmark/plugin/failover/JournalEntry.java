@@ -49,9 +49,9 @@ sealed interface JournalEntry {
      * @param highestRecorded the highest offset that the journal has ever recorded for this replica, or empty if this
      *     entry does not say
      */
-    record Position(Watermark watermark, Optional<EpochOffset> highestRecorded) implements JournalEntry {
+    record WatermarkOnly(Watermark watermark, Optional<EpochOffset> highestRecorded) implements JournalEntry {
 
-        Position(Watermark watermark) {
+        WatermarkOnly(Watermark watermark) {
             this(watermark, Optional.empty());
         }
     }

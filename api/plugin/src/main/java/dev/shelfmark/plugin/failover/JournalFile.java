@@ -39,7 +39,7 @@ final class JournalFile {
     static final String NAME = "shelfmark-journal";
 
     private static final Logger LOG = LoggerFactory.getLogger(JournalFile.class);
-    private static final String FORMAT = "version 1";
+    private static final String FORMAT = "version 2";
     private static final String CATALOGUE = "catalogue ";
 
     /** How long a caller waits for a sync. */

@@ -31,7 +31,7 @@ import java.util.zip.CRC32C;
  * checksum kind      topic-id partition time-ms  min-version offsets raised-at (words of its kind)
  * 5e1f03aa UPLOADS   2Yx1o4nJ 7         17983…   0           4:199   17983…  4:99 segment segment …
  * 0c77b2d1 DELETIONS 2Yx1o4nJ 7         17983…   0           -       0       generation first-offset false id:state …
- * 91d4e6b0 POSITION  2Yx1o4nJ 7         17983…   0           4:199   17983…  highest-recorded
+ * 91d4e6b0 WATERMARK 2Yx1o4nJ 7         17983…   0           4:199   17983…  highest-recorded
  * </pre>
  *
  * <p>A segment is written as its values, separated by commas. Each line has its own checksum, so damage to one line
@@ -53,13 +53,13 @@ record JournalLine(Kind kind, long timeMs, String text) {
     enum Kind {
         UPLOADS,
         DELETIONS,
-        POSITION,
+        WATERMARK,
         STOPPED
     }
 
     static JournalLine of(PartitionKey key, long timeMs, JournalEntry entry) {
         List<Object> words = new ArrayList<>();
-        Kind kind = entry instanceof JournalEntry.Stopped ? Kind.STOPPED : Kind.POSITION;
+        Kind kind = entry instanceof JournalEntry.Stopped ? Kind.STOPPED : Kind.WATERMARK;
         if (entry instanceof JournalEntry.Uploads uploads) {
             kind = Kind.UPLOADS;
             words.add(encode(uploads.from()));
@@ -68,11 +68,11 @@ record JournalLine(Kind kind, long timeMs, String text) {
             kind = Kind.DELETIONS;
             words.addAll(List.of(deletions.generation(), deletions.firstOffset(), false));
             deletions.states().forEach((id, state) -> words.add(TextualId.of(id) + ":" + state.code()));
-        } else if (entry instanceof JournalEntry.Position position) {
-            position.highestRecorded()
+        } else if (entry instanceof JournalEntry.WatermarkOnly only) {
+            only.highestRecorded()
                     .ifPresent(highest -> words.add(encode(Map.of(highest.epoch(), highest.offset()))));
         }
-        Watermark mark = entry.watermark();
+        Watermark watermark = entry.watermark();
         words.addAll(
                 0,
                 List.of(
@@ -80,9 +80,9 @@ record JournalLine(Kind kind, long timeMs, String text) {
                         TextualId.of(key.topicId()),
                         key.partition(),
                         timeMs,
-                        mark.minVersion(),
-                        encode(mark.offsets()),
-                        mark.raisedAtSeconds()));
+                        watermark.minVersion(),
+                        encode(watermark.offsets()),
+                        watermark.raisedAtSeconds()));
         String content = join(" ", words);
         return new JournalLine(kind, timeMs, checksum(content) + " " + content);
     }
@@ -125,9 +125,9 @@ record JournalLine(Kind kind, long timeMs, String text) {
         return Stream.of(text.split(" ", -1)).skip(COMMON_WORDS).toList();
     }
 
-    /** Same as {@link JournalEntry.Position#highestRecorded}, and empty for the other kinds. */
+    /** Same as {@link JournalEntry.WatermarkOnly#highestRecorded}, and empty for the other kinds. */
     Optional<EpochOffset> highestRecorded() {
-        return kind == Kind.POSITION
+        return kind == Kind.WATERMARK
                 ? wordsOfKind().stream().findFirst().map(word -> Watermark.latestOf(decodeOffsets(word)))
                 : Optional.empty();
     }

@@ -86,7 +86,7 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
 
     /** What a replay may do, according to the last poll. */
     enum Permission {
-        /** The database is not trusted, or another process may be working as this broker. */
+        /** The database is not accepted, or another process may be working as this broker. */
         NONE,
         /**
          * The cluster is not ready, so a replay may not commit. We still look for lost commits, because a rollback to
@@ -314,7 +314,7 @@ final class ReplayScheduler implements WatermarkGuard.Listener {
     }
 
     private void quarantine(PartitionKey key, long requiredVersion, String why) {
-        if (assignments.isAssigned(key) && quarantines.put(key, Quarantine.rolledBack(requiredVersion)) == null) {
+        if (assignments.isAssigned(key) && quarantines.put(key, Quarantine.lostCommits(requiredVersion)) == null) {
             LOG.warn(
                     "Cluster {}: {}-{} ({}) is quarantined, because {}. This broker cannot replay what is missing."
                             + " Its tiered storage is paused on this broker, and other partitions are unaffected. Run 'shelfmark repair' (docs/guides/repair.md)",

@@ -192,7 +192,7 @@ final class AdmissionRules {
     static SourceOfTruth sourceOfTruth(@Nullable CatalogueCheckpoint seen, Observation now) {
         SourceOfTruth source = now.cluster().state().sourceOfTruth();
         boolean wasCatalogue = seen != null && seen.authoritative();
-        return source == SourceOfTruth.NOWHERE && wasCatalogue ? SourceOfTruth.CATALOGUE : source;
+        return source == SourceOfTruth.NEITHER && wasCatalogue ? SourceOfTruth.CATALOGUE : source;
     }
 
     static boolean isAuthoritative(@Nullable CatalogueCheckpoint seen, Observation now) {
@@ -209,7 +209,7 @@ final class AdmissionRules {
         BrokerRecord stored = coordination.broker(brokerId);
         String lastDirectory = stored.registration().directoryId();
         boolean ranFromOtherDirectory =
-                !lastDirectory.isEmpty() && !seen.directoryId().isEmpty() && !lastDirectory.equals(seen.directoryId());
+                !lastDirectory.isEmpty() && !lastDirectory.equals(seen.directoryId());
         return seen.isAbout(coordination) && stored.counter() > seen.counter() && !ranFromOtherDirectory;
     }
 

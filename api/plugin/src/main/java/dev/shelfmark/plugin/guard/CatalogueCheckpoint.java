@@ -1,5 +1,6 @@
 package dev.shelfmark.plugin.guard;
 
+import java.util.Locale;
 import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
 import dev.shelfmark.store.cluster.CoordinationState;
 import java.io.IOException;
@@ -16,23 +17,22 @@ import java.util.TreeSet;
  *
  * <pre>
  * catalogue xtzWWN4bTjitpL3kfd9s5g
- * source-of-truth yes
+ * source-of-truth catalogue
  * revision 3
  * address db-1:5432/shelfmark
  * replaced 3qPd4uKxSRSfVqfTVP6KrQ
- * counter 3 500
+ * counter 500
  * directory Yd1Zf0mYQ5y0n1yWq3Zb7A
  * server 7301846212345678901/2/16384
  * </pre>
  *
  * @param catalogueId the catalogue's id
  * @param replaced the ids of the catalogues that this one replaced
- * @param source the source of truth; the file says {@code yes} for the catalogue, {@code no} for Kafka's metadata
- *     topic, and {@code unknown} for neither
+ * @param source the source of truth: {@code catalogue}, {@code topic} or {@code neither}
  * @param revision the revision of the cluster's record
  * @param address where the catalogue was, from {@link dev.shelfmark.store.CatalogueStore#address}
  * @param counter this broker's counter, which rises as the broker commits; used to detect an older copy of its disks
- * @param directoryId a random id for the directory that holds the file; empty if the file contains none
+ * @param directoryId a random id for the directory that holds the file
  * @param serverId the id of the database server that held the catalogue; empty if it is not known
  */
 record CatalogueCheckpoint(
@@ -45,85 +45,64 @@ record CatalogueCheckpoint(
         String directoryId,
         String serverId) {
 
-    private static final Set<String> SINGLE_KEYS =
-            Set.of("catalogue", "source-of-truth", "revision", "address", "directory", "server");
-
-    /**
-     * Keys from early releases. They can survive in the file of an idle broker, which has had no reason to rewrite it.
-     */
-    private static final Set<String> OBSOLETE_KEYS =
-            Set.of("process", "synchronous", "joined-round", "concluded-round", "suspicion", "doubt", "missing");
+    /** The keys that every file has exactly once. */
+    private static final Set<String> KEYS =
+            Set.of("catalogue", "source-of-truth", "revision", "address", "counter", "directory", "server");
 
     CatalogueCheckpoint {
         replaced = Set.copyOf(replaced);
     }
 
-    static CatalogueCheckpoint parse(List<String> lines, int brokerId) throws IOException {
+    static CatalogueCheckpoint parse(List<String> lines) throws IOException {
         try {
-            return parseLines(lines, brokerId);
-        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+            return parseLines(lines);
+        } catch (IllegalArgumentException e) {
             throw new IOException("it is damaged: " + e.getMessage(), e);
         }
     }
 
-    private static CatalogueCheckpoint parseLines(List<String> lines, int brokerId) throws IOException {
+    private static CatalogueCheckpoint parseLines(List<String> lines) throws IOException {
         Map<String, String> values = new HashMap<>();
         Set<String> replaced = new TreeSet<>();
-        Map<Integer, Long> counters = new HashMap<>();
         for (String line : lines) {
             int space = line.indexOf(' ');
             String key = space < 0 ? line : line.substring(0, space);
             String value = space < 0 ? "" : line.substring(space + 1);
             if (key.equals("replaced")) {
                 replaced.add(value);
-            } else if (key.equals("counter")) {
-                String[] words = value.split(" ", -1);
-                counters.put(Integer.parseInt(words[0]), Long.parseLong(words[1]));
-            } else if (SINGLE_KEYS.contains(key)) {
+            } else if (KEYS.contains(key)) {
                 values.put(key, value);
-            } else if (!OBSOLETE_KEYS.contains(key)) {
+            } else {
                 throw new IOException("it has a line '" + key + "' that this build does not know");
             }
         }
-        String catalogueId = values.getOrDefault("catalogue", "");
-        if (catalogueId.isEmpty()) {
-            throw new IOException("it names no catalogue");
-        }
         return new CatalogueCheckpoint(
-                catalogueId,
+                required(values, "catalogue"),
                 replaced,
-                parseSource(values.getOrDefault("source-of-truth", "no")),
-                Long.parseLong(values.getOrDefault("revision", "0")),
+                SourceOfTruth.valueOf(required(values, "source-of-truth").toUpperCase(Locale.ROOT)),
+                Long.parseLong(required(values, "revision")),
                 values.getOrDefault("address", ""),
-                counters.getOrDefault(brokerId, 0L),
-                values.getOrDefault("directory", ""),
+                Long.parseLong(required(values, "counter")),
+                required(values, "directory"),
                 values.getOrDefault("server", ""));
     }
 
-    private static SourceOfTruth parseSource(String word) {
-        return switch (word) {
-            case "yes" -> SourceOfTruth.CATALOGUE;
-            case "no" -> SourceOfTruth.TOPIC;
-            default -> SourceOfTruth.NOWHERE;
-        };
+    private static String required(Map<String, String> values, String key) throws IOException {
+        String value = values.getOrDefault(key, "");
+        if (value.isEmpty()) {
+            throw new IOException("it names no " + key);
+        }
+        return value;
     }
 
-    private String sourceAsWord() {
-        return switch (source) {
-            case CATALOGUE -> "yes";
-            case TOPIC -> "no";
-            case NOWHERE -> "unknown";
-        };
-    }
-
-    List<String> lines(int brokerId) {
+    List<String> lines() {
         List<String> lines = new ArrayList<>();
         lines.add("catalogue " + catalogueId);
-        lines.add("source-of-truth " + sourceAsWord());
+        lines.add("source-of-truth " + source.name().toLowerCase(Locale.ROOT));
         lines.add("revision " + revision);
         lines.add("address " + address);
         new TreeSet<>(replaced).forEach(id -> lines.add("replaced " + id));
-        lines.add("counter " + brokerId + " " + counter);
+        lines.add("counter " + counter);
         lines.add("directory " + directoryId);
         lines.add("server " + serverId);
         return lines;

@@ -12,7 +12,7 @@ import java.util.Optional;
  * was copied from another broker is refused:
  *
  * <pre>
- * version 1
+ * version 2
  * cluster lkc-1
  * broker 3
  * (lines of the content)
@@ -30,7 +30,7 @@ final class CheckpointFile {
     CheckpointFile(StateDirectory directory, String name, String clusterId, int brokerId) {
         this.directory = directory;
         this.name = name;
-        this.header = List.of("version 1", "cluster " + clusterId, "broker " + brokerId);
+        this.header = List.of("version 2", "cluster " + clusterId, "broker " + brokerId);
     }
 
     Path path() {

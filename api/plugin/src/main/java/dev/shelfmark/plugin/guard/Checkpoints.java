@@ -90,13 +90,12 @@ final class Checkpoints {
         if (!isLoaded) {
             try {
                 Optional<List<String>> lines = file.read();
-                seen = lines.isPresent() ? CatalogueCheckpoint.parse(lines.get(), brokerId) : null;
-                // If the file has obsolete lines, treat it as not written, so that the next poll replaces it.
-                written = seen != null && lines.equals(Optional.of(seen.lines(brokerId))) ? seen : null;
+                seen = lines.isPresent() ? CatalogueCheckpoint.parse(lines.get()) : null;
+                written = seen;
             } catch (IOException | RuntimeException e) {
                 throw new UnusableFileException(file.path(), e);
             }
-            if (seen != null && !seen.directoryId().isEmpty()) {
+            if (seen != null) {
                 directoryId = seen.directoryId();
             }
 
@@ -121,7 +120,7 @@ final class Checkpoints {
     }
 
     /** Saves what a poll found, once the broker has accepted the database. */
-    void saveTrusted(Observation now) {
+    void saveAccepted(Observation now) {
         CoordinationState coordination = now.coordination();
         Set<String> replaced = new TreeSet<>(coordination.replaces());
         long counter = coordination.broker(brokerId).counter();
@@ -151,7 +150,7 @@ final class Checkpoints {
         write(seen);
     }
 
-    /** Returns this broker's counter. Call {@link #saveTrusted} first. */
+    /** Returns this broker's counter. Call {@link #saveAccepted} first. */
     long counter() {
         return Objects.requireNonNull(seen).counter();
     }
@@ -174,7 +173,7 @@ final class Checkpoints {
             return;
         }
         lastWrite = writer.submit(() -> {
-            file.write(next.lines(brokerId));
+            file.write(next.lines());
             return true;
         });
         try {

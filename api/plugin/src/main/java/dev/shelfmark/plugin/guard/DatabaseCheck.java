@@ -213,7 +213,7 @@ public final class DatabaseCheck {
         CoordinationState coordination = now.coordination();
         if (duplicates.register(checkpoints.directoryId()).isPresent()) {
             notices.publish(
-                    new Refusal(Refusal.Kind.STRANGER, coordination.catalogueId(), Set.of(), refusal.reason()), now);
+                    new Refusal(Refusal.Kind.FOREIGN_PROCESS, coordination.catalogueId(), Set.of(), refusal.reason()), now);
         } else if (duplicates.isRegistered()) {
             writer.writePause(coordination, refusal);
         }
@@ -243,13 +243,13 @@ public final class DatabaseCheck {
 
     /** Updates the checkpoint, the repair locks and the cache, and only then lets calls use the database. */
     private Verdict admit(Observation now) {
-        checkpoints.saveTrusted(now);
+        checkpoints.saveAccepted(now);
         failover.onPoll(now.cluster().state(), now.coordination().repairLock());
         if (!checkedServer.isAccepted()) {
             failover.onServerChanged();
             checkedServer.accept(now.serverChanges());
         }
-        // This comes last, because the background work can run only once the database is trusted.
+        // This comes last, because the background work can run only once the database is accepted.
         failover.afterPoll();
         if (duplicates.isRegistered()) {
             tryToPublish(notices::onAdmitted);
@@ -312,7 +312,7 @@ public final class DatabaseCheck {
         writer.onCommit();
     }
 
-    /** Whether commits may begin: the store is trusted, and no other process can be working as this broker. Thread-safe. */
+    /** Whether commits may begin: the database is accepted, and no other process can be working as this broker. Thread-safe. */
     public boolean mayWrite() {
         return duplicates.isRegistered() && checkedServer.isAccepted();
     }

@@ -12,7 +12,7 @@ import java.time.Instant;
  * <p>Two processes with the same id share a single notice. For example, a staging copy of broker 1 reaches the
  * production database, and writes that this is the wrong catalogue. Taken at face value, that would call for a
  * recovery. However, the real broker 1 is working with the catalogue, so it changes the notice's kind to
- * {@code STRANGER}, and the copy keeps that kind whenever it renews the notice.
+ * {@code FOREIGN_PROCESS}, and the copy keeps that kind whenever it renews the notice.
  *
  * <p>Only the polling thread calls this class.
  */
@@ -33,7 +33,7 @@ final class RefusalNotices {
         ProcessRefusal last = registration.get().refusal();
         if (last != null
                 && last.process().equals(broker.process())
-                && last.refusal().kind() == Refusal.Kind.STRANGER) {
+                && last.refusal().kind() == Refusal.Kind.FOREIGN_PROCESS) {
             // The real broker has marked this notice as a stranger's, and renewing it must not undo that.
             notice = notice.asOfUnregisteredProcess();
         }

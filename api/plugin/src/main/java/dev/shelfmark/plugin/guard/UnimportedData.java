@@ -35,7 +35,7 @@ final class UnimportedData {
                 .map(evidence ->
                         "cluster " + broker.clusterId() + " was registered as new and never imported, but " + evidence
                                 + "; if this is the right database, run 'shelfmark migrate'. If that refuses, set the cluster to"
-                                + " restoring and recover it: docs/guides/migration.md#metadata-is-missing");
+                                + " recovering and recover it: docs/guides/migration.md#metadata-is-missing");
     }
 
     /** Even if the broker has lost its checkpoint, its registration still shows that it has used the catalogue. */

@@ -758,7 +758,7 @@ final class BridgeTest {
     @Test
     void whileABackupIsRestoredNothingIsAnswered() {
         start(ClusterState.IMPORTING);
-        moveAndAwait(ClusterState.RESTORING);
+        moveAndAwait(ClusterState.RECOVERING);
         assertThat(broker.isReady(partition)).isFalse();
         assertThatThrownBy(this::listed)
                 .isInstanceOf(ReplicaNotAvailableException.class)
@@ -766,7 +766,7 @@ final class BridgeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"BRIDGED,READY", "READY,IMPORTING", "READY,DRAINING_TO_READY", "RESTORING,IMPORTING"})
+    @CsvSource({"BRIDGED,READY", "READY,IMPORTING", "READY,DRAINING_TO_READY", "RECOVERING,IMPORTING"})
     void aRevisionThatFallsClosesTheBrokerUntilItIsAccepted(
             ClusterState seen, ClusterState backup, @TempDir Path disk) {
         move(backup);
@@ -857,7 +857,7 @@ final class BridgeTest {
         put(ClusterState.READY, CatalogueCondition.REGISTERED_AS_NEW);
         // The first read of the record is outdated by the time that the broker has registered.
         server.restored = server.database.clusters().stream().findFirst();
-        move(ClusterState.RESTORING);
+        move(ClusterState.RECOVERING);
         AtomicInteger reads = new AtomicInteger();
         server.beforePoll = () -> server.restored = server.restored.filter(stale -> reads.incrementAndGet() == 1);
         List<ClusterState> acknowledged = new CopyOnWriteArrayList<>();

@@ -133,7 +133,7 @@ class FailoverRulesTest {
 
     private void lockUntil(long version) {
         locks.adopt(
-                new RepairLock(1, List.of(new QuarantinedPartition(ORDERS, "orders", Quarantine.rolledBack(version)))));
+                new RepairLock(1, List.of(new QuarantinedPartition(ORDERS, "orders", Quarantine.lostCommits(version)))));
     }
 
     private void examine() {
@@ -235,7 +235,7 @@ class FailoverRulesTest {
         assertThat(stored().highestOffsets()).isEqualTo(Map.of(4, 9L));
         assertThat(journal.partitionsWithLostCommits()).containsExactly(ORDERS);
         assertThat(scheduler.quarantines())
-                .isEqualTo(Map.of(ORDERS, Quarantine.rolledBack(Generations.firstVersion(SECOND + 1))));
+                .isEqualTo(Map.of(ORDERS, Quarantine.lostCommits(Generations.firstVersion(SECOND + 1))));
 
         repairTo(Generations.firstVersion(SECOND + 1));
         poll();
@@ -310,7 +310,7 @@ class FailoverRulesTest {
     void uploadsFromBeforeARepairAreNotReplayedAfterIt() {
         journalUpload(0, 0);
         repairTo(Generations.firstVersion(SECOND + 1));
-        journal.append(ORDERS, new JournalEntry.Position(watermark(SECOND + 1, 4, 9)));
+        journal.append(ORDERS, new JournalEntry.WatermarkOnly(watermark(SECOND + 1, 4, 9)));
 
         examine();
 

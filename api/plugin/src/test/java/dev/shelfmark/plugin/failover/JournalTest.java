@@ -328,7 +328,7 @@ class JournalTest {
 
     /** Returns the entry with which a broker notes a repair that begins in a moment. */
     private JournalEntry repair() {
-        return new JournalEntry.Position(Watermark.atVersion(Generations.begin(0, now.plusSeconds(1))));
+        return new JournalEntry.WatermarkOnly(Watermark.atVersion(Generations.begin(0, now.plusSeconds(1))));
     }
 
     @Test

@@ -97,7 +97,7 @@ class JournalWriterTest {
     }
 
     private void tell(int epoch, long offset) {
-        journal.append(ORDERS, new JournalEntry.Position(Watermark.of(0, epoch, offset, Instant.now())));
+        journal.append(ORDERS, new JournalEntry.WatermarkOnly(Watermark.of(0, epoch, offset, Instant.now())));
     }
 
     private JournalEntry.Uploads lastEntry() {
@@ -279,7 +279,7 @@ class JournalWriterTest {
         store.commit(ORDERS, commit);
         journal.append(
                 ORDERS,
-                new JournalEntry.Position(Watermark.atVersion(commit.summary().version())));
+                new JournalEntry.WatermarkOnly(Watermark.atVersion(commit.summary().version())));
     }
 
     private PartitionCommit newGeneration() {

@@ -82,7 +82,7 @@ class LogComparisonTest {
 
     /** Offsets up to 99 were tiered, and all records are still on disk. */
     private void turnTieringOffAndOn() {
-        journal.append(ORDERS, new JournalEntry.Position(Watermark.of(0, 4, 99, Instant.EPOCH)));
+        journal.append(ORDERS, new JournalEntry.WatermarkOnly(Watermark.of(0, 4, 99, Instant.EPOCH)));
         journal.onStopped(ORDERS);
         comparison.onStopped(ORDERS);
         lastRemote = EpochOffset.NONE;

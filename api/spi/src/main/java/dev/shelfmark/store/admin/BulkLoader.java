@@ -15,18 +15,18 @@ import java.util.Map;
  * cluster was declared ready, changes nothing. Each change renews the claim.
  *
  * <p>Methods fail like those of {@link CatalogueStore}, including with an unknown outcome. After a failure, read
- * {@link #checkpoints} and {@link #progress} again.
+ * {@link #positions} and {@link #progress} again.
  */
 public interface BulkLoader extends AutoCloseable {
 
     /** Whether the cluster's catalogue is empty, which means that no partition has ever been written. */
     boolean empty();
 
-    /** Returns the checkpoint of each source. Sources without one are left out. */
-    Map<Integer, Checkpoint> checkpoints();
+    /** Returns the position of each source. Sources without one are left out. */
+    Map<Integer, ImportPosition> positions();
 
     /**
-     * Returns the partitions that have been loaded beyond the source's checkpoint, each with its last
+     * Returns the partitions that have been loaded beyond the source's position, each with its last
      * {@link PartitionLoad#nextOffset}.
      */
     Map<PartitionKey, Long> progress(int source);
@@ -57,17 +57,17 @@ public interface BulkLoader extends AutoCloseable {
     LoadResult load(List<PartitionLoad> loads);
 
     /**
-     * Sets a source's checkpoint, and atomically removes the {@link #progress} entries that the checkpoint has reached.
+     * Sets a source's position, and atomically removes the {@link #progress} entries that the position has reached.
      */
-    LoadResult checkpoint(int source, Checkpoint checkpoint);
+    LoadResult setPosition(int source, ImportPosition position);
 
     /**
-     * Applies the loads like {@link #load}, and if that succeeds, sets the {@link #checkpoint}. A store may do both in
+     * Applies the loads like {@link #load}, and if that succeeds, sets the {@link #setPosition}. A store may do both in
      * one atomic step.
      */
-    default LoadResult loadAndCheckpoint(List<PartitionLoad> loads, int source, Checkpoint checkpoint) {
+    default LoadResult loadAndSetPosition(List<PartitionLoad> loads, int source, ImportPosition position) {
         LoadResult loaded = load(loads);
-        return loaded == LoadResult.LOADED ? checkpoint(source, checkpoint) : loaded;
+        return loaded == LoadResult.LOADED ? setPosition(source, position) : loaded;
     }
 
     /** Renews the claim while there is nothing to load. */
@@ -95,5 +95,5 @@ public interface BulkLoader extends AutoCloseable {
      * @param sourceId identifies the source, in the caller's own format. The offset is meaningless for any other source
      * @param nextOffset the offset to continue from
      */
-    record Checkpoint(String sourceId, long nextOffset) {}
+    record ImportPosition(String sourceId, long nextOffset) {}
 }

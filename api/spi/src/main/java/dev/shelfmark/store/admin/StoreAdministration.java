@@ -231,10 +231,10 @@ public interface StoreAdministration extends AutoCloseable {
     LoadClaim claimLoad(String clusterId, ClusterState during, String holder, Duration term);
 
     /**
-     * Returns the checkpoint of each import source, such as a partition of the metadata topic. This method needs no
-     * claim, so a running import may advance the checkpoints at any moment.
+     * Returns the position of each import source, such as a partition of the metadata topic. This method needs no
+     * claim, so a running import may advance the positions at any moment.
      */
-    Map<Integer, BulkLoader.Checkpoint> checkpoints(String clusterId);
+    Map<Integer, BulkLoader.ImportPosition> importPositions(String clusterId);
 
     @Override
     void close();

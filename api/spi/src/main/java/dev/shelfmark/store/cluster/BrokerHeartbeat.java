@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param clusterId Kafka's cluster id
  * @param brokerId Kafka's broker id
- * @param incarnation identifies one start of the broker's process, so that two processes with the same broker id can be
+ * @param process identifies one start of the broker's process, so that two processes with the same broker id can be
  *     told apart
  * @param beats the number of heartbeats since the process started. If it grows between two reads, the broker is
  *     alive; no clock is needed
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public record BrokerHeartbeat(
         String clusterId,
         int brokerId,
-        String incarnation,
+        String process,
         long beats,
         Mode mode,
         String version,
@@ -59,7 +59,7 @@ public record BrokerHeartbeat(
     public BrokerHeartbeat(
             String clusterId,
             int brokerId,
-            String incarnation,
+            String process,
             long beats,
             Mode mode,
             String version,
@@ -71,7 +71,7 @@ public record BrokerHeartbeat(
         this(
                 clusterId,
                 brokerId,
-                incarnation,
+                process,
                 beats,
                 mode,
                 version,

@@ -14,11 +14,11 @@ public enum CatalogueCondition {
      */
     REGISTERED_AS_NEW,
 
-    /** A repair is under way, or has stopped halfway. The condition lasts until a repair finishes. */
-    REPAIR_UNFINISHED,
+    /** A recovery is under way, or has stopped halfway. The condition lasts until a recovery finishes. */
+    RECOVERY_UNFINISHED,
 
-    /** A repair has reconciled the catalogue with the remote storage, and its record has not changed since. */
-    RECONCILED,
+    /** A recovery has completed the catalogue from the bucket, and its record has not changed since. */
+    RECOVERED,
 
     /** The catalogue is a copy of a lost cluster's catalogue, and no broker has used it yet. */
     RESTORE_UNFINISHED,
@@ -46,15 +46,15 @@ public enum CatalogueCondition {
             return REGISTERED_AS_NEW;
         }
         if (note.equals("'shelfmark repair' has not finished")) {
-            return REPAIR_UNFINISHED;
+            return RECOVERY_UNFINISHED;
         }
         if (note.startsWith("reconciled with the remote storage")) {
-            return RECONCILED;
+            return RECOVERED;
         }
         if (note.startsWith("replaced by cluster ")) {
             return REPLACED;
         }
-        return state == ClusterState.RESTORING && revision == 1 ? RESTORE_UNFINISHED : ORDINARY;
+        return state == ClusterState.RECOVERING && revision == 1 ? RESTORE_UNFINISHED : ORDINARY;
     }
 
     /**
@@ -62,6 +62,6 @@ public enum CatalogueCondition {
      * restore.
      */
     public CatalogueCondition afterOtherChange() {
-        return this == REPAIR_UNFINISHED ? this : ORDINARY;
+        return this == RECOVERY_UNFINISHED ? this : ORDINARY;
     }
 }

@@ -11,8 +11,8 @@ package dev.shelfmark.store.cluster;
  * IMPORTING ──────▶ DRAINING_TO_READY ──▶ READY ──────▶ DRAINING_TO_BRIDGED ──▶ BRIDGED
  *     ◀──── given up ───┘                   ◀──── given up ───┘
  *
- * BRIDGED ── migrate ──▶ IMPORTING      (also, through RESTORING, a READY that 'init' set by mistake)
- * any state ── state set, or a recovery ──▶ RESTORING ──▶ READY, or IMPORTING
+ * BRIDGED ── migrate ──▶ IMPORTING      (also, through RECOVERING, a READY that 'init' set by mistake)
+ * any state ── state set, or a recovery ──▶ RECOVERING ──▶ READY, or IMPORTING
  * </pre>
  */
 public enum ClusterState {
@@ -27,7 +27,7 @@ public enum ClusterState {
     /** The topic is the source of truth again. The catalogue stays as it was at the rollback. */
     BRIDGED(SourceOfTruth.TOPIC),
     /** Tiered storage is paused for a recovery or a move, and the catalogue may lack rows. Brokers refuse all calls. */
-    RESTORING(SourceOfTruth.NOWHERE);
+    RECOVERING(SourceOfTruth.NEITHER);
 
     private final SourceOfTruth sourceOfTruth;
 
@@ -52,6 +52,6 @@ public enum ClusterState {
         /** The catalogue. */
         CATALOGUE,
         /** Neither side can be trusted, so brokers must not answer. */
-        NOWHERE
+        NEITHER
     }
 }

@@ -25,13 +25,13 @@ public record ProcessRefusal(String process, Instant at, Refusal refusal) {
     }
 
     /**
-     * Returns a copy of this notice with the kind {@code STRANGER}, for a process that has turned out not to be the
+     * Returns a copy of this notice with the kind {@code FOREIGN_PROCESS}, for a process that has turned out not to be the
      * registered broker.
      */
     public ProcessRefusal asOfUnregisteredProcess() {
         return new ProcessRefusal(
                 process,
                 at,
-                new Refusal(Refusal.Kind.STRANGER, refusal.catalogueId(), refusal.seenIds(), refusal.reason()));
+                new Refusal(Refusal.Kind.FOREIGN_PROCESS, refusal.catalogueId(), refusal.seenIds(), refusal.reason()));
     }
 }

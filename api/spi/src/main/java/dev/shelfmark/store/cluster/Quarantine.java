@@ -18,10 +18,9 @@ public record Quarantine(Cause cause, long requiredVersion) {
     /** Why a partition is refused. The names are stored, so they must not change. */
     public enum Cause {
         /**
-         * The database has lost uploads that the leader relies on, and the leader cannot replay them. Despite its name,
-         * this has nothing to do with {@code shelfmark rollback}.
+         * The database has lost uploads that the leader relies on, and the leader cannot replay them.
          */
-        ROLLED_BACK,
+        LOST_COMMITS,
 
         /**
          * A failover may have lost changes. This cause is no longer written, but can survive in the record of a removed
@@ -43,8 +42,8 @@ public record Quarantine(Cause cause, long requiredVersion) {
      * Creates the quarantine of a partition whose commits the database has lost. It ends when a repair brings the
      * partition to the given version or a later one.
      */
-    public static Quarantine rolledBack(long requiredVersion) {
-        return new Quarantine(Cause.ROLLED_BACK, requiredVersion);
+    public static Quarantine lostCommits(long requiredVersion) {
+        return new Quarantine(Cause.LOST_COMMITS, requiredVersion);
     }
 
     /** Creates the quarantine of a partition whose repair will end at the given version or a later one. */
@@ -60,7 +59,7 @@ public record Quarantine(Cause cause, long requiredVersion) {
     /** Returns a human-readable description of the cause, as a sentence without a full stop. */
     public String describe() {
         return switch (cause) {
-            case ROLLED_BACK -> "the catalogue lacks uploads that the partition's leader relies on, and cannot replay";
+            case LOST_COMMITS -> "the catalogue lacks uploads that the partition's leader relies on, and cannot replay";
             case UNPROVED -> "a database failover may have lost changes that no running broker remembers";
             case UNDER_REPAIR -> "its repair has not finished";
             case DAMAGED -> "its rows are incomplete or cannot be read";

@@ -45,7 +45,7 @@ public record Refusal(Kind kind, String catalogueId, Set<String> seenIds, String
          * The refusal comes from a process that is not the real broker, such as a staging copy. The registered broker
          * with the same id is using the catalogue without problems.
          */
-        STRANGER;
+        FOREIGN_PROCESS;
 
         /**
          * Whether this kind means that the catalogue is at fault, provided that the refusal comes from the real broker.

@@ -299,7 +299,7 @@ final class Accidents {
                     Accidents::restoreOldBackup,
                     (watched, topic) -> {
                         String pause =
-                                "state set " + watched.cluster().clusterId() + " restoring --yes --note recovery";
+                                "state set " + watched.cluster().clusterId() + " recovering --yes --note recovery";
                         assertThat(watched.operate("state")).containsIgnoringWhitespaces(pause);
                         watched.operate(pause);
                         watched.mend("repair");

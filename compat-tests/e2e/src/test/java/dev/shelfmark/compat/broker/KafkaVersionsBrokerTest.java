@@ -161,7 +161,7 @@ final class KafkaVersionsBrokerTest {
                             "the journal's entries for %s. If one is STOPPED, Kafka calls onStopPartitions at shutdown",
                             topic)
                     .contains("UPLOADS")
-                    .isSubsetOf("UPLOADS", "POSITION");
+                    .isSubsetOf("UPLOADS", "WATERMARK");
         }
     }
 
@@ -203,7 +203,7 @@ final class KafkaVersionsBrokerTest {
                     "the watermark from Kafka's files",
                     () -> assertThat(first.resolve("shelfmark-journal"))
                             .content()
-                            .containsPattern("POSITION " + topic.id() + " 0 \\d+ 0 0:" + lastRemoteOffset + " "));
+                            .containsPattern("WATERMARK " + topic.id() + " 0 \\d+ 0 0:" + lastRemoteOffset + " "));
         }
     }
 

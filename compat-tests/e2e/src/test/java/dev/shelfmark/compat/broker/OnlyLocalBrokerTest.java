@@ -60,7 +60,7 @@ final class OnlyLocalBrokerTest {
         close(topic.cluster());
         TwoBrokers.eventually(
                 "the broker to close",
-                () -> assertThat(leader.logLines("is being restored")).isNotEmpty());
+                () -> assertThat(leader.logLines("is being recovered")).isNotEmpty());
         leader.pause();
         RecoveryBrokerTest.copy(catalogue.server(), "backup", JdbcCatalogue.DATABASE);
         close(topic.cluster());
@@ -82,7 +82,7 @@ final class OnlyLocalBrokerTest {
     }
 
     private void close(TestCluster cluster) {
-        String line = "state set " + cluster.clusterId() + " restoring --yes --note backup --config "
+        String line = "state set " + cluster.clusterId() + " recovering --yes --note backup --config "
                 + directory.resolve(ShelfmarkCommand.CONFIG);
         ShelfmarkCommand.inProcess(Clock.systemUTC(), line.split(" ", -1)).exits(0);
     }

@@ -331,7 +331,7 @@ class RestoreBrokerTest {
 
                 assertThat(lost.run(Step.FINISH, admin).exits(4).output())
                         .contains("was set again: 2", "group behind (its consumers must be stopped)");
-                assertThat(states(catalogue)).containsOnly(ClusterState.RESTORING);
+                assertThat(states(catalogue)).containsOnly(ClusterState.RECOVERING);
             }
             Awaitility.await("the consumer to leave its group")
                     .atMost(LIMIT)
@@ -484,7 +484,7 @@ class RestoreBrokerTest {
             lost.run(Step.WRITE, "--wait", "1s").exits(0);
             Path firstRun = Files.move(lost.restored(), lost.restored().resolveSibling("first-run"));
             lost.run(Step.WRITE, "--wait", "1s").exits(0);
-            assertThat(states(catalogue)).containsExactly(ClusterState.RESTORING, ClusterState.RESTORING);
+            assertThat(states(catalogue)).containsExactly(ClusterState.RECOVERING, ClusterState.RECOVERING);
             Path secondRun = Files.move(lost.restored(), lost.restored().resolveSibling("second-run"));
             Files.move(firstRun, lost.restored());
             assertThat(lost.run(Step.FINISH).exits(1).output()).contains("use the directories of its last run");
@@ -495,7 +495,7 @@ class RestoreBrokerTest {
             FileTrees.delete(cluster.broker(1).data().resolve("orders-0"));
             lost.startNodes();
             assertThat(lost.run(Step.FINISH).exits(1).output()).contains("orders-0 lack their restored logs");
-            assertThat(states(catalogue)).containsExactly(ClusterState.RESTORING, ClusterState.RESTORING);
+            assertThat(states(catalogue)).containsExactly(ClusterState.RECOVERING, ClusterState.RECOVERING);
 
             lost.loseDisks();
             lost.copyDirectories();
@@ -507,7 +507,7 @@ class RestoreBrokerTest {
                 write(Map.of("bootstrap.servers", "127.0.0.1:" + oldPort), partition, 3_000);
                 Awaitility.await("the old broker to stay closed")
                         .atMost(LIMIT)
-                        .until(() -> !old.logLines("is being restored").isEmpty());
+                        .until(() -> !old.logLines("is being recovered").isEmpty());
                 assertThat(read(client, Map.of(partition, end), "read_committed"))
                         .isEqualTo(all);
                 assertThat(objects(orders)).isEqualTo(objects);

@@ -67,7 +67,7 @@ final class TieringOffAndOnBrokerTest {
             // it.
             broker.pause();
             RecoveryBrokerTest.copy(catalogue.server(), "backup", JdbcCatalogue.DATABASE);
-            run("state set " + cluster.clusterId() + " restoring --yes --note backup")
+            run("state set " + cluster.clusterId() + " recovering --yes --note backup")
                     .exits(0);
             broker.resume();
             run("repair --yes --trust-bucket" + brokersAndBucket(cluster)).exits(0);

@@ -273,7 +273,7 @@ final class UntidyMigrationBrokerTest {
 
             Path broker = cluster.directory().resolve("broker-1/server.properties");
             String dump = "dump --topic forgotten --partition 0 --broker-config " + broker;
-            // The command warns that this catalogue is restoring, and so exits with 1.
+            // The command warns that this catalogue is recovering, and so exits with 1.
             assertThat(run(dump + " --to-offset " + (forgottenRecords - 1), "scratch")
                             .exits(1)
                             .output()

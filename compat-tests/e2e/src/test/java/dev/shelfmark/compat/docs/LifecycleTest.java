@@ -125,13 +125,13 @@ final class LifecycleTest {
 
     private void removeABroker() throws Exception {
         SOON.until(
-                () -> server.number("kafka", "select counter from shelfmark.broker_progress where broker_id = 3") > 0);
+                () -> server.number("kafka", "select counter from shelfmark.broker_coordination where broker_id = 3") > 0);
         assertThatThrownBy(() -> run("Remove a broker", 0)).hasMessageContaining("registered with Kafka");
         Objects.requireNonNull(brokers.remove(3)).close();
         // As after a kill. Unless it is forgotten, the move waits for this process.
         server.execute(
                 "kafka",
-                "update shelfmark.broker_progress set registration_state = 'running', registered_process = 'killed' where broker_id = 3");
+                "update shelfmark.broker_coordination set registration_state = 'running', registered_process = 'killed' where broker_id = 3");
         clock = Clock.offset(clock, Duration.ofMinutes(6));
         run("Remove a broker", 0);
         assertThat(server.query("kafka", "select broker_id from shelfmark.broker_heartbeat"))
@@ -144,14 +144,14 @@ final class LifecycleTest {
         assertThatThrownBy(() -> run("Delete a cluster", 0)).hasMessageContaining("may still be running");
         run("Move the catalogue", 0);
         SOON.until(() -> server.number(
-                        "kafka", "select count(*) from shelfmark.broker_heartbeat where acknowledged = 'restoring'")
+                        "kafka", "select count(*) from shelfmark.broker_heartbeat where acknowledged_state = 'restoring'")
                 == 2);
         run("Back up the catalogue", 0);
         run("Load a backup", 0);
         restart(1, "moved");
         awaitClosed(1, "given another database");
         restart(2, "moved");
-        awaitClosed(1, "is being restored");
+        awaitClosed(1, "is being recovered");
         run("Move the catalogue", 1);
         allWork();
         assertThatThrownBy(() -> run("Load a backup", 0)).hasMessageContaining("already exists");

@@ -134,7 +134,7 @@ class UpgradeTest {
                     "upgrade-schema --dry-run",
                     "init --cluster new --no-broker-check",
                     "state",
-                    "state set released restoring --yes --note x",
+                    "state set released recovering --yes --note x",
                     "topics",
                     "check",
                     "repair --yes")) {
@@ -185,7 +185,7 @@ class UpgradeTest {
                         segment(ORDERS, 3, COPY_SEGMENT_FINISHED),
                         segment(ORDERS, 4, COPY_SEGMENT_STARTED));
         assertThatThrownBy(() -> broker.remoteLogSegmentMetadata(LOST, 0, 0))
-                .as("a partition that has lost its head")
+                .as("a partition that has lost its summary")
                 // DynamoDB keeps highest offsets apart from the summary, and notices their loss first.
                 .hasMessageFindingMatch("but this broker has seen|has segments, but no partition summary");
     }

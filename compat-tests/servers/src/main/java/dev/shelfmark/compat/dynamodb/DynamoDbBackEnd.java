@@ -132,7 +132,7 @@ public final class DynamoDbBackEnd implements StoreBackEnd {
 
         @Override
         public void loseSummary(PartitionKey key) {
-            server.deleteItem(table, "partition#" + key, "HEAD");
+            server.deleteItem(table, "partition#" + key, "#SUMMARY");
         }
 
         @Override
@@ -162,12 +162,12 @@ public final class DynamoDbBackEnd implements StoreBackEnd {
 
         @Override
         public void corruptStatus(String clusterId, int brokerId) {
-            server.corruptState(table, "progress#" + clusterId, ZeroPadded.of(brokerId, 10), "quarantine");
+            server.corruptState(table, "coordination#" + clusterId, ZeroPadded.of(brokerId, 10), "quarantine");
         }
 
         @Override
         public void corruptRegistration(String clusterId, int brokerId) {
-            server.corruptState(table, "progress#" + clusterId, "PRESENCE#" + ZeroPadded.of(brokerId, 10), "state");
+            server.corruptState(table, "coordination#" + clusterId, "REGISTRATION#" + ZeroPadded.of(brokerId, 10), "state");
         }
 
         @Override
@@ -197,7 +197,7 @@ public final class DynamoDbBackEnd implements StoreBackEnd {
 
         @Override
         public void corruptSummary(PartitionKey key) {
-            server.corruptState(table, "partition#" + key, "HEAD", "deletion");
+            server.corruptState(table, "partition#" + key, "#SUMMARY", "deletion");
         }
 
         @Override

@@ -172,7 +172,7 @@ public final class PostgresBackEnd implements StoreBackEnd {
         }
 
         private void changeRecord(String clusterId, int brokerId, String assignment) {
-            database.execute("update shelfmark.broker_progress set " + assignment + " where cluster_id = '" + clusterId
+            database.execute("update shelfmark.broker_coordination set " + assignment + " where cluster_id = '" + clusterId
                     + "' and broker_id = " + brokerId);
         }
 

@@ -237,9 +237,9 @@ public abstract class DegradedStoreContract extends PluginContract {
         assertReadsRetriable(leader, orders, "broker 2");
 
         StoreAdministration administration = administration();
-        setState(harness(), cluster, ClusterState.RESTORING, revision + 1);
+        setState(harness(), cluster, ClusterState.RECOVERING, revision + 1);
         administration.discardUnreadableCoordination(cluster);
-        Awaitility.await().atMost(SLACK).untilAsserted(() -> assertReadsRetriable(leader, orders, "being restored"));
+        Awaitility.await().atMost(SLACK).untilAsserted(() -> assertReadsRetriable(leader, orders, "being recovered"));
 
         administration.replaceCatalogueId(cluster, Optional.of(id), "recovered", Set.of(id));
         setState(harness(), cluster, ClusterState.READY, revision + 2);

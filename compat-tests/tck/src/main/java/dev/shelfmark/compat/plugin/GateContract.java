@@ -72,7 +72,7 @@ public abstract class GateContract extends PluginContract {
     }
 
     @Test
-    @DisplayName("The plugin is closed for an unknown, importing or restoring cluster, and notices each change")
+    @DisplayName("The plugin is closed for an unknown, importing or recovering cluster, and notices each change")
     void clusterStates() throws Exception {
         cluster = newClusterId();
         CatalogueRemoteLogMetadataManager manager = start(1, Map.of());
@@ -85,7 +85,7 @@ public abstract class GateContract extends PluginContract {
         awaitReady(manager);
         manager.onPartitionLeadershipChanges(Set.of(orders), Set.of());
         copy(manager, started(orders, 0, 9));
-        setState(harness(), cluster, ClusterState.RESTORING, 3);
+        setState(harness(), cluster, ClusterState.RECOVERING, 3);
         awaitPaused(manager, "restor");
         setState(harness(), cluster, ClusterState.READY, 4);
         awaitReady(manager);
@@ -103,7 +103,7 @@ public abstract class GateContract extends PluginContract {
         long before = brokerRecord().counter();
         copy(manager, started(anotherPartition(), 0, 9));
         Awaitility.await().atMost(SOON).until(() -> brokerRecord().counter() > before);
-        awaitFile(CHECKPOINT, "counter 1 ");
+        awaitFile(CHECKPOINT, "counter ");
     }
 
     /** Waits until broker 1 has recorded this kind of refusal for the command to read, and returns the refusal. */
@@ -284,7 +284,7 @@ public abstract class GateContract extends PluginContract {
     @DisplayName("A different database at the same address is detected after a restart")
     void anotherDatabase() throws Exception {
         broker(1, onDisk).close();
-        awaitFile(CHECKPOINT, "source-of-truth yes");
+        awaitFile(CHECKPOINT, "source-of-truth catalogue");
         try (StoreHarness another = another()) {
             CatalogueRemoteLogMetadataManager moved = start(another::open, 1, onDisk);
             awaitPaused(moved, store().coordination(cluster).orElseThrow().catalogueId());
@@ -306,7 +306,7 @@ public abstract class GateContract extends PluginContract {
         setState(staging, cluster, ClusterState.READY, 1);
         awaitReady(start(staging::open, 1, onDisk)).close();
 
-        awaitRefused(start(1, onDisk), Refusal.Kind.STRANGER);
+        awaitRefused(start(1, onDisk), Refusal.Kind.FOREIGN_PROCESS);
 
         assertThat(brokerRecord().registration().refusedBecause().orElseThrow().process())
                 .contains("@");
@@ -363,12 +363,12 @@ public abstract class GateContract extends PluginContract {
     @DisplayName("A damaged or foreign checkpoint file keeps the plugin closed until it is removed")
     void badFile() throws Exception {
         broker(1, onDisk).close();
-        awaitFile(CHECKPOINT, "source-of-truth yes");
+        awaitFile(CHECKPOINT, "source-of-truth catalogue");
         CatalogueRemoteLogMetadataManager other = start(2, onDisk);
         awaitPaused(other, "copied from elsewhere");
         other.close();
         Path file = directory.resolve(CHECKPOINT);
-        Files.writeString(file, "version 1\ncluster");
+        Files.writeString(file, "version 2\ncluster");
         CatalogueRemoteLogMetadataManager damaged = start(1, onDisk);
         awaitPaused(damaged, "damaged");
         Files.delete(file);

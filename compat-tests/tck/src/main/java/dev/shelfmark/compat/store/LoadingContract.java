@@ -7,7 +7,7 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.admin.BulkLoader;
-import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
+import dev.shelfmark.store.admin.BulkLoader.ImportPosition;
 import dev.shelfmark.store.admin.BulkLoader.LoadResult;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.PartitionLoad;
@@ -44,14 +44,14 @@ public abstract class LoadingContract extends StoreContract {
         assertThat(loader.load(List.of(next(source, key, version, nextOffset)))).isEqualTo(LoadResult.LOADED);
     }
 
-    private static void checkpoint(BulkLoader loader, int source, long nextOffset) {
-        assertThat(loader.checkpoint(source, new Checkpoint("topic", nextOffset)))
+    private static void setPosition(BulkLoader loader, int source, long nextOffset) {
+        assertThat(loader.setPosition(source, new ImportPosition("topic", nextOffset)))
                 .isEqualTo(LoadResult.LOADED);
-        assertThat(loader.checkpoints()).containsEntry(source, new Checkpoint("topic", nextOffset));
+        assertThat(loader.positions()).containsEntry(source, new ImportPosition("topic", nextOffset));
     }
 
     @Test
-    @DisplayName("A load for a lower or a higher version changes nothing, with or without a checkpoint")
+    @DisplayName("A load for a lower or a higher version changes nothing, with or without a position")
     void wrongVersion() {
         String clusterId = newClusterId();
         setState(harness(), clusterId, ClusterState.IMPORTING, 1);
@@ -64,14 +64,14 @@ public abstract class LoadingContract extends StoreContract {
         for (long expected : new long[] {0, 1, 2, 4}) {
             List<PartitionLoad> loads = List.of(next(SOURCE, key, expected + 1, 50));
             assertThat(loader.load(loads)).as("expecting %s", expected).isEqualTo(LoadResult.VERSION_CONFLICT);
-            assertThat(loader.loadAndCheckpoint(loads, SOURCE, new Checkpoint("topic", 50)))
+            assertThat(loader.loadAndSetPosition(loads, SOURCE, new ImportPosition("topic", 50)))
                     .as("expecting %s", expected)
                     .isEqualTo(LoadResult.VERSION_CONFLICT);
         }
 
         assertThat(new TestPartition(store(), key).summary().version()).isEqualTo(3);
         assertThat(loader.progress(SOURCE)).isEqualTo(Map.of(key, 3L));
-        assertThat(loader.checkpoints()).isEmpty();
+        assertThat(loader.positions()).isEmpty();
         load(loader, SOURCE, key, 4, 50);
     }
 
@@ -101,8 +101,8 @@ public abstract class LoadingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("A checkpoint removes only the progress records that it has reached")
-    void checkpoints() {
+    @DisplayName("A position removes only the progress records that it has reached")
+    void positions() {
         String clusterId = newClusterId();
         setState(harness(), clusterId, ClusterState.IMPORTING, 1);
         PartitionKey near = new PartitionKey(clusterId, UUID.randomUUID(), 0);
@@ -115,29 +115,29 @@ public abstract class LoadingContract extends StoreContract {
         load(killed, SOURCE + 1, other, 1, 5);
         assertThat(killed.progress(SOURCE)).isEqualTo(Map.of(near, 10L, far, 100L));
 
-        checkpoint(killed, SOURCE, 10);
+        setPosition(killed, SOURCE, 10);
         assertThat(killed.progress(SOURCE)).isEqualTo(Map.of(far, 100L));
         killed.close();
 
         BulkLoader next = claim(clusterId);
-        assertThat(next.checkpoints()).isEqualTo(Map.of(SOURCE, new Checkpoint("topic", 10)));
+        assertThat(next.positions()).isEqualTo(Map.of(SOURCE, new ImportPosition("topic", 10)));
         assertThat(next.progress(SOURCE)).isEqualTo(Map.of(far, 100L));
         load(next, SOURCE, near, 2, 20);
-        checkpoint(next, SOURCE, 20);
-        checkpoint(next, SOURCE, 99);
+        setPosition(next, SOURCE, 20);
+        setPosition(next, SOURCE, 99);
         assertThat(next.progress(SOURCE)).isEqualTo(Map.of(far, 100L));
         load(next, SOURCE, far, 3, 120);
         assertThat(next.progress(SOURCE)).isEqualTo(Map.of(far, 120L));
-        checkpoint(next, SOURCE, 110);
+        setPosition(next, SOURCE, 110);
         assertThat(next.progress(SOURCE)).isEqualTo(Map.of(far, 120L));
-        checkpoint(next, SOURCE, 120);
+        setPosition(next, SOURCE, 120);
         assertThat(next.progress(SOURCE)).isEmpty();
         assertThat(next.progress(SOURCE + 1)).isEqualTo(Map.of(other, 5L));
     }
 
     @Test
-    @DisplayName("Loads with a checkpoint leave only the progress records that it has not reached")
-    void loadsWithCheckpoint() {
+    @DisplayName("Loads with a position leave only the progress records that it has not reached")
+    void loadsWithPosition() {
         String clusterId = newClusterId();
         setState(harness(), clusterId, ClusterState.IMPORTING, 1);
         PartitionKey near = new PartitionKey(clusterId, UUID.randomUUID(), 0);
@@ -148,10 +148,10 @@ public abstract class LoadingContract extends StoreContract {
 
         List<PartitionLoad> loads =
                 List.of(next(SOURCE, near, 2, 10), next(SOURCE, far, 1, 11), next(SOURCE + 1, other, 1, 5));
-        assertThat(loader.loadAndCheckpoint(loads, SOURCE, new Checkpoint("topic", 10)))
+        assertThat(loader.loadAndSetPosition(loads, SOURCE, new ImportPosition("topic", 10)))
                 .isEqualTo(LoadResult.LOADED);
 
-        assertThat(loader.checkpoints()).isEqualTo(Map.of(SOURCE, new Checkpoint("topic", 10)));
+        assertThat(loader.positions()).isEqualTo(Map.of(SOURCE, new ImportPosition("topic", 10)));
         assertThat(loader.progress(SOURCE)).isEqualTo(Map.of(far, 11L));
         assertThat(loader.progress(SOURCE + 1)).isEqualTo(Map.of(other, 5L));
         // Succeeds only on the version that the load above has written.
@@ -159,21 +159,21 @@ public abstract class LoadingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("A checkpoint moves without loads, but not after a load that was refused")
-    void checkpointAfterRefusedLoad() {
+    @DisplayName("A position moves without loads, but not after a load that was refused")
+    void positionAfterRefusedLoad() {
         String clusterId = newClusterId();
         setState(harness(), clusterId, ClusterState.IMPORTING, 1);
         PartitionKey key = new PartitionKey(clusterId, UUID.randomUUID(), 0);
         BulkLoader loader = claim(clusterId);
-        Checkpoint first = new Checkpoint("topic", 10);
-        Checkpoint second = new Checkpoint("topic", 20);
-        assertThat(loader.loadAndCheckpoint(List.of(), SOURCE, first)).isEqualTo(LoadResult.LOADED);
+        ImportPosition first = new ImportPosition("topic", 10);
+        ImportPosition second = new ImportPosition("topic", 20);
+        assertThat(loader.loadAndSetPosition(List.of(), SOURCE, first)).isEqualTo(LoadResult.LOADED);
 
         List<PartitionLoad> skipsAVersion = List.of(next(SOURCE, key, 2, 20));
-        assertThat(loader.loadAndCheckpoint(skipsAVersion, SOURCE, second)).isEqualTo(LoadResult.VERSION_CONFLICT);
+        assertThat(loader.loadAndSetPosition(skipsAVersion, SOURCE, second)).isEqualTo(LoadResult.VERSION_CONFLICT);
         List<PartitionLoad> secondIsRefused = List.of(next(SOURCE, key, 1, 15), next(SOURCE, key, 3, 20));
-        assertThat(loader.loadAndCheckpoint(secondIsRefused, SOURCE, second)).isEqualTo(LoadResult.VERSION_CONFLICT);
+        assertThat(loader.loadAndSetPosition(secondIsRefused, SOURCE, second)).isEqualTo(LoadResult.VERSION_CONFLICT);
 
-        assertThat(loader.checkpoints()).isEqualTo(Map.of(SOURCE, first));
+        assertThat(loader.positions()).isEqualTo(Map.of(SOURCE, first));
     }
 }

@@ -153,7 +153,7 @@ public abstract class RemovalContract extends StoreContract {
         partition.put(Segments.finished(120));
         LoadClaim claim = administration.claimLoad(clusterId, ClusterState.READY, "test", Duration.ofMinutes(1));
         try (BulkLoader loader = ((LoadClaim.Granted) claim).loader()) {
-            assertThat(loader.checkpoint(0, new BulkLoader.Checkpoint("topic", 7)))
+            assertThat(loader.setPosition(0, new BulkLoader.ImportPosition("topic", 7)))
                     .isEqualTo(BulkLoader.LoadResult.LOADED);
         }
     }
@@ -165,7 +165,7 @@ public abstract class RemovalContract extends StoreContract {
                     administration.cluster(clusterId),
                     administration.heartbeats(clusterId),
                     administration.coordination(clusterId),
-                    administration.checkpoints(clusterId),
+                    administration.importPositions(clusterId),
                     partition.summary(),
                     listing.partitions(clusterId, null, 10).items(),
                     listing.segments(partition.key(), CatalogueListing.Kept.LIVE, null, 200)

@@ -49,10 +49,10 @@ record LoadLimits(int rows, long bytes) {
      * of the metadata topic, so their summaries count no segments. That is how the next import recognises their rows if
      * this one is killed, and it makes brokers and the comparison reject the partition until then.
      *
-     * @param checkpoint the offset from which an import has to read again if the last part is missing
+     * @param position the offset from which an import has to read again if the last part is missing
      */
-    List<PartitionLoad> split(PartitionLoad load, long checkpoint) {
-        Parts parts = new Parts(load, checkpoint);
+    List<PartitionLoad> split(PartitionLoad load, long position) {
+        Parts parts = new Parts(load, position);
         for (UUID id : load.removed()) {
             parts.makeRoom(0);
             parts.removed.add(id);
@@ -77,7 +77,7 @@ record LoadLimits(int rows, long bytes) {
     /** Collects the parts of one load. A highest offset counts as a row, because years of epochs can add up. */
     private final class Parts {
         private final PartitionLoad whole;
-        private final long checkpoint;
+        private final long position;
         private final List<PartitionLoad> complete = new ArrayList<>();
         private final List<SegmentRecord> added = new ArrayList<>();
         private final List<SegmentRecord> replaced = new ArrayList<>();
@@ -87,9 +87,9 @@ record LoadLimits(int rows, long bytes) {
         private long version;
         private long newestRowVersion;
 
-        Parts(PartitionLoad whole, long checkpoint) {
+        Parts(PartitionLoad whole, long position) {
             this.whole = whole;
-            this.checkpoint = checkpoint;
+            this.position = position;
             this.version = whole.expectedVersion();
         }
 
@@ -100,7 +100,7 @@ record LoadLimits(int rows, long bytes) {
                 String topic = whole.summary().topicName();
                 endPart(
                         new PartitionSummary(newestRowVersion, topic, 0, 0, PartitionDeletion.NONE, offsets),
-                        checkpoint);
+                        position);
             }
             bytesOfPart += bytesOfRow;
         }

@@ -10,7 +10,7 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.BulkLoader;
-import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
+import dev.shelfmark.store.admin.BulkLoader.ImportPosition;
 import dev.shelfmark.store.admin.BulkLoader.LoadResult;
 import dev.shelfmark.store.admin.PartitionLoad;
 import dev.shelfmark.tool.migrate.importer.PartitionReplay.Event;
@@ -36,8 +36,8 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * Imports each metadata partition from its checkpoint to a given end offset. After a temporary failure of the
- * store, it continues from the checkpoints.
+ * Imports each metadata partition from its position to a given end offset. After a temporary failure of the
+ * store, it continues from the positions.
  *
  * <p>Most of an old topic is about segments that were deleted long ago. So if the catalogue does not have a partition
  * yet, we apply all its events in memory, and write only what is left at the end of the metadata partition. The changes
@@ -108,12 +108,12 @@ public final class TopicImport {
     }
 
     /**
-     * Returns the part of the topic that has not been imported yet. If records after a checkpoint were deleted, that
+     * Returns the part of the topic that has not been imported yet. If records after a position were deleted, that
      * later shows up as missing offsets.
      */
     private MetadataTopic rest() {
         Map<Integer, Long> imported = new HashMap<>();
-        loader.checkpoints().forEach((partition, checkpoint) -> imported.put(partition, checkpoint.nextOffset()));
+        loader.positions().forEach((partition, position) -> imported.put(partition, position.nextOffset()));
         return topic.from(imported);
     }
 
@@ -196,7 +196,7 @@ public final class TopicImport {
     }
 
     /**
-     * Imports the rest of one metadata partition, and then moves its checkpoint. Each load records the offset in the
+     * Imports the rest of one metadata partition, and then moves its position. Each load records the offset in the
      * metadata topic up to which its partition has been imported, so no event is applied twice, even if the process is
      * killed before that.
      */
@@ -215,7 +215,7 @@ public final class TopicImport {
 
         /**
          * @param applied the next offset to apply, for each partition that an earlier attempt has imported beyond the
-         *     checkpoint
+         *     position
          */
         SourceImport(Offsets offsets, Map<PartitionKey, Long> applied, LoadLimits loadLimits) {
             this.offsets = offsets;
@@ -283,7 +283,7 @@ public final class TopicImport {
             } else if (writes.isEmpty()) {
                 queue(loader::renew, 0);
             }
-            // The checkpoint counts as one record, like a row.
+            // The position counts as one record, like a row.
             advance(end - windowBegins - (heldRows - heldBefore) - rowsOf(loads) - (isLast ? 1 : 0));
             window.clear();
             windowBegins = end;
@@ -310,20 +310,20 @@ public final class TopicImport {
             return loads;
         }
 
-        /** Queues loads in steps, after the earlier writes have ended. The last step of all moves the checkpoint. */
+        /** Queues loads in steps, after the earlier writes have ended. The last step of all moves the position. */
         private void queue(List<PartitionLoad> loads, boolean isLast) {
             writes.awaitAll();
             beingWritten = loads.stream().map(PartitionLoad::key).collect(Collectors.toSet());
             if (loads.stream().anyMatch(load -> load.nextOffset() == offsets.start())) {
-                // These parts record no progress. Without a checkpoint, the next run would take their rows for foreign.
-                queue(() -> loader.checkpoint(offsets.partition(), checkpointAt(offsets.start())), 0);
+                // These parts record no progress. Without a position, the next run would take their rows for foreign.
+                queue(() -> loader.setPosition(offsets.partition(), positionAt(offsets.start())), 0);
             }
             List<List<PartitionLoad>> steps = inSteps(loads);
             List<PartitionLoad> last = steps.remove(steps.size() - 1);
             steps.forEach(step -> queue(() -> loader.load(step), rowsOf(step)));
             if (isLast) {
-                Checkpoint end = checkpointAt(offsets.end());
-                queue(() -> loader.loadAndCheckpoint(last, offsets.partition(), end), rowsOf(last) + 1);
+                ImportPosition end = positionAt(offsets.end());
+                queue(() -> loader.loadAndSetPosition(last, offsets.partition(), end), rowsOf(last) + 1);
             } else {
                 queue(() -> loader.load(last), rowsOf(last));
             }
@@ -345,8 +345,8 @@ public final class TopicImport {
             return steps;
         }
 
-        private Checkpoint checkpointAt(long offset) {
-            return new Checkpoint(topic.id().toString(), offset);
+        private ImportPosition positionAt(long offset) {
+            return new ImportPosition(topic.id().toString(), offset);
         }
 
         private void queue(Supplier<LoadResult> write, long records) {

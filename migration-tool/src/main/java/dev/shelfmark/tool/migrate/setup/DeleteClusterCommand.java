@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
             "Deletes all catalogue data of a cluster that no longer exists. The cluster's objects"
                     + " remain in the remote storage.",
             "The command refuses if a broker has written a heartbeat within the last day, or within"
-                    + " five minutes if the cluster is restoring. If the command is interrupted, run it again."
+                    + " five minutes if the cluster is recovering. If the command is interrupted, run it again."
         },
         footer = {
             "",
@@ -76,8 +76,8 @@ public final class DeleteClusterCommand extends ToolCommand {
                     + " heartbeats. Follow docs/guides/restore.md, or add --brokers-are-gone");
         }
         // We require a day of silence, so that maintenance or an outage is not mistaken for a cluster that is gone. If
-        // the cluster is already restoring, a few minutes are enough.
-        Duration silence = cluster.state() == ClusterState.RESTORING ? ClusterStatus.SILENCE : Duration.ofDays(1);
+        // the cluster is already recovering, a few minutes are enough.
+        Duration silence = cluster.state() == ClusterState.RECOVERING ? ClusterStatus.SILENCE : Duration.ofDays(1);
         status.heartbeats().stream()
                 .max(Comparator.comparing(BrokerHeartbeat::at))
                 .ifPresent(last -> {
@@ -89,7 +89,7 @@ public final class DeleteClusterCommand extends ToolCommand {
     private void delete(ClusterRecord cluster) {
         // The cluster is paused first, so that a broker that comes back does not read half a catalogue.
         target().clusters()
-                .move(cluster, ClusterState.RESTORING, "deleted in part; 'shelfmark state delete' finishes it");
+                .move(cluster, ClusterState.RECOVERING, "deleted in part; 'shelfmark state delete' finishes it");
         target().administration().deleteCluster(clusterId, partitions -> {
             progress().showStatus(() -> "deleted " + Formats.count(partitions, "partition"));
             if (context().stopped().getAsBoolean()) {

@@ -163,7 +163,7 @@ public final class StateCommand extends ToolCommand {
 
     private List<Problem> problemsOf(ClusterStatus status) {
         List<Problem> problems = new ArrayList<>(status.problems());
-        // The recovery that ends a refusal or the state restoring also ends the quarantines.
+        // The recovery that ends a refusal or the state recovering also ends the quarantines.
         if (status.state() == ClusterState.READY && !status.refusals().stopsBrokers()) {
             Optional<Problem> found = status.quarantines().problem(target().listing());
             boolean areAllUnlisted = found.equals(status.quarantines().unlisted());

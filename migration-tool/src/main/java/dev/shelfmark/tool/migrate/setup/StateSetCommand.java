@@ -27,16 +27,16 @@ import picocli.CommandLine.Parameters;
         name = "set",
         description = {
             "Changes a cluster's state. Brokers notice within seconds.",
-            "  restoring  pause tiered storage, for a recovery or a move",
-            "  ready      after restoring: resume tiered storage with the catalogue",
-            "  importing  after restoring: for a cluster that has not been cut over yet",
+            "  recovering  pause tiered storage, for a recovery or a move",
+            "  ready       after recovering: resume tiered storage with the catalogue",
+            "  importing   after recovering: for a cluster that has not been cut over yet",
             "All other changes are made by 'shelfmark migrate' and 'shelfmark rollback'.",
             "If a change could lose data or stop tiering, the command explains the risk and" + " requires --yes."
         },
         footer = {
             "",
             "Example: pause tiered storage while you restore a backup of the database",
-            "  shelfmark state set MkU3OEVBNTcwNTJENDM2Qg restoring --yes \\",
+            "  shelfmark state set MkU3OEVBNTcwNTJENDM2Qg recovering --yes \\",
             "      --note 'restoring the backup of 3 May'"
         })
 public final class StateSetCommand extends ToolCommand {
@@ -93,10 +93,10 @@ public final class StateSetCommand extends ToolCommand {
 
     private void requireSafe(ClusterRecord current) {
         String change = StateMeaning.name(current.state()) + " to " + StateMeaning.name(next);
-        boolean resumes = current.state() == ClusterState.RESTORING
+        boolean resumes = current.state() == ClusterState.RECOVERING
                 && (next == ClusterState.READY || next == ClusterState.IMPORTING);
         // All other changes are part of a migration or a rollback, and must be coordinated with the cutover marker.
-        if (!resumes && next != ClusterState.RESTORING) {
+        if (!resumes && next != ClusterState.RECOVERING) {
             throw CommandException.refused("cannot change the state from " + change
                     + " manually, because brokers would lose segments. Run 'shelfmark migrate' or 'shelfmark"
                     + " rollback' instead, which also continue an interrupted run");
@@ -106,7 +106,7 @@ public final class StateSetCommand extends ToolCommand {
                     "changing the state from " + change + " is dangerous: " + risk() + ". Add --yes to continue");
         }
         if (next == ClusterState.READY) {
-            if (current.condition() == CatalogueCondition.REPAIR_UNFINISHED) {
+            if (current.condition() == CatalogueCondition.RECOVERY_UNFINISHED) {
                 throw CommandException.refused(
                         "'shelfmark repair' has not finished, so the segments that the catalogue still lacks"
                                 + " would be lost. Run the repair again (docs/guides/restore.md)");

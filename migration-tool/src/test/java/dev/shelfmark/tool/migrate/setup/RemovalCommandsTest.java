@@ -68,7 +68,7 @@ class RemovalCommandsTest {
         heartbeat(2, 600);
         assertThat(shell.runConfigured(DELETE, "--yes").exits(1).err())
                 .contains("broker 2", "again after 2026-05-04 00:15:30");
-        shell.registered(ClusterState.RESTORING);
+        shell.registered(ClusterState.RECOVERING);
         shell.runConfigured(DELETE).exits(0);
         heartbeat(2, 1);
         assertThat(shell.runConfigured(DELETE, "--yes").exits(1).err())
@@ -82,7 +82,7 @@ class RemovalCommandsTest {
         shell.runConfigured(DELETE, "--yes").exits(1);
         assertThat(shell.provider.database.clusters())
                 .extracting(ClusterRecord::state)
-                .containsExactly(ClusterState.RESTORING);
+                .containsExactly(ClusterState.RECOVERING);
         shell.stopped = false;
         shell.runConfigured(DELETE, "--yes").exits(0);
         assertThat(shell.provider.database.clusters()).isEmpty();
@@ -90,7 +90,7 @@ class RemovalCommandsTest {
 
     @Test
     void anOptionBeforeItsCommandIsNotIgnored() {
-        assertThat(shell.run("state --config F set c restoring --note n")
+        assertThat(shell.run("state --config F set c recovering --note n")
                         .exits(2)
                         .err())
                 .contains("write 'shelfmark state set ... --config ...'");

@@ -53,18 +53,18 @@ class StateCommandTest {
         registered(ClusterState.READY);
         shell.provider.losesNextAnswer = true;
 
-        shell.runConfigured("state", "set", Shell.CLUSTER, "restoring", "--yes", "--note", "a backup")
+        shell.runConfigured("state", "set", Shell.CLUSTER, "recovering", "--yes", "--note", "a backup")
                 .exits(0);
 
-        assertThat(now().state()).isEqualTo(ClusterState.RESTORING);
+        assertThat(now().state()).isEqualTo(ClusterState.RECOVERING);
         assertThat(now().revision()).isEqualTo(2);
     }
 
     @Test
     void noChangeOfTheStateEndsAnUnfinishedRepair() {
         shell.cluster(new ClusterRecord(
-                Shell.CLUSTER, ClusterState.RESTORING, 1, Shell.NOW, "bob", "", CatalogueCondition.REPAIR_UNFINISHED));
-        for (String state : new String[] {"importing", "restoring"}) {
+                Shell.CLUSTER, ClusterState.RECOVERING, 1, Shell.NOW, "bob", "", CatalogueCondition.RECOVERY_UNFINISHED));
+        for (String state : new String[] {"importing", "recovering"}) {
             shell.runConfigured(
                             "state",
                             "set",
@@ -81,13 +81,13 @@ class StateCommandTest {
                         .exits(1)
                         .err())
                 .contains("'shelfmark repair' has not finished");
-        assertThat(now().state()).isEqualTo(ClusterState.RESTORING);
+        assertThat(now().state()).isEqualTo(ClusterState.RECOVERING);
     }
 
     /** Whichever way led here: an empty table, a recovery that was killed, a wrong prefix. */
     @Test
     void catalogueThatLacksLocallyDeletedOffsetsIsNotOpened() {
-        registered(ClusterState.RESTORING);
+        registered(ClusterState.RECOVERING);
         String[] open = {"state", "set", Shell.CLUSTER, "ready", "--yes", "--note", "restored"};
         assertThat(shell.runConfigured(open).exits(2).err()).contains("--bootstrap-server", "--no-broker-check");
 
@@ -97,7 +97,7 @@ class StateCommandTest {
                 .toArray(String[]::new);
         assertThat(shell.runConfigured(asked).exits(1).err())
                 .contains("and 1 more", "shelfmark repair", "--yes-lose-history-of " + Shell.CLUSTER);
-        assertThat(now().state()).isEqualTo(ClusterState.RESTORING);
+        assertThat(now().state()).isEqualTo(ClusterState.RECOVERING);
 
         shell.brokers.localStarts.clear();
         shell.runConfigured(asked).exits(0);
@@ -132,7 +132,7 @@ class StateCommandTest {
     /** Brokers that refuse a restored catalogue stay closed without the first of the two. */
     @Test
     void aRestoreEndsWithTwoSteps() {
-        registered(ClusterState.RESTORING);
+        registered(ClusterState.RECOVERING);
 
         assertThat(shell.runConfigured("state").err())
                 .contains("docs/guides/restore.md")
@@ -149,7 +149,7 @@ class StateCommandTest {
 
     @Test
     void aCatalogueThatBrokersHaveUsedIsNotLeftForTheTopicByHand() {
-        registered(ClusterState.RESTORING);
+        registered(ClusterState.RECOVERING);
         shell.store().initCatalogueId(Shell.CLUSTER, "used");
         shell.store().putRegistration(Shell.CLUSTER, 1, BrokerRegistration.stopped(""));
         String command = "state set " + Shell.CLUSTER + " importing --note x --yes";
@@ -159,7 +159,7 @@ class StateCommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"RESTORING,READY", "RESTORING,IMPORTING", "READY,RESTORING"})
+    @CsvSource({"RECOVERING,READY", "RECOVERING,IMPORTING", "READY,RECOVERING"})
     void dangerousChangesNeedAYes(ClusterState from, ClusterState to) {
         registered(from);
 
@@ -183,7 +183,7 @@ class StateCommandTest {
         "READY,IMPORTING",
         "DRAINING_TO_BRIDGED,READY",
         "BRIDGED,READY",
-        "RESTORING,BRIDGED"
+        "RECOVERING,BRIDGED"
     })
     void noStepOfAMigrationIsTakenByHand(ClusterState from, ClusterState to) {
         registered(from);
@@ -199,10 +199,10 @@ class StateCommandTest {
     void harmlessChangesNeedNoConfirmation() {
         registered(ClusterState.IMPORTING);
 
-        shell.runConfigured("state set " + Shell.CLUSTER + " restoring --note x")
+        shell.runConfigured("state set " + Shell.CLUSTER + " recovering --note x")
                 .exits(0);
 
-        assertThat(now().state()).isEqualTo(ClusterState.RESTORING);
+        assertThat(now().state()).isEqualTo(ClusterState.RECOVERING);
     }
 
     @Test

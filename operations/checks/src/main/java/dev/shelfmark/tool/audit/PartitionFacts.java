@@ -28,7 +28,7 @@ record PartitionFacts(
     static PartitionFacts of(int number, @Nullable PartitionLog log, PartitionRows rows, List<Finding> findings) {
         boolean damaged = findings.stream()
                 .map(Finding::cause)
-                .anyMatch(cause -> cause == FindingCause.HEAD_MISMATCH || cause == FindingCause.UNREADABLE_ROW);
+                .anyMatch(cause -> cause == FindingCause.SUMMARY_MISMATCH || cause == FindingCause.UNREADABLE_ROW);
         Set<String> outsideLog = findings.stream()
                 .filter(finding -> finding.kind() == FindingType.OUTSIDE_LOG)
                 .flatMap(finding -> Stream.ofNullable(finding.segmentId()))

@@ -135,7 +135,7 @@ public final class CheckCommand extends ToolCommand {
     }
 
     private static CatalogueMode modeOf(ClusterState state) {
-        return state == ClusterState.RESTORING ? CatalogueMode.PAUSED : CatalogueMode.IN_USE;
+        return state == ClusterState.RECOVERING ? CatalogueMode.PAUSED : CatalogueMode.IN_USE;
     }
 
     private void show(List<Finding> findings, FindingsTable table) {

@@ -164,9 +164,9 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
         });
     }
 
-    /** A cutover leaves a checkpoint for each partition of the topic. Without one, we ask the brokers. */
+    /** A cutover leaves a position for each partition of the topic. Without one, we ask the brokers. */
     private int partitionsOfNewTopic(Brokers brokers) {
-        return administration().checkpoints(checker.clusterId()).keySet().stream()
+        return administration().importPositions(checker.clusterId()).keySet().stream()
                 .max(Integer::compare)
                 .map(last -> last + 1)
                 .or(() -> ExpectedPartitions.of(brokers))

@@ -96,7 +96,7 @@ record OfflineRepair(
     private void recoverAndStayPaused() {
         try (Recovery recovery = pauseTiering()) {
             repairRows(recovery, Set.of());
-            recovery.markReconciled();
+            recovery.markRecovered();
         }
         session.print("tiered storage remains paused, because the catalogue could not be verified without"
                 + " brokers; see docs/guides/restore.md");
@@ -170,7 +170,7 @@ record OfflineRepair(
                 clusters,
                 checker.clusterId(),
                 () -> clusters.claim(
-                        checker.clusterId(), ClusterState.RESTORING, session::print, session.context()::requireRunning),
+                        checker.clusterId(), ClusterState.RECOVERING, session::print, session.context()::requireRunning),
                 RenewedClaim.RENEWAL);
         session.print("tiered storage is paused in cluster " + checker.clusterId());
         return recovery;

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 final class Recovery implements AutoCloseable {
 
     private static final String UNFINISHED_NOTE = "'shelfmark repair' has not finished";
-    private static final String RECONCILED_NOTE = "reconciled with the remote storage";
+    private static final String RECOVERED_NOTE = "recovered from the bucket";
 
     private final ClusterRecords records;
     private final RenewedClaim claim;
@@ -36,12 +36,12 @@ final class Recovery implements AutoCloseable {
             Duration renewal) {
         this.records = records;
         records.registerIfUnknown(
-                clusterId, ClusterState.RESTORING, CatalogueCondition.REPAIR_UNFINISHED, UNFINISHED_NOTE);
+                clusterId, ClusterState.RECOVERING, CatalogueCondition.RECOVERY_UNFINISHED, UNFINISHED_NOTE);
         cluster = records.get(clusterId);
         claim = new RenewedClaim(clusterId, claiming.get(), renewal);
         try {
             cluster = records.move(
-                    cluster, ClusterState.RESTORING, CatalogueCondition.REPAIR_UNFINISHED, UNFINISHED_NOTE);
+                    cluster, ClusterState.RECOVERING, CatalogueCondition.RECOVERY_UNFINISHED, UNFINISHED_NOTE);
             // Only do this once the cluster is paused, because the unreadable state may have held quarantines. The
             // recovery's own verification takes their place.
             administration.discardUnreadableCoordination(clusterId);
@@ -69,14 +69,14 @@ final class Recovery implements AutoCloseable {
      * failover loses any earlier write, it also loses this revision, so our next change of the record will fail.
      */
     void writeBarrier() {
-        cluster = records.move(cluster, ClusterState.RESTORING, CatalogueCondition.REPAIR_UNFINISHED, UNFINISHED_NOTE);
+        cluster = records.move(cluster, ClusterState.RECOVERING, CatalogueCondition.RECOVERY_UNFINISHED, UNFINISHED_NOTE);
         identity.requireSameServer();
     }
 
     /** Records that the catalogue agrees with the bucket, and leaves tiered storage paused. */
-    void markReconciled() {
+    void markRecovered() {
         writeBarrier();
-        cluster = records.move(cluster, ClusterState.RESTORING, CatalogueCondition.RECONCILED, RECONCILED_NOTE);
+        cluster = records.move(cluster, ClusterState.RECOVERING, CatalogueCondition.RECOVERED, RECOVERED_NOTE);
     }
 
     /**
@@ -97,7 +97,7 @@ final class Recovery implements AutoCloseable {
         }
         // A second barrier protects the new id and the lock.
         writeBarrier();
-        cluster = records.move(cluster, ClusterState.READY, CatalogueCondition.RECONCILED, RECONCILED_NOTE);
+        cluster = records.move(cluster, ClusterState.READY, CatalogueCondition.RECOVERED, RECOVERED_NOTE);
     }
 
     @Override

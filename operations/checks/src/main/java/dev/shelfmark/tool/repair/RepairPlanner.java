@@ -67,7 +67,7 @@ record RepairPlanner(
 
     private void requireRepairable(List<Finding> ofCluster) {
         // If brokers refuse the catalogue, it may have come from a backup, so the state that it records means nothing.
-        if (!checker.refusals().isCatalogueRefused() && checker.state() != ClusterState.RESTORING) {
+        if (!checker.refusals().isCatalogueRefused() && checker.state() != ClusterState.RECOVERING) {
             checker.requireReady();
         }
         for (Finding finding : ofCluster) {
@@ -87,7 +87,7 @@ record RepairPlanner(
         session.requireRightBucket(checker, ofCatalogue);
         Brokers brokers = session.brokers();
         // Without brokers we cannot verify the catalogue, so only go ahead if the operator expects it to stay paused.
-        boolean mayStayPaused = unknownTopics || checker.state() == ClusterState.RESTORING;
+        boolean mayStayPaused = unknownTopics || checker.state() == ClusterState.RECOVERING;
         boolean lacksBrokers = brokers == null && !mayStayPaused;
         boolean lacksBucket = checker.bucketIndex() == null && !policy.permits(Permission.SKIP_BUCKET);
         if (lacksBrokers || lacksBucket) {

@@ -157,7 +157,7 @@ final class CheckCommandTest {
         AuditFixture partition = healthy();
         PartitionSummary summary = partition.summary();
         partition.summaryOf(summary.liveSegments() + 1, summary.maxOffsetSpan(), Map.of());
-        finds(FindingCause.HEAD_MISMATCH, "counts 7 live segments, but there are 6");
+        finds(FindingCause.SUMMARY_MISMATCH, "counts 7 live segments, but there are 6");
     }
 
     @Test
@@ -165,7 +165,7 @@ final class CheckCommandTest {
         AuditFixture partition = healthy();
         PartitionSummary summary = partition.summary();
         partition.summaryOf(summary.liveSegments(), 42, Map.of());
-        finds(FindingCause.HEAD_MISMATCH, "spans 42 offsets");
+        finds(FindingCause.SUMMARY_MISMATCH, "spans 42 offsets");
     }
 
     @Test
@@ -284,7 +284,7 @@ final class CheckCommandTest {
         shell.topic(UUID.randomUUID(), MetadataTopic.NAME, -1);
         shell.localStart(topicId, "topic-0", 0, 5_000);
         if (state == null) {
-            shell.registered(ClusterState.RESTORING);
+            shell.registered(ClusterState.RECOVERING);
             shell.provider.administration().deleteCluster(Shell.CLUSTER, deleted -> {});
         } else {
             shell.registered(state);

@@ -156,7 +156,7 @@ final class OrphanRulesTest extends TieredCluster {
                 .build());
         assertDamaged(segment, "warning", "");
 
-        shell.registered(ClusterState.RESTORING);
+        shell.registered(ClusterState.RECOVERING);
         assertDamaged(segment, "loss", "");
         assertDamaged(deleted, "warning", "");
         assertDamaged(segment, "warning", BROKERS);

@@ -128,7 +128,7 @@ final class RandomHistory {
                 }
             }
             case RESTORED_BACKUPS ->
-                cluster.restore(oneOf(backups), oneIn(2) ? ClusterState.RESTORING : ClusterState.READY);
+                cluster.restore(oneOf(backups), oneIn(2) ? ClusterState.RECOVERING : ClusterState.READY);
         }
     }
 

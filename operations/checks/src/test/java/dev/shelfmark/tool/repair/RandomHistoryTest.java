@@ -106,7 +106,7 @@ final class RandomHistoryTest {
 
     /** Restores a backup, repairs it without brokers, and returns what the repair has found. */
     private List<FindingType> recoverFrom(Backup backup) {
-        cluster.restore(backup, ClusterState.RESTORING);
+        cluster.restore(backup, ClusterState.RECOVERING);
         Result result = cluster.runWithoutBrokers(
                 "repair --yes --wait 0s --compare --unknown-topics --cluster " + Shell.CLUSTER);
         assertThat(result.exit()).as(result.err()).isIn(0, 1);

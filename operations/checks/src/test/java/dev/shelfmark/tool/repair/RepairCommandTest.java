@@ -183,7 +183,7 @@ final class RepairCommandTest extends TieredCluster {
         row(in(COPY_SEGMENT_STARTED, segment(100, 199)));
         assertThat(kinds()).containsExactly("STALLED_UPLOAD");
 
-        shell.registered(ClusterState.RESTORING);
+        shell.registered(ClusterState.RECOVERING);
 
         assertThat(kinds()).containsExactly("CLOSED");
     }
@@ -459,7 +459,7 @@ final class RepairCommandTest extends TieredCluster {
         upload(other, segment(200, 299));
         upload(emptied, segment(200, 299));
         assertThat(offline("check").exits(1).err()).contains("2 x OUTDATED_ROWS");
-        shell.registered(ClusterState.RESTORING);
+        shell.registered(ClusterState.RECOVERING);
         assertThat(offline("check").exits(1).err()).contains("4 x OUTDATED_ROWS");
     }
 

@@ -31,7 +31,7 @@ final class StaleLogStartTest extends TieredCluster {
 
     StaleLogStartTest(@TempDir Path directory) throws IOException {
         super(directory);
-        shell.registered(ClusterState.RESTORING);
+        shell.registered(ClusterState.RECOVERING);
         localStart(30);
         retain("retention.ms=-1");
     }
@@ -68,7 +68,7 @@ final class StaleLogStartTest extends TieredCluster {
 
     private void assertRepairStaysPaused() {
         assertThat(repair(" --yes --retire orders").exits(1).err()).contains(LOSE);
-        assertThat(state()).isEqualTo(ClusterState.RESTORING);
+        assertThat(state()).isEqualTo(ClusterState.RECOVERING);
     }
 
     private void assertNothingLost() {

@@ -38,7 +38,7 @@ final class UntieredRowsTest extends TieredCluster {
 
     private void makeTheRepairPause(Paused paused) {
         if (paused == Paused.THE_CLUSTER) {
-            shell.registered(ClusterState.RESTORING);
+            shell.registered(ClusterState.RECOVERING);
         } else if (paused == Paused.THE_PARTITION) {
             shell.store().initCatalogueId(Shell.CLUSTER, "id");
             orders.summaryOf(3, 99, Map.of());

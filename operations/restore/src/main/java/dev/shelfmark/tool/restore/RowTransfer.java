@@ -92,10 +92,10 @@ final class RowTransfer {
      * records.
      */
     void requireComplete(ClusterRecord lost) {
-        boolean reconciled = lost.state() == ClusterState.RESTORING
-                && (lost.condition() == CatalogueCondition.RECONCILED
+        boolean isRecovered = lost.state() == ClusterState.RECOVERING
+                && (lost.condition() == CatalogueCondition.RECOVERED
                         || lost.condition() == CatalogueCondition.REPLACED);
-        if (lost.state() != ClusterState.READY && !reconciled) {
+        if (lost.state() != ClusterState.READY && !isRecovered) {
             throw CommandException.refused("cluster " + lost.clusterId() + " is " + StateMeaning.name(lost.state())
                     + ", so its catalogue may lack segments. First run 'shelfmark repair' with --bucket until"
                     + " it succeeds (docs/guides/restore.md)");
@@ -107,7 +107,7 @@ final class RowTransfer {
                     refusals.get(0).text()
                             + "; if that broker is gone too, run 'shelfmark state forget-broker', then 'shelfmark repair' with the bucket");
         }
-        if (!reconciled) {
+        if (!isRecovered) {
             requireNoQuarantine(status);
         }
     }
@@ -116,7 +116,7 @@ final class RowTransfer {
         Optional<Problem> why = status.quarantines().problem(store.listing());
         if (why.isPresent()) {
             throw CommandException.refused(why.get().text() + ". The catalogue of cluster " + status.clusterId()
-                    + " may therefore lack segments. First set the cluster to restoring, and run 'shelfmark"
+                    + " may therefore lack segments. First set the cluster to recovering, and run 'shelfmark"
                     + " repair' with --bucket until it succeeds (docs/guides/restore.md)");
         }
     }
@@ -161,7 +161,7 @@ final class RowTransfer {
         Set<UUID> topics =
                 plan.topics().stream().map(topic -> TextualId.parse(topic.id())).collect(Collectors.toSet());
         for (ClusterRecord other : administration.clusters()) {
-            boolean neverReadyOrReplaced = other.state() == ClusterState.RESTORING
+            boolean neverReadyOrReplaced = other.state() == ClusterState.RECOVERING
                     && (other.condition() == CatalogueCondition.RESTORE_UNFINISHED
                             || other.condition() == CatalogueCondition.REPLACED);
             if (other.clusterId().equals(owner) || neverReadyOrReplaced) {
@@ -262,7 +262,7 @@ final class RowTransfer {
     /** Returns the copies that earlier restores of a cluster have made, and that never became ready. */
     List<ClusterRecord> unfinishedCopies(String lostClusterId) {
         return administration.clusters().stream()
-                .filter(other -> other.state() == ClusterState.RESTORING
+                .filter(other -> other.state() == ClusterState.RECOVERING
                         && other.condition() == CatalogueCondition.RESTORE_UNFINISHED)
                 // This also matches a copy without any rows, which is left if a restore is killed early.
                 .filter(copy -> topicsOf(lostClusterId).containsAll(topicsOf(copy.clusterId())))
@@ -280,7 +280,7 @@ final class RowTransfer {
     /** Removes an unfinished copy. Fails, and removes nothing, if {@code restore finish} has made it ready meanwhile. */
     void discard(ClusterRecord copy) {
         // Increase the revision first, so that a concurrent 'restore finish' fails.
-        records.move(copy, ClusterState.RESTORING, copy.condition(), "deleted in part by a later restore");
+        records.move(copy, ClusterState.RECOVERING, copy.condition(), "deleted in part by a later restore");
         administration.deleteCluster(copy.clusterId(), partitions -> {
             context.requireRunning();
             progress.showStatus(() -> "removing the rows of " + copy.clusterId());
@@ -295,13 +295,13 @@ final class RowTransfer {
     void handOver(ClusterRecord lost, Plan plan, Planner planner) {
         put(
                 lost.clusterId(),
-                ClusterState.RESTORING,
+                ClusterState.RECOVERING,
                 CatalogueCondition.REPLACED,
                 lost.revision() + 1,
                 "replaced by cluster " + plan.clusterId());
         put(
                 plan.clusterId(),
-                ClusterState.RESTORING,
+                ClusterState.RECOVERING,
                 CatalogueCondition.RESTORE_UNFINISHED,
                 1,
                 "waits for 'shelfmark restore finish'");

@@ -263,7 +263,7 @@ class RestoreClusterCommandTest {
 
     @Test
     void catalogueWithAnUnfinishedRepairIsRefused() {
-        shell.registered(ClusterState.RESTORING);
+        shell.registered(ClusterState.RECOVERING);
 
         assertThat(run("--yes").exits(1).err()).contains("may lack segments");
     }
@@ -443,7 +443,7 @@ class RestoreClusterCommandTest {
     void theUnfinishedRestoreOfAnotherClusterIsNotReplaced() {
         for (String copy : List.of("ours", "theirs")) {
             shell.cluster(new ClusterRecord(
-                    copy, ClusterState.RESTORING, 1, Shell.NOW, "ada", "", CatalogueCondition.RESTORE_UNFINISHED));
+                    copy, ClusterState.RECOVERING, 1, Shell.NOW, "ada", "", CatalogueCondition.RESTORE_UNFINISHED));
         }
         tier("ours", "orders", 0);
         tier("theirs", "invoices", 0);
@@ -457,7 +457,7 @@ class RestoreClusterCommandTest {
     @Test
     void finishRefusesAPartialCopyOfTheRows() {
         shell.cluster(new ClusterRecord(
-                "successor", ClusterState.RESTORING, 1, Shell.NOW, "ada", "", CatalogueCondition.RESTORE_UNFINISHED));
+                "successor", ClusterState.RECOVERING, 1, Shell.NOW, "ada", "", CatalogueCondition.RESTORE_UNFINISHED));
         tier("successor", "orders", 0);
         String id = TextualId.of(new UUID(1, "orders".hashCode()));
         var log = new Plan.Log(0, 200, new TreeMap<>(), 1_000, 2, 0, 4);

@@ -8,7 +8,7 @@ package dev.shelfmark.tool.check.finding;
  * cause.
  */
 public enum FindingCause {
-    /** The cluster is restoring or not registered, or a broker has refused the catalogue. */
+    /** The cluster is recovering or not registered, or a broker has refused the catalogue. */
     CLOSED(FindingType.CLOSED, Severity.ERROR, Remedy.RECOVER),
     FOREIGN_BROKER(FindingType.FOREIGN_BROKER, Severity.ERROR, Remedy.BY_HAND),
     /**
@@ -37,7 +37,7 @@ public enum FindingCause {
     /**
      * The partition summary is missing, or does not match the rows. Brokers refuse the partition, or miss a segment.
      */
-    HEAD_MISMATCH(FindingType.OUTDATED_ROWS, Severity.ERROR, Remedy.RECOVER),
+    SUMMARY_MISMATCH(FindingType.OUTDATED_ROWS, Severity.ERROR, Remedy.RECOVER),
     /** A segment ends above the highest offset that is recorded for its leader epoch, so brokers upload it again. */
     HIGHEST_OFFSET_TOO_LOW(FindingType.INCOMPLETE_ROW, Severity.WARNING, Remedy.REPAIR),
     /** The bucket has a complete segment of the log, but its row is missing, unfinished or retired. */

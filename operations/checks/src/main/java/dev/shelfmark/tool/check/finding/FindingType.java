@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  */
 public enum FindingType {
     CLOSED(
-            "Tiered storage is paused in the whole cluster, because the cluster is being restored,"
+            "Tiered storage is paused in the whole cluster, because the cluster is recovering,"
                     + " is not registered, or its brokers have refused the catalogue. Producers and local"
                     + " reads are unaffected.",
             NextSteps.asSentence(NextSteps.AFTER_REFUSAL)),

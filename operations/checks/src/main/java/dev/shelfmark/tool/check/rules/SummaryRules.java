@@ -62,7 +62,7 @@ final class SummaryRules {
                     Math.max(summary.maxOffsetSpan(), totals.widestSpan()),
                     summary.deletion(),
                     offsetsToRaise);
-            findings.add(Finding.of(FindingCause.HEAD_MISMATCH, place, mismatch.get())
+            findings.add(Finding.of(FindingCause.SUMMARY_MISMATCH, place, mismatch.get())
                     .withAction(new Finding.PutSummary(summary.version(), recounted)));
         }
         boolean summaryExists = rows.summaryError() == null && summary.version() > 0;

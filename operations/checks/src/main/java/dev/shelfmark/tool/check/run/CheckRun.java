@@ -239,7 +239,7 @@ public final class CheckRun {
                         "some partitions kept changing while they were read, so their partition summaries"
                                 + " were not checked");
                 List<Finding> confirmed = latest.findings().stream()
-                        .filter(finding -> finding.cause() != FindingCause.HEAD_MISMATCH)
+                        .filter(finding -> finding.cause() != FindingCause.SUMMARY_MISMATCH)
                         .filter(finding -> inEveryRead.contains(finding.identity()))
                         .toList();
                 return new Evaluation(latest.snapshot(), confirmed);

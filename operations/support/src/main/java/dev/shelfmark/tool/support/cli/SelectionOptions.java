@@ -36,7 +36,7 @@ public final class SelectionOptions {
             paramLabel = "N",
             description = "Read at most N rows per second. Each request counts as at least 100 rows. Even without"
                     + " this limit, a long run keeps the database busy for at most half of the time, and reads"
-                    + " at most 20000 rows per second from DynamoDB, unless every cluster is restoring.")
+                    + " at most 20000 rows per second from DynamoDB, unless every cluster is recovering.")
     private @Nullable Double rowsPerSecond;
 
     /** Returns the filter that the options describe. */
@@ -63,7 +63,7 @@ public final class SelectionOptions {
             return PacedListing.of(listing, rowsPerSecond);
         }
         // If every cluster is paused, read at full speed: no broker is using the store, and all are waiting for us.
-        boolean closed = listing.clusters().stream().allMatch(cluster -> cluster.state() == ClusterState.RESTORING);
+        boolean closed = listing.clusters().stream().allMatch(cluster -> cluster.state() == ClusterState.RECOVERING);
         return closed ? listing : store.pacedListing();
     }
 }

@@ -24,6 +24,7 @@ import java.util.function.ToLongFunction;
 public final class CutoverMarker {
     /**
      * Kafka reads the first letter as a version, and logs "unknown frame version 83". Our documentation quotes that.
+     * These bytes must never change, because every release has to recognise the marker of every other.
      */
     private static final String MARK = "Shelfmark fence: ";
 

@@ -2,7 +2,7 @@ package dev.shelfmark.tool.support.cluster;
 
 import dev.shelfmark.audit.status.Problem;
 import dev.shelfmark.store.StoreException;
-import dev.shelfmark.store.admin.BulkLoader.Checkpoint;
+import dev.shelfmark.store.admin.BulkLoader.ImportPosition;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.StoreAdministration;
@@ -120,8 +120,8 @@ public record MarkerStatus(Kind kind, String text) {
     /** Returns the ids of the metadata topics that imports have read. A broker's login sees none. */
     static Set<String> importedTopicIds(StoreAdministration administration, String clusterId) {
         try {
-            return administration.checkpoints(clusterId).values().stream()
-                    .map(Checkpoint::sourceId)
+            return administration.importPositions(clusterId).values().stream()
+                    .map(ImportPosition::sourceId)
                     .collect(Collectors.toSet());
         } catch (StoreException.AccessDenied e) {
             return Set.of();

@@ -43,8 +43,8 @@ public final class SourceOfTruthNotice {
             case BRIDGED ->
                 Optional.of(topicIsSource + "The catalogue has a copy from the rollback at " + since + ", which is "
                         + age + " old.");
-            case RESTORING ->
-                Optional.of("Cluster " + clusterId + " has been in the state restoring since " + since
+            case RECOVERING ->
+                Optional.of("Cluster " + clusterId + " has been in the state recovering since " + since
                         + ". No broker uses the catalogue, and its rows may be incomplete.");
         };
     }

@@ -238,7 +238,7 @@ final class TieredPartition {
     void quarantine(int partition) {
         PartitionKey key = new PartitionKey(Shell.CLUSTER, rows.key().topicId(), partition);
         QuarantineNotice notice = new QuarantineNotice(
-                List.of(new QuarantinedPartition(key, "orders", Quarantine.rolledBack(1_000_000_000))), 0, 0);
+                List.of(new QuarantinedPartition(key, "orders", Quarantine.lostCommits(1_000_000_000))), 0, 0);
         shell.store().initCatalogueId(Shell.CLUSTER, "id");
         shell.store()
                 .putBrokerRecord(
