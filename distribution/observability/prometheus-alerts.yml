@@ -123,7 +123,7 @@ groups:
         annotations:
           summary: >-
             {{ with $labels.topic }}Topic {{ . }} in cluster{{ else }}Cluster{{ end }} {{ $labels.cluster }}:
-            {{ if eq $labels.kind "CLOSED" }}tiered storage is paused on all brokers
+            {{ if eq $labels.kind "CLUSTER_PAUSED" }}tiered storage is paused on all brokers
             {{- else if eq $labels.kind "BROKER_NOT_TIERING" }}a broker tiers nothing
             {{- else if eq $labels.kind "FOREIGN_BROKER" }}a broker of another cluster uses the catalogue
             {{- else if eq $labels.kind "UPLOADS_NOT_IN_BUCKET" }}a broker's uploads do not arrive in the bucket
@@ -258,7 +258,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Broker {{ $labels.broker }}: the queue of writes does not empty"
-          description: "The database is slow; see shelfmark_store_request_latency_p99_ms."
+          description: "The database is slow; see shelfmark_store_request_latency_p99_seconds."
           runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkwritesqueue"
       - alert: ShelfmarkCallsFail
         # This only warns, because the topics that suffer have alerts of their own.

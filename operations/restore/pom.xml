@@ -11,7 +11,7 @@
 
   <artifactId>shelfmark-restore</artifactId>
   <name>Shelfmark: restores</name>
-  <description>The commands backup, restore cluster and restore topic.</description>
+  <description>The commands backup-settings, restore cluster and restore topic.</description>
 
   <properties>
     <!-- The junit-platform.properties of operations/support runs classes at the same time. -->

@@ -108,7 +108,7 @@ tests:
           - exp_labels: {severity: warning, broker: "1"}
             exp_annotations:
               summary: "Broker 1: the queue of writes does not empty"
-              description: "The database is slow; see shelfmark_store_request_latency_p99_ms."
+              description: "The database is slow; see shelfmark_store_request_latency_p99_seconds."
               runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkwritesqueue"
   - name: failing calls
     interval: 1m

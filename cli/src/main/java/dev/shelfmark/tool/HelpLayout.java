@@ -51,7 +51,7 @@ final class HelpLayout {
               clean           Delete orphaned objects from the bucket.
 
             Recover a lost cluster or topic:
-              backup          Save topic settings, ACLs, quotas and group offsets.
+              backup-settings Save topic settings, ACLs, quotas and group offsets.
               restore         Restore a cluster or a deleted topic from the bucket.
             """;
 
@@ -80,6 +80,7 @@ final class HelpLayout {
                     "Overriding a safety check",
                     List.of(
                             "--absent",
+                            "--accept-data-loss",
                             "--accept-gaps",
                             "--accept-later-start",
                             "--accept-missing-offsets",
@@ -89,8 +90,7 @@ final class HelpLayout {
                             "--skip-missing",
                             "--skip-record",
                             "--trust-bucket",
-                            "--unknown-topics",
-                            "--yes-lose-history-of")),
+                            "--unknown-topics")),
             new Group("General", List.of("--debug", "--help", "--version")),
             new Group(
                     "Tuning",

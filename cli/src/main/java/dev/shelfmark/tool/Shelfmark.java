@@ -18,7 +18,7 @@ import dev.shelfmark.tool.migrate.setup.UpgradeSchemaCommand;
 import dev.shelfmark.tool.monitor.MonitorCommand;
 import dev.shelfmark.tool.repair.CleanCommand;
 import dev.shelfmark.tool.repair.RepairCommand;
-import dev.shelfmark.tool.restore.BackupCommand;
+import dev.shelfmark.tool.restore.BackupSettingsCommand;
 import dev.shelfmark.tool.restore.RestoreCommand;
 import dev.shelfmark.tool.support.cli.Execution;
 import dev.shelfmark.tool.support.cli.OperatingSystemUser;
@@ -95,7 +95,7 @@ public final class Shelfmark extends RootCommand {
             CleanCommand.class,
             ReportCommand.class,
             RepairCommand.class,
-            BackupCommand.class,
+            BackupSettingsCommand.class,
             RestoreCommand.class,
             CompletionCommand.class);
 

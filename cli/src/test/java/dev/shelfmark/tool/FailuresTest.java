@@ -228,7 +228,7 @@ class FailuresTest {
         assertOneLine(shell.runConfigured("segments --offset 1 --partition -1"), 2, "--partition");
         assertOneLine(shell.runConfigured("segments --offset 1 --epoch -1"), 2, "--epoch");
         assertOneLine(withBrokers("migrate", "--skip-record", "7"), 2, "--skip-record");
-        assertOneLine(withBrokers("rollback", "--create-topic", "0"), 2, "--create-topic");
+        assertOneLine(withBrokers("rollback", "--metadata-topic-partitions", "0"), 2, "--metadata-topic-partitions");
         for (String command : List.of("migrate", "rollback")) {
             assertOneLine(withBrokers(command, "--absent", "1,-1"), 2, "--absent");
         }

@@ -48,7 +48,7 @@ final class ExplainWithoutStoreTest {
 
         assertThat(runAsJson().values("kind"))
                 .as("without a catalogue, no broker is silent or paused")
-                .doesNotContain(FindingType.BROKER_NOT_TIERING.name(), FindingType.CLOSED.name());
+                .doesNotContain(FindingType.BROKER_NOT_TIERING.name(), FindingType.CLUSTER_PAUSED.name());
         assertThat(explain())
                 .startsWith("source Read from __remote_log_metadata")
                 .contains(

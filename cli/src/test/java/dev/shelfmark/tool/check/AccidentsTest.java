@@ -289,7 +289,7 @@ final class AccidentsTest extends TieredCluster {
         shell.store().administration().deleteCluster(Shell.CLUSTER, partitions -> {});
 
         assertThat(shell.runConfigured("check --output json" + BROKERS).values("kind"))
-                .contains("CLOSED");
+                .contains("CLUSTER_PAUSED");
     }
 
     @Test

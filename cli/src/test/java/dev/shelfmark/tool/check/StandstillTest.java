@@ -113,7 +113,7 @@ final class StandstillTest extends TieredCluster {
         };
         return switch (state) {
             case READY, IMPORTING, BRIDGED -> Stream.empty();
-            case RECOVERING -> Stream.of(new Way(state.name(), FindingCause.CLOSED, "recovering", trace));
+            case RECOVERING -> Stream.of(new Way(state.name(), FindingCause.CLUSTER_PAUSED, "recovering", trace));
             case DRAINING_TO_READY, DRAINING_TO_BRIDGED ->
                 Stream.of(new Way(state.name(), FindingCause.PAUSED_BROKER, "uploads pause", trace));
         };
@@ -124,12 +124,12 @@ final class StandstillTest extends TieredCluster {
         return Stream.of(
                 new Way(
                         "the leader stays closed: " + kind,
-                        kind.blamesCatalogue() ? FindingCause.CLOSED : FindingCause.PAUSED_BROKER,
+                        kind.blamesCatalogue() ? FindingCause.CLUSTER_PAUSED : FindingCause.PAUSED_BROKER,
                         REASON,
                         test -> test.register(RUNNING.withRefusal(new ProcessRefusal("1@kafka", Shell.NOW, refusal)))),
                 new Way(
                         "another broker closes the cluster: " + kind,
-                        FindingCause.CLOSED,
+                        FindingCause.CLUSTER_PAUSED,
                         REASON,
                         test -> test.report(2, BrokerStatus.of(ID).withPause(refusal))));
     }
@@ -179,7 +179,7 @@ final class StandstillTest extends TieredCluster {
                         }),
                 new Way(
                         "a broker's row cannot be read",
-                        FindingCause.CLOSED,
+                        FindingCause.CLUSTER_PAUSED,
                         "cannot be read",
                         test -> test.shell.provider.hasUnreadableCoordination = true));
     }
@@ -278,7 +278,7 @@ final class StandstillTest extends TieredCluster {
         stagingProcessRefuses();
         shell.brokers.registered.put(9, true);
 
-        assertThat(kinds()).contains("CLOSED");
+        assertThat(kinds()).contains("CLUSTER_PAUSED");
         clean("").exits(1);
     }
 
@@ -303,7 +303,7 @@ final class StandstillTest extends TieredCluster {
     void aClusterThatIsNotRegisteredIsNamedFirst() throws IOException {
         shell.provider.administration().deleteCluster(Shell.CLUSTER, partitions -> {});
 
-        assertThat(kinds()).startsWith("CLOSED");
+        assertThat(kinds()).startsWith("CLUSTER_PAUSED");
         assertThat(explain().get(0).get("text").asText()).contains("not registered");
     }
 

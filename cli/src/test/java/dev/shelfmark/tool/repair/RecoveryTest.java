@@ -99,7 +99,7 @@ final class RecoveryTest extends TieredCluster {
             assertThat(shell.runConfigured(command).terminal())
                     .contains("tiered storage is paused on all brokers", "docs/guides/restore.md");
         }
-        assertThat(kinds()).containsExactly("CLOSED", "OUTDATED_ROWS", "OUTDATED_ROWS");
+        assertThat(kinds()).containsExactly("CLUSTER_PAUSED", "OUTDATED_ROWS", "OUTDATED_ROWS");
 
         follow("## Pause tiered storage");
         follow("## The database is older, or lost");
@@ -167,7 +167,7 @@ final class RecoveryTest extends TieredCluster {
             }
         };
 
-        Shell.Result result = repair(" --yes --yes-lose-history-of " + Shell.CLUSTER);
+        Shell.Result result = repair(" --yes --accept-data-loss " + Shell.CLUSTER);
 
         assertThat(result.exits(1).err()).contains("failed over during the repair");
         assertThat(state()).isEqualTo(ClusterState.RECOVERING);
@@ -320,7 +320,7 @@ final class RecoveryTest extends TieredCluster {
         assertThat(rows()).map(SegmentRecord::startOffset).containsExactly(0L, 400L);
         assertThat(state()).isEqualTo(ClusterState.RECOVERING);
 
-        repair(" --yes --yes-lose-history-of another").exits(2);
+        repair(" --yes --accept-data-loss another").exits(2);
         repair(" --yes" + LOSE).exits(0);
         assertThat(clean("").exits(0).err()).as("the last copies").contains("would delete 0");
     }

@@ -28,7 +28,7 @@ final class UnreadableCoordinationTest extends TieredCluster {
     void unreadableCoordinationStateIsReportedAndRepaired() {
         SegmentRecord lost = upload(segment(100, 199));
         assertThat(shell.runConfigured("state").exits(0).err()).contains("the row of broker 2");
-        assertThat(check("").exits(1).out()).contains("CLOSED", "the row of broker 2");
+        assertThat(check("").exits(1).out()).contains("CLUSTER_PAUSED", "the row of broker 2");
         assertThat(clean("").exits(1).err()).contains("no object may be deleted");
         repair("").exits(0);
         assertThat(shell.provider.discardedIn).isEmpty();
@@ -47,6 +47,6 @@ final class UnreadableCoordinationTest extends TieredCluster {
         assertThat(repair(" --yes").exits(1).err()).contains("could not resume it", "Nothing was changed");
 
         assertThat(shell.provider.discardedIn).isEmpty();
-        assertThat(check("").exits(1).out()).contains("CLOSED", "the row of broker 2");
+        assertThat(check("").exits(1).out()).contains("CLUSTER_PAUSED", "the row of broker 2");
     }
 }

@@ -78,13 +78,13 @@ final class KafkaRules {
                     "If the cluster has never used tiered storage, register it with 'shelfmark init'. If the"
                             + " topic was deleted, follow " + Migration.RECOVERY_GUIDE));
         }
-        if (options.createTopic != null) {
+        if (options.metadataTopicPartitions != null) {
             return Optional.empty();
         }
         return Optional.of(Obstacle.error(
                 Kind.NO_METADATA_TOPIC,
                 problem,
-                "Create it with --create-topic PARTITIONS, using the brokers'"
+                "Create it with --metadata-topic-partitions N, using the brokers'"
                         + " remote.log.metadata.topic.num.partitions (50 by default)"));
     }
 
@@ -118,7 +118,7 @@ final class KafkaRules {
 
     /** Returns the obstacle for a login that needs to create the metadata topic, but lacks the permission. */
     static Obstacle noCreateAcl() {
-        return lacks(Kind.NO_CREATE_ACL, "Create on " + TOPIC + ", which --create-topic needs");
+        return lacks(Kind.NO_CREATE_ACL, "Create on " + TOPIC + ", which --metadata-topic-partitions needs");
     }
 
     private static Obstacle lacks(Kind kind, String acl) {

@@ -72,12 +72,12 @@ final class MigrationOptions {
     long acceptedMissing;
 
     @Option(
-            names = "--create-topic",
-            paramLabel = "PARTITIONS",
-            description = "Create __remote_log_metadata if a ready cluster does not have it. PARTITIONS must equal"
+            names = "--metadata-topic-partitions",
+            paramLabel = "N",
+            description = "Create __remote_log_metadata if a ready cluster does not have it. N must equal"
                     + " the brokers' remote.log.metadata.topic.num.partitions (50 by default).")
     @Nullable
-    Integer createTopic;
+    Integer metadataTopicPartitions;
 
     @Option(
             names = "--strimzi",
@@ -115,8 +115,8 @@ final class MigrationOptions {
         if (absent.stream().anyMatch(id -> id < 0)) {
             throw CommandException.usage("--absent takes broker ids, which must be 0 or more");
         }
-        if (createTopic != null && createTopic < 1) {
-            throw CommandException.usage("--create-topic must be 1 or more");
+        if (metadataTopicPartitions != null && metadataTopicPartitions < 1) {
+            throw CommandException.usage("--metadata-topic-partitions must be 1 or more");
         }
     }
 

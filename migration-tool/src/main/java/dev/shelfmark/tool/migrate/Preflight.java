@@ -207,7 +207,7 @@ final class Preflight {
     }
 
     private boolean createsTopic(ClusterLayout layout) {
-        return run.options.createTopic != null
+        return run.options.metadataTopicPartitions != null
                 && layout.metadataTopicPresence() == Presence.GONE
                 && (goal == Goal.ROLLBACK || goal == Goal.MARKER);
     }
@@ -270,7 +270,7 @@ final class Preflight {
         if (run.registeredByMistake()) {
             return Optional.of(Obstacle.error(
                     Kind.WRONG_STATE,
-                    "cluster " + run.clusterId + " was never imported, so a rollback would replace the history in "
+                    "cluster " + run.clusterId + " was never imported, so a rollback would replace the metadata in "
                             + MetadataTopic.NAME + " with an empty catalogue",
                     "Run 'shelfmark migrate'"));
         }

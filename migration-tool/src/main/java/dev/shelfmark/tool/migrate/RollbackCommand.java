@@ -52,11 +52,11 @@ public final class RollbackCommand extends ToolCommand {
         try (Brokers kafka = context().brokers().connect(options.brokers.required())) {
             kafka.requireReleaseFor("'shelfmark rollback'");
             Migration run = new Migration(kafka, store, administration, options, progress(), context());
-            if ((options.strimzi != null || options.createTopic != null) && !kafka.hasMetadataTopic()) {
+            if ((options.strimzi != null || options.metadataTopicPartitions != null) && !kafka.hasMetadataTopic()) {
                 run.readKafkaResource()
                         .map(KafkaResource::metadataPartitions)
                         .or(() -> ExpectedPartitions.of(kafka))
-                        .ifPresent(this::createTopicWith);
+                        .ifPresent(this::metadataTopicPartitionsWith);
             }
             if (options.check) {
                 exitWith(CheckResult.print(Preflight.check(run, Goal.ROLLBACK), run, out()));
@@ -80,15 +80,15 @@ public final class RollbackCommand extends ToolCommand {
     }
 
     /**
-     * Sets the number of partitions for the new topic to what the brokers expect. If {@code --create-topic} gives a
+     * Sets the number of partitions for the new topic to what the brokers expect. If {@code --metadata-topic-partitions} gives a
      * different number, we refuse it now, because the brokers would only complain once the topic exists.
      */
-    private void createTopicWith(int expected) {
-        if (options.createTopic != null && options.createTopic != expected) {
-            throw CommandException.usage("--create-topic is " + options.createTopic + ", but the brokers expect "
+    private void metadataTopicPartitionsWith(int expected) {
+        if (options.metadataTopicPartitions != null && options.metadataTopicPartitions != expected) {
+            throw CommandException.usage("--metadata-topic-partitions is " + options.metadataTopicPartitions + ", but the brokers expect "
                     + expected + " (" + MetadataTopic.PARTITIONS_SETTING + "). Give that number instead");
         }
-        options.createTopic = expected;
+        options.metadataTopicPartitions = expected;
     }
 
     private void rollBack(Migration run) {
@@ -111,7 +111,7 @@ public final class RollbackCommand extends ToolCommand {
             // nothing is tiered.
             run.topic.putMarkers();
         }
-        if (options.createTopic != null) {
+        if (options.metadataTopicPartitions != null) {
             Preflight.requireAclsOnNewTopic(run);
         }
         Switchover switchover = new Switchover(run, Switchover.Route.TO_THE_TOPIC);

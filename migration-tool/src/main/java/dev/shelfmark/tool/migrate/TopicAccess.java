@@ -48,13 +48,13 @@ final class TopicAccess {
         }
     }
 
-    /** Creates the metadata topic of a ready cluster that has none, if {@code --create-topic} was given. */
+    /** Creates the metadata topic of a ready cluster that has none, if {@code --metadata-topic-partitions} was given. */
     void createIfAsked(MigrationOptions options) {
-        Integer partitions = options.createTopic;
+        Integer partitions = options.metadataTopicPartitions;
         if (partitions == null || kafka.hasMetadataTopic()) {
             return;
         }
-        CutoverMarker.createTopic(kafka, partitions, cancellation::check);
+        CutoverMarker.metadataTopicPartitions(kafka, partitions, cancellation::check);
     }
 
     /** Counts the partitions that end with a cutover marker. */
@@ -71,7 +71,7 @@ final class TopicAccess {
     /** Returns the obstacle for an import that finds a cutover marker, with the steps of a recovery. */
     Obstacle outdated(String recovery) {
         return Obstacle.error(
-                Obstacle.Kind.TOPIC_FENCED,
+                Obstacle.Kind.CUTOVER_MARKER_FOUND,
                 "cluster " + kafka.clusterId() + " was migrated before, so " + MetadataTopic.NAME
                         + " is marked as out of date and lacks the segments that were tiered since then",
                 "Check whether --config points to the wrong database or to an older copy. If the"

@@ -63,7 +63,7 @@ final class TopicManagers {
                         + "common.client.*" + restart;
             case NOT_AUTHORIZED -> "Grant that login Describe, Read and Write on the topic";
             case NOT_ENOUGH_HEAP -> "Increase the broker's heap to the size given in its log" + restart;
-            case NO_TOPIC -> "If the cluster is ready, create the topic with --create-topic PARTITIONS";
+            case NO_TOPIC -> "If the cluster is ready, create the topic with --metadata-topic-partitions N";
             case WRONG_PARTITION_COUNT ->
                 "The topic has "
                         + Formats.count(run.topic.describe().partitions().size(), "partition") + ". Set " + SETTINGS

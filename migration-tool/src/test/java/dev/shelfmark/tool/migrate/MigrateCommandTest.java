@@ -156,18 +156,18 @@ class MigrateCommandTest extends MigratingCluster {
         // The random history has gaps.
         shell.runConfigured(
                         "repair --bootstrap-server broker:9092 --no-bucket-check --yes",
-                        "--yes-lose-history-of",
+                        "--accept-data-loss",
                         Shell.CLUSTER)
                 .exits(0);
         assertThat(fenced()).hasSize(3);
 
         shell.brokers.deleteMetadataTopic();
         shell.brokers.registered.put(4, true);
-        migrate("--create-topic", "3").exits(1);
+        migrate("--metadata-topic-partitions", "3").exits(1);
         assertThat(fenced()).isEmpty();
 
         shell.brokers.registered.remove(4);
-        migrate("--create-topic", "3").exits(0);
+        migrate("--metadata-topic-partitions", "3").exits(0);
         assertThat(fenced()).hasSize(3);
     }
 

@@ -120,7 +120,7 @@ class PreflightTest extends MigratingCluster {
     void aTopicThatWasMigratedToAnotherDatabaseIsNamed() throws IOException {
         shell.brokers.write(1, "Shelfmark fence: ".getBytes(StandardCharsets.US_ASCII));
 
-        assertThat(kinds(migrate(CHECK).exits(1), "ERROR")).containsExactly("TOPIC_FENCED");
+        assertThat(kinds(migrate(CHECK).exits(1), "ERROR")).containsExactly("CUTOVER_MARKER_FOUND");
     }
 
     @Test

@@ -334,19 +334,19 @@ class RollbackCommandTest extends MigratingCluster {
         shell.brokers.topics.putAll(before.topics);
         shell.brokers.registered = before.registered;
 
-        assertThat(rollback().exits(1).err()).contains("--create-topic");
+        assertThat(rollback().exits(1).err()).contains("--metadata-topic-partitions");
         shell.brokers.denied.add(AclOperation.CREATE);
-        assertThat(rollback("--dry-run", "--create-topic", "5").exits(1).terminal())
+        assertThat(rollback("--dry-run", "--metadata-topic-partitions", "5").exits(1).terminal())
                 .contains("lacks Create");
         assertThat(shell.brokers.hasMetadataTopic()).isFalse();
 
         shell.brokers.denied.clear();
         shell.brokers.denied.add(AclOperation.DELETE);
-        assertThat(rollback("--create-topic", "5").exits(4).err()).contains("lacks Delete", "The topic exists now");
+        assertThat(rollback("--metadata-topic-partitions", "5").exits(4).err()).contains("lacks Delete", "The topic exists now");
         assertThat(fenced()).hasSize(5);
 
         shell.brokers.denied.clear();
-        rollback("--create-topic", "5").exits(0);
+        rollback("--metadata-topic-partitions", "5").exits(0);
 
         assertRolledBack();
     }
@@ -356,7 +356,7 @@ class RollbackCommandTest extends MigratingCluster {
         shell.brokers = new MemoryBrokers(Shell.CLUSTER, 5);
         shell.brokers.settings.put(1, Map.of("log.dirs", "/data"));
 
-        assertThat(rollback("--create-topic", "5").exits(2).err()).contains("expect 50");
+        assertThat(rollback("--metadata-topic-partitions", "5").exits(2).err()).contains("expect 50");
 
         assertThat(shell.brokers.hasMetadataTopic()).isFalse();
     }
@@ -386,7 +386,7 @@ class RollbackCommandTest extends MigratingCluster {
         shell.brokers = new MemoryBrokers(Shell.CLUSTER, 5);
         shell.brokers.onRegistered = () -> shell.stopped = true;
 
-        rollback("--create-topic", "5").exits(1);
+        rollback("--metadata-topic-partitions", "5").exits(1);
 
         assertThat(fenced()).hasSize(5);
     }

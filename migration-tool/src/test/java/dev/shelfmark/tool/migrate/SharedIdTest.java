@@ -58,7 +58,7 @@ class SharedIdTest extends MigratingCluster {
 
     private void initProduction() {
         shell.brokers = new MemoryBrokers(Shell.CLUSTER, 3);
-        shell.runConfigured("init --create-topic 3" + BROKERS).exits(0);
+        shell.runConfigured("init --metadata-topic-partitions 3" + BROKERS).exits(0);
         brokers.awaitAll(Shell.CLUSTER);
     }
 
@@ -113,7 +113,7 @@ class SharedIdTest extends MigratingCluster {
         move(ClusterState.RECOVERING);
         tierInOther();
 
-        assertRefused("state set " + Shell.CLUSTER + " ready --yes --note x --yes-lose-history-of " + Shell.CLUSTER);
+        assertRefused("state set " + Shell.CLUSTER + " ready --yes --note x --accept-data-loss " + Shell.CLUSTER);
     }
 
     @Test
@@ -203,7 +203,7 @@ class SharedIdTest extends MigratingCluster {
         migrate().exits(0);
         shell.brokers = other;
 
-        migrate("--create-topic", "3").exits(0);
+        migrate("--metadata-topic-partitions", "3").exits(0);
         migrate().exits(0);
         shell.runConfigured("repair --yes --age 0s --retire *" + BROKERS).exits(0);
 
@@ -216,7 +216,7 @@ class SharedIdTest extends MigratingCluster {
         migrate().exits(0);
         other.topics.putAll(production.topics);
         shell.brokers = other;
-        migrate("--create-topic", "3").exits(0);
+        migrate("--metadata-topic-partitions", "3").exits(0);
         // As if the export had reached every partition.
         for (int partition = 0; partition < 3; partition++) {
             other.write(partition, new byte[] {1});

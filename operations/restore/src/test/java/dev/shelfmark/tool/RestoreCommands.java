@@ -1,7 +1,7 @@
 package dev.shelfmark.tool;
 
 import dev.shelfmark.tool.check.CheckCommand;
-import dev.shelfmark.tool.restore.BackupCommand;
+import dev.shelfmark.tool.restore.BackupSettingsCommand;
 import dev.shelfmark.tool.restore.RestoreCommand;
 import java.util.List;
 
@@ -10,6 +10,6 @@ public final class RestoreCommands implements Commands {
 
     @Override
     public List<Class<?>> list() {
-        return List.of(BackupCommand.class, RestoreCommand.class, CheckCommand.class);
+        return List.of(BackupSettingsCommand.class, RestoreCommand.class, CheckCommand.class);
     }
 }

@@ -57,7 +57,7 @@ public final class ClusterLease {
             return seen.reason();
         }
         return switch (state) {
-            case IMPORTING -> "the history is being imported; reads and writes use Kafka's metadata topic";
+            case IMPORTING -> "the metadata is being imported; reads and writes use Kafka's metadata topic";
             case DRAINING_TO_READY ->
                 "reads use Kafka's metadata topic; uploads and remote deletions pause until the cutover is done";
             case READY -> "a rollback is being prepared; reads and writes still use the catalogue";

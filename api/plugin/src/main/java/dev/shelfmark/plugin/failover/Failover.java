@@ -300,11 +300,11 @@ public final class Failover {
                 "partitions that wait for a repair",
                 () -> quarantinedPartitions().size());
         metrics.gauge(
-                "partitions-behind",
+                "partitions-with-lost-commits",
                 "partitions in which the catalogue lacks uploads",
                 () -> partitionsWithLostCommits().size());
         metrics.gauge("replayed-changes-total", "changes of segments that were replayed", replay::changesReplayed);
-        metrics.gauge("journal-records", "entries of the journal", journal::size);
+        metrics.gauge("journal-entries", "entries of the journal", journal::size);
         metrics.gauge(
                 "journal-writable",
                 "1 while the journal's file can be written, else 0",

@@ -38,8 +38,8 @@ public final class LatencyHistogram {
         return count.sum();
     }
 
-    /** Returns the given quantile (0 to 1) of the recent latencies in milliseconds, or 0 if there are none. */
-    double quantileMs(double share) {
+    /** Returns the given quantile (0 to 1) of the recent latencies in seconds, or 0 if there are none. */
+    double quantileSeconds(double share) {
         rotate(ticker.nanoTime());
         AtomicLongArray newer = current;
         AtomicLongArray older = previous;
@@ -52,7 +52,7 @@ public final class LatencyHistogram {
         for (int i = 0; i < BUCKETS && all > 0; i++) {
             seen += newer.get(i) + older.get(i);
             if (seen >= wanted) {
-                return upperBoundNanos(i) / 1e6;
+                return upperBoundNanos(i) / 1e9;
             }
         }
         return 0;

@@ -144,13 +144,13 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
     private LatencyHistogram histogram(String what, Map<String, String> tags) {
         LatencyHistogram times = new LatencyHistogram(ticker);
         publish(what + "s-total", what + "s since the start", tags, times::count);
-        publish(what + "-latency-p50-ms", "median time over the last few minutes", tags, () -> times.quantileMs(0.5));
+        publish(what + "-latency-p50-seconds", "median time over the last few minutes", tags, () -> times.quantileSeconds(0.5));
         publish(
-                what + "-latency-p99-ms",
+                what + "-latency-p99-seconds",
                 "99th percentile over the last few minutes",
                 tags,
-                () -> times.quantileMs(0.99));
-        publish(what + "-latency-max-ms", "longest time in the last few minutes", tags, () -> times.quantileMs(1.0));
+                () -> times.quantileSeconds(0.99));
+        publish(what + "-latency-max-seconds", "longest time in the last few minutes", tags, () -> times.quantileSeconds(1.0));
         return times;
     }
 
@@ -233,12 +233,12 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
     }
 
     /**
-     * Counts an event that changed nothing.
+     * Counts an update that changed nothing.
      *
      * @param kind why: {@code refused} or {@code ignored}
      */
     public void recordUnapplied(String kind) {
-        count("unapplied-events-total", "events that changed nothing: refused or ignored", Map.of("kind", kind), 1);
+        count("unapplied-updates-total", "updates that changed nothing: refused or ignored", Map.of("kind", kind), 1);
     }
 
     @Override

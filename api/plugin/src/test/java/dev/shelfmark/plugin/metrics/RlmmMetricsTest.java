@@ -67,7 +67,7 @@ final class RlmmMetricsTest {
 
         assertThat(taken)
                 .extracting(RlmmMetrics.Metric::name)
-                .contains("partition-loads-total", "partition-load-latency-p99-ms", "loaded-segments-total");
+                .contains("partition-loads-total", "partition-load-latency-p99-seconds", "loaded-segments-total");
         assertThat(taken).allSatisfy(metric -> assertThat(metric.tags()).isEmpty());
     }
 }

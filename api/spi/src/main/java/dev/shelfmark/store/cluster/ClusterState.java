@@ -16,7 +16,7 @@ package dev.shelfmark.store.cluster;
  * </pre>
  */
 public enum ClusterState {
-    /** The metadata topic's history is being imported. The catalogue is incomplete. */
+    /** The metadata topic is being imported. The catalogue is incomplete. */
     IMPORTING(SourceOfTruth.TOPIC),
     /** A cutover is under way: the last writes are being imported. Reads use the topic; writes wait. */
     DRAINING_TO_READY(SourceOfTruth.TOPIC),

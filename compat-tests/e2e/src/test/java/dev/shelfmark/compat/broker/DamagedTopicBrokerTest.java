@@ -133,7 +133,7 @@ class DamagedTopicBrokerTest {
             cluster().broker(1).configure("remote.log.metadata.manager.listener.name", "LOGIN");
             cluster().restart(cluster().broker(1));
 
-            assertThat(withBrokers("migrate", "--yes", "--create-topic", "3")
+            assertThat(withBrokers("migrate", "--yes", "--metadata-topic-partitions", "3")
                             .exits(0)
                             .output())
                     .contains("marked as out of date");

@@ -45,7 +45,7 @@ final class LostCluster {
                 cluster.directory().resolve("tool"), catalogue.ownerSettings(), cluster.bootstrapServers());
         Path work = packaged.directory();
         restored = work.resolve("restored");
-        for (String file : List.of("backup.json", "restored")) {
+        for (String file : List.of("settings.json", "restored")) {
             placeholders.put(file, work.resolve(file).toString());
         }
         placeholders.put("CLUSTER", cluster.clusterId());
@@ -127,7 +127,7 @@ final class LostCluster {
         backedUp |= step == Step.BACKUP;
         String command = command(step).substring("shelfmark ".length());
         List<String> arguments = new ArrayList<>();
-        for (String word : (backedUp ? command : command.replace("--backup backup.json", "")).split(" +", -1)) {
+        for (String word : (backedUp ? command : command.replace("--settings-backup settings.json", "")).split(" +", -1)) {
             if (word.equals("nodes/*.properties")) {
                 cluster.nodes().forEach(Broker::writeProperties);
                 cluster.nodes()

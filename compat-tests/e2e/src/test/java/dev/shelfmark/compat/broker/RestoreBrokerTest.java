@@ -87,7 +87,7 @@ class RestoreBrokerTest {
     /** A client that may use the topic {@code orders} and the group {@code behind}, and nothing else. */
     private static final String SHOP = "shop";
 
-    /** A login with no more than the help of {@code backup} asks for. */
+    /** A login with no more than the help of {@code backup-settings} asks for. */
     private static final String TIMER = "timer";
 
     private static final List<AclBinding> GRANTS = List.of(
@@ -221,7 +221,7 @@ class RestoreBrokerTest {
                     .contains("not compacted");
             lost.run(Step.BACKUP, timer, "--save-records=_schemas").exits(0);
             // As if the week had passed: by the saved retention, every record of orders has expired.
-            Path backup = lost.restored().resolveSibling("backup.json");
+            Path backup = lost.restored().resolveSibling("settings.json");
             Files.writeString(backup, Files.readString(backup).replace(WEEK_MS, "1000"));
             // A topic with a longer local retention than its total one.
             Files.writeString(backup, Files.readString(backup).replace(MONTH_MS, SIX_HOURS_MS));

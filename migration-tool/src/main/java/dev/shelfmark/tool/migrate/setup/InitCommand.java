@@ -78,18 +78,18 @@ public final class InitCommand extends ToolCommand {
     private boolean noBrokerCheck;
 
     @Option(
-            names = "--yes-lose-history-of",
+            names = "--accept-data-loss",
             paramLabel = "CLUSTER",
             description = "Register the cluster even though it has tiered data. Give the cluster's id to confirm"
                     + " that you accept the loss: brokers will move their log start offsets, and may"
                     + " delete the data. A configured bucket must still be empty.")
-    private @Nullable String loseHistoryOf;
+    private @Nullable String acceptDataLoss;
 
     @Option(
-            names = "--create-topic",
-            paramLabel = "PARTITIONS",
+            names = "--metadata-topic-partitions",
+            paramLabel = "N",
             description = "The brokers' remote.log.metadata.topic.num.partitions. This is only needed if they set it.")
-    private @Nullable Integer createTopic;
+    private @Nullable Integer metadataTopicPartitions;
 
     @Option(
             names = "--strimzi",
@@ -102,11 +102,11 @@ public final class InitCommand extends ToolCommand {
 
     @Override
     protected void run() {
-        if (createTopic != null && createTopic < 1) {
-            throw CommandException.usage("--create-topic must be 1 or more");
+        if (metadataTopicPartitions != null && metadataTopicPartitions < 1) {
+            throw CommandException.usage("--metadata-topic-partitions must be 1 or more");
         }
-        if (createTopic != null && strimzi != null) {
-            throw CommandException.usage("give either --create-topic or --strimzi");
+        if (metadataTopicPartitions != null && strimzi != null) {
+            throw CommandException.usage("give either --metadata-topic-partitions or --strimzi");
         }
         StoreAdministration administration = target().schemaAdministration();
         if (noBrokerCheck) {
@@ -152,7 +152,7 @@ public final class InitCommand extends ToolCommand {
 
         // A broker that has tiered data refuses a cluster marked REGISTERED_AS_NEW. If the operator has accepted the
         // loss of that data, we therefore mark the cluster ORDINARY.
-        boolean isGivenUp = id.equals(loseHistoryOf);
+        boolean isGivenUp = id.equals(acceptDataLoss);
         String note = "registered as new; " + cluster.howChecked()
                 + (isGivenUp
                         ? "; given up: " + Objects.requireNonNullElse(cluster.objection(), "all of its tiered data")
@@ -170,8 +170,8 @@ public final class InitCommand extends ToolCommand {
     }
 
     private int partitionsOfNewTopic(Brokers kafka) {
-        if (createTopic != null) {
-            return createTopic;
+        if (metadataTopicPartitions != null) {
+            return metadataTopicPartitions;
         }
         return strimzi == null
                 ? ExpectedPartitions.ofNewCluster(kafka)
@@ -236,7 +236,7 @@ public final class InitCommand extends ToolCommand {
     }
 
     /**
-     * Refuses a cluster that has used tiered storage before. {@code --yes-lose-history-of} overrides the evidence from
+     * Refuses a cluster that has used tiered storage before. {@code --accept-data-loss} overrides the evidence from
      * the brokers, but a bucket that contains segments is always refused.
      */
     private void requireNew(NewCluster cluster) {
@@ -251,11 +251,11 @@ public final class InitCommand extends ToolCommand {
             }
         }
         if (cluster.objection() != null) {
-            if (!cluster.id().equals(loseHistoryOf)) {
+            if (!cluster.id().equals(acceptDataLoss)) {
                 throw CommandException.refused(notNew + cluster.objection()
                         + ". With an empty catalogue, brokers would permanently raise their log start offsets and"
-                        + " delete segments within seconds. Import the history with 'shelfmark migrate', restore a"
-                        + " lost catalogue with 'shelfmark repair', or accept the loss with --yes-lose-history-of "
+                        + " delete segments within seconds. Import the metadata with 'shelfmark migrate', restore a"
+                        + " lost catalogue with 'shelfmark repair', or accept the loss with --accept-data-loss "
                         + cluster.id() + ". Nothing was changed");
             }
             out().println("cluster " + cluster.id() + " loses all of its tiered data; " + cluster.objection());

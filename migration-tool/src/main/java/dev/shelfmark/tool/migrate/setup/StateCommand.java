@@ -63,7 +63,7 @@ public final class StateCommand extends ToolCommand {
             Column.of("broker", BrokerHeartbeat::brokerId),
             Column.of("mode", beat -> beat.mode().name().toLowerCase(Locale.ROOT)),
             Column.of("version", BrokerHeartbeat::version),
-            Column.of("actsOn", beat -> beat.acknowledged() == null ? null : StateMeaning.name(beat.acknowledged())),
+            Column.of("state", beat -> beat.acknowledged() == null ? null : StateMeaning.name(beat.acknowledged())),
             Column.of("revision", BrokerHeartbeat::acknowledgedRevision),
             Column.titled("leaseMs", "LEASE", beat -> beat.lease().toMillis(), Form.DURATION),
             Column.of("writtenAt", BrokerHeartbeat::at, Form.TIME),
@@ -77,9 +77,10 @@ public final class StateCommand extends ToolCommand {
 
     @Option(
             names = "--brokers",
-            description = "Show each broker's last heartbeat instead, including its mode and the cluster state"
-                    + " that it has acknowledged. LEASE is how long the broker may rely on that state without"
-                    + " reaching the store.")
+            description = "Show each broker's last heartbeat instead. STATE and REVISION are the cluster's state as"
+                    + " the broker last acknowledged it, so they should match those of 'shelfmark state'. LEASE is"
+                    + " how long the broker may rely on that state without reaching the store. MODE is 'bridge'"
+                    + " during a migration or a rollback, and otherwise 'catalogue'.")
     private boolean brokers;
 
     @Override

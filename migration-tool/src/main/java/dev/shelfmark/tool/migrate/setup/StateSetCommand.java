@@ -67,10 +67,10 @@ public final class StateSetCommand extends ToolCommand {
     private boolean noBrokerCheck;
 
     @Option(
-            names = "--yes-lose-history-of",
+            names = "--accept-data-loss",
             paramLabel = "CLUSTER",
             description = "Accept the loss of the records that the catalogue lacks. Give the cluster's id to confirm.")
-    private @Nullable String loseHistoryOf;
+    private @Nullable String acceptDataLoss;
 
     @Override
     protected void run() {
@@ -120,18 +120,18 @@ public final class StateSetCommand extends ToolCommand {
 
     /**
      * Refuses to return to the topic if any broker has used the catalogue, because the topic would lack that broker's
-     * commits. Brokers register before their first commit, so we look for registrations. {@code --yes-lose-history-of}
+     * commits. Brokers register before their first commit, so we look for registrations. {@code --accept-data-loss}
      * overrides the refusal.
      */
     private void requireUnusedCatalogue() {
         boolean isUsed = target().administration().coordination(clusterId).stream()
                 .flatMap(coordination -> coordination.brokers().stream())
                 .anyMatch(broker -> broker.registration().state() != BrokerRegistration.State.NONE);
-        if (isUsed && !clusterId.equals(loseHistoryOf)) {
+        if (isUsed && !clusterId.equals(acceptDataLoss)) {
             throw CommandException.refused(
                     "brokers have used this catalogue, so Kafka's topic may lack their changes. Set the"
                             + " cluster to ready and run 'shelfmark rollback'. If you have already rolled back since"
-                            + " then, confirm with --yes-lose-history-of " + clusterId + ". Nothing was changed");
+                            + " then, confirm with --accept-data-loss " + clusterId + ". Nothing was changed");
         }
     }
 
@@ -173,12 +173,12 @@ public final class StateSetCommand extends ToolCommand {
                     cluster,
                     target().listing(),
                     context().now());
-            if (!gaps.isEmpty() && !clusterId.equals(loseHistoryOf)) {
+            if (!gaps.isEmpty() && !clusterId.equals(acceptDataLoss)) {
                 throw CommandException.refused(
                         "the catalogue has no segment for records that brokers consider to be tiered: "
                                 + Coverage.describe(gaps)
                                 + ". These records would be lost. Restore their rows with 'shelfmark repair'"
-                                + " (docs/guides/restore.md), or accept the loss with --yes-lose-history-of "
+                                + " (docs/guides/restore.md), or accept the loss with --accept-data-loss "
                                 + clusterId + ". Nothing was changed");
             }
         }

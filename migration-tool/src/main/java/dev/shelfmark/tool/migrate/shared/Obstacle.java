@@ -35,7 +35,7 @@ public record Obstacle(Kind kind, Severity severity, String problem, String cure
         TOPIC_NOT_REPLICATED,
         TOPIC_WITHOUT_LEADER,
         TOPIC_UNDER_MIN_ISR,
-        TOPIC_FENCED,
+        CUTOVER_MARKER_FOUND,
         UNREADABLE_RECORDS,
         MISSING_OFFSETS,
         PARTITION_WITHOUT_LEADER,

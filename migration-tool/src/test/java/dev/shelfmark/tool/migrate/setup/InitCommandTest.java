@@ -125,8 +125,8 @@ class InitCommandTest {
                     .contains("SAFEGUARD_OFF", "the cutover marker is missing");
 
             assertThat(shell.runConfigured(repair).exits(1).err())
-                    .contains("'shelfmark init --create-topic PARTITIONS'");
-            shell.runConfigured(INIT + " --create-topic 50").exits(0);
+                    .contains("'shelfmark init --metadata-topic-partitions N'");
+            shell.runConfigured(INIT + " --metadata-topic-partitions 50").exits(0);
             assertMarked(50);
 
             shell.brokers.deleteMetadataTopic();
@@ -141,11 +141,11 @@ class InitCommandTest {
         shell.brokers = new MemoryBrokers(Shell.CLUSTER, 5);
         shell.brokers.settings.put(1, Map.of("rlmm.config.remote.log.metadata.topic.num.partitions", "hidden"));
 
-        assertThat(shell.runConfigured(INIT).exits(2).err()).contains("--create-topic");
-        shell.runConfigured(INIT + " --create-topic 0").exits(2);
+        assertThat(shell.runConfigured(INIT).exits(2).err()).contains("--metadata-topic-partitions");
+        shell.runConfigured(INIT + " --metadata-topic-partitions 0").exits(2);
         assertThat(shell.provider.schemaVersion).isZero();
 
-        shell.runConfigured(INIT + " --create-topic 5").exits(0);
+        shell.runConfigured(INIT + " --metadata-topic-partitions 5").exits(0);
         assertMarked(5);
         shell.runConfigured(INIT).exits(0);
     }
@@ -264,11 +264,11 @@ class InitCommandTest {
         Result refused = shell.runConfigured(unconfirmed);
         assertThat(refused.exit()).isNotZero();
         assertThat(refused.err())
-                .contains("holds 1 record in", "permanently", "--yes-lose-history-of " + Shell.CLUSTER);
+                .contains("holds 1 record in", "permanently", "--accept-data-loss " + Shell.CLUSTER);
         assertThat(shell.provider.schemaVersion).isZero();
 
         String[] confirmed = Arrays.copyOf(unconfirmed, unconfirmed.length + 2);
-        confirmed[unconfirmed.length] = "--yes-lose-history-of";
+        confirmed[unconfirmed.length] = "--accept-data-loss";
         confirmed[unconfirmed.length + 1] = "another-cluster";
         assertThat(shell.runConfigured(confirmed).exit()).isNotZero();
         assertThat(shell.provider.database.clusters()).isEmpty();

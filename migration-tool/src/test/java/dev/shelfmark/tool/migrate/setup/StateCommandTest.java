@@ -96,7 +96,7 @@ class StateCommandTest {
         String[] asked = Stream.concat(Stream.of(open), Stream.of("--bootstrap-server", "broker:9092"))
                 .toArray(String[]::new);
         assertThat(shell.runConfigured(asked).exits(1).err())
-                .contains("and 1 more", "shelfmark repair", "--yes-lose-history-of " + Shell.CLUSTER);
+                .contains("and 1 more", "shelfmark repair", "--accept-data-loss " + Shell.CLUSTER);
         assertThat(now().state()).isEqualTo(ClusterState.RECOVERING);
 
         shell.brokers.localStarts.clear();
@@ -155,7 +155,7 @@ class StateCommandTest {
         String command = "state set " + Shell.CLUSTER + " importing --note x --yes";
 
         assertThat(shell.runConfigured(command).exits(1).err()).contains("brokers have used", "shelfmark rollback");
-        shell.runConfigured(command + " --yes-lose-history-of " + Shell.CLUSTER).exits(0);
+        shell.runConfigured(command + " --accept-data-loss " + Shell.CLUSTER).exits(0);
     }
 
     @ParameterizedTest

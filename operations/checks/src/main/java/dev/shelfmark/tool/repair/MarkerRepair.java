@@ -173,7 +173,7 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
                 .orElseThrow(() -> CommandException.refused(
                         "the cutover marker is still missing, because the brokers do not reveal their "
                                 + MetadataTopic.PARTITIONS_SETTING
-                                + " (50 by default). Run 'shelfmark init --create-topic PARTITIONS' with that value"));
+                                + " (50 by default). Run 'shelfmark init --metadata-topic-partitions N' with that value"));
     }
 
     private Optional<ClusterRecord> readCluster() {

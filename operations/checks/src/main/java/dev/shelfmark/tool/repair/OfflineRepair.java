@@ -231,7 +231,7 @@ record OfflineRepair(
 
     /** Verifies the repaired rows by reading the store as a broker would, instead of trusting the findings. */
     private void requireCoverage(Brokers brokers, Set<PartitionKey> leaderless) {
-        if (policy.permits(Permission.LOSE_HISTORY)) {
+        if (policy.permits(Permission.ACCEPT_DATA_LOSS)) {
             return;
         }
         List<Coverage.Gap> gaps = gaps(brokers, leaderless);

@@ -66,11 +66,11 @@ public final class RepairCommand extends ToolCommand {
     private boolean rewrite;
 
     @Option(
-            names = "--yes-lose-history-of",
+            names = "--accept-data-loss",
             paramLabel = "CLUSTER",
             description = "Resume tiered storage even though records are missing. Give the cluster's id to confirm"
                     + " that you accept their loss.")
-    private @Nullable String loseHistoryOf;
+    private @Nullable String acceptDataLoss;
 
     @Option(
             names = "--no-bucket-check",
@@ -172,12 +172,12 @@ public final class RepairCommand extends ToolCommand {
         if (noBucketCheck) {
             permissions.add(Permission.SKIP_BUCKET);
         }
-        if (loseHistoryOf != null) {
-            if (!loseHistoryOf.equals(clusterId)) {
+        if (acceptDataLoss != null) {
+            if (!acceptDataLoss.equals(clusterId)) {
                 throw CommandException.usage(
-                        "--yes-lose-history-of: the cluster is " + clusterId + ", not " + loseHistoryOf);
+                        "--accept-data-loss: the cluster is " + clusterId + ", not " + acceptDataLoss);
             }
-            permissions.add(Permission.LOSE_HISTORY);
+            permissions.add(Permission.ACCEPT_DATA_LOSS);
         }
         return new RepairPolicy(retire, permissions);
     }

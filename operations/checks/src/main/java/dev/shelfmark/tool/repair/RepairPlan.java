@@ -44,7 +44,7 @@ record RepairPlan(
                 && !summary.omitted(Unexamined.OBJECTS)
                 && topicsToRetire.isEmpty()
                 && unfinished.isEmpty()
-                && (losses.isEmpty() || policy.permits(Permission.LOSE_HISTORY));
+                && (losses.isEmpty() || policy.permits(Permission.ACCEPT_DATA_LOSS));
     }
 
     /** Explains why tiered storage must remain paused after the repair, or returns empty if it may resume. */
@@ -58,12 +58,12 @@ record RepairPlan(
             return Optional.of(omissions);
         }
 
-        // --yes-lose-history-of overrides the reasons below, but not those above.
-        if (policy.permits(Permission.LOSE_HISTORY)) {
+        // --accept-data-loss overrides the reasons below, but not those above.
+        if (policy.permits(Permission.ACCEPT_DATA_LOSS)) {
             return Optional.empty();
         }
         String howToAccept =
-                ". To accept the permanent loss of the missing records, add --yes-lose-history-of " + clusterId;
+                ". To accept the permanent loss of the missing records, add --accept-data-loss " + clusterId;
         // An incomplete listing only matters if records are missing, because it may have overlooked their objects.
         if (summary.omitted(Unexamined.COVERAGE) || (summary.omitted(Unexamined.OBJECTS) && !losses.isEmpty())) {
             return Optional.of(omissions + howToAccept);

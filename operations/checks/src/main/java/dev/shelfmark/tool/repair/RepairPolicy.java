@@ -20,8 +20,8 @@ record RepairPolicy(List<String> retirableTopics, Set<Permission> permissions) {
     enum Permission {
         /** Overwrite rows that are unreadable or contradict their objects: {@code --rewrite}. */
         REWRITE_ROWS,
-        /** Resume tiered storage although the catalogue lacks records: {@code --yes-lose-history-of}. */
-        LOSE_HISTORY,
+        /** Resume tiered storage although the catalogue lacks records: {@code --accept-data-loss}. */
+        ACCEPT_DATA_LOSS,
         /** Recover without listing the bucket: {@code --no-bucket-check}. */
         SKIP_BUCKET
     }

@@ -43,7 +43,7 @@ public abstract class TieredCluster {
 
     protected static final String TOPIC = "orders";
     protected static final String BROKERS = " --bootstrap-server broker:9092";
-    protected static final String LOSE = " --yes-lose-history-of " + Shell.CLUSTER;
+    protected static final String LOSE = " --accept-data-loss " + Shell.CLUSTER;
 
     /** The option of kafka-consumer-groups.sh that moves consumers past a gap. */
     protected static final String SKIP = "--reset-offsets";

@@ -34,7 +34,7 @@ final class Operator {
     private static final Set<String> NAMED_LOSSES = Set.of("POSSIBLE_LAST_COPY", "UNDELETED_SEGMENT");
 
     private static final Pattern ADVISED_OPTION =
-            Pattern.compile("--(retire " + TOPIC + "|yes-lose-history-of " + Shell.CLUSTER + ")");
+            Pattern.compile("--(retire " + TOPIC + "|accept-data-loss " + Shell.CLUSTER + ")");
 
     private final ModelCluster cluster;
     private final Judge judge;

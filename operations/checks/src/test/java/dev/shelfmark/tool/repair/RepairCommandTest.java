@@ -185,7 +185,7 @@ final class RepairCommandTest extends TieredCluster {
 
         shell.registered(ClusterState.RECOVERING);
 
-        assertThat(kinds()).containsExactly("CLOSED");
+        assertThat(kinds()).containsExactly("CLUSTER_PAUSED");
     }
 
     @Test

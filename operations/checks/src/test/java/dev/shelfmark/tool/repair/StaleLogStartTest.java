@@ -72,7 +72,7 @@ final class StaleLogStartTest extends TieredCluster {
     }
 
     private void assertNothingLost() {
-        assertThat(kinds()).containsExactly("CLOSED");
+        assertThat(kinds()).containsExactly("CLUSTER_PAUSED");
         repair(" --yes").exits(0);
         check("").exits(0);
         assertThat(shell.runConfigured("explain orders --output json" + BROKERS).values("next"))
@@ -149,7 +149,7 @@ final class StaleLogStartTest extends TieredCluster {
         whole(aged(1, segment(20, 29)));
         retain("retention.ms=" + Duration.ofDays(7).toMillis());
 
-        assertThat(kinds()).containsExactly("CLOSED", "MISSING_OBJECT");
+        assertThat(kinds()).containsExactly("CLUSTER_PAUSED", "MISSING_OBJECT");
         assertRepairStaysPaused();
     }
 
@@ -187,10 +187,10 @@ final class StaleLogStartTest extends TieredCluster {
         row(aged(9, segment(10, 19)));
         whole(aged(9, segment(20, 29)));
         retain("retention.ms=1");
-        assertThat(kinds()).containsExactly("CLOSED", "MISSING_OBJECT");
+        assertThat(kinds()).containsExactly("CLUSTER_PAUSED", "MISSING_OBJECT");
 
         retain("retention.bytes=1");
-        assertThat(kinds()).containsExactly("CLOSED", "MISSING_OBJECT");
+        assertThat(kinds()).containsExactly("CLUSTER_PAUSED", "MISSING_OBJECT");
         assertRepairStaysPaused();
     }
 }

@@ -20,12 +20,12 @@ final class ClusterRestore {
     /**
      * The operator's input to a restore.
      *
-     * @param backup {@link Backup#NONE} if there is no backup
+     * @param backup {@link SettingsBackup#NONE} if there is no backup
      * @param scramUsers values in the format of {@code kafka-storage.sh format --add-scram}
      * @param directory where the nodes' directories are written
      */
     record Request(
-            Backup backup,
+            SettingsBackup backup,
             TopicChoices topics,
             KafkaHome kafka,
             List<Node> nodes,

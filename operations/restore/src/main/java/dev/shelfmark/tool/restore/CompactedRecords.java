@@ -41,7 +41,7 @@ final class CompactedRecords {
     private static final Duration SILENCE = Duration.ofSeconds(30);
 
     private final String topic;
-    private final Map<PartitionAndKey, Backup.SavedRecord> latest = new LinkedHashMap<>();
+    private final Map<PartitionAndKey, SettingsBackup.SavedRecord> latest = new LinkedHashMap<>();
     private long bytes;
 
     private record PartitionAndKey(int partition, ByteBuffer key) {
@@ -59,7 +59,7 @@ final class CompactedRecords {
      *
      * @throws CommandException if the records cannot all be read, or are too large
      */
-    static List<Backup.SavedRecord> read(KafkaClients kafka, String topic, List<TopicPartition> partitions) {
+    static List<SettingsBackup.SavedRecord> read(KafkaClients kafka, String topic, List<TopicPartition> partitions) {
         CompactedRecords records = new CompactedRecords(topic);
         forEachRecord(kafka, topic, partitions, records::add);
         return records.toList();
@@ -83,7 +83,7 @@ final class CompactedRecords {
      * Returns a predicate that matches records that did not come from the backup. Tombstones are ignored, because they
      * add nothing to an empty topic, and a schema registry writes one every time it starts.
      */
-    static Predicate<ConsumerRecord<byte[], byte[]>> unsaved(List<Backup.SavedRecord> saved) {
+    static Predicate<ConsumerRecord<byte[], byte[]>> unsaved(List<SettingsBackup.SavedRecord> saved) {
         Map<PartitionAndKey, byte[]> values = new HashMap<>();
         saved.forEach(each -> values.put(new PartitionAndKey(each.partition(), each.key()), each.value()));
         return record -> record.key() != null
@@ -144,12 +144,12 @@ final class CompactedRecords {
             return;
         }
         PartitionAndKey key = new PartitionAndKey(record.partition(), record.key());
-        Backup.SavedRecord replaced = latest.remove(key);
+        SettingsBackup.SavedRecord replaced = latest.remove(key);
         if (replaced != null) {
             bytes -= size(replaced);
         }
         if (record.value() != null) {
-            Backup.SavedRecord saved = toSavedRecord(record);
+            SettingsBackup.SavedRecord saved = toSavedRecord(record);
             latest.put(key, saved);
             bytes += size(saved);
         }
@@ -159,11 +159,11 @@ final class CompactedRecords {
         }
     }
 
-    List<Backup.SavedRecord> toList() {
+    List<SettingsBackup.SavedRecord> toList() {
         return List.copyOf(latest.values());
     }
 
-    private static long size(Backup.SavedRecord record) {
+    private static long size(SettingsBackup.SavedRecord record) {
         long size = BYTES_PER_RECORD + (long) record.key().length + record.value().length;
         for (Map<String, byte @Nullable []> header : record.headers()) {
             for (var entry : header.entrySet()) {
@@ -174,13 +174,13 @@ final class CompactedRecords {
         return size;
     }
 
-    private static Backup.SavedRecord toSavedRecord(ConsumerRecord<byte[], byte[]> record) {
+    private static SettingsBackup.SavedRecord toSavedRecord(ConsumerRecord<byte[], byte[]> record) {
         List<Map<String, byte @Nullable []>> headers = new ArrayList<>();
         record.headers().forEach(header -> headers.add(Collections.singletonMap(header.key(), header.value())));
-        return new Backup.SavedRecord(record.partition(), record.timestamp(), record.key(), record.value(), headers);
+        return new SettingsBackup.SavedRecord(record.partition(), record.timestamp(), record.key(), record.value(), headers);
     }
 
-    private static ProducerRecord<byte[], byte[]> toProducerRecord(String topic, Backup.SavedRecord saved) {
+    private static ProducerRecord<byte[], byte[]> toProducerRecord(String topic, SettingsBackup.SavedRecord saved) {
         List<Header> headers = new ArrayList<>();
         saved.headers().forEach(header -> header.forEach((key, value) -> headers.add(new RecordHeader(key, value))));
         Long timestamp = saved.timestampMs() < 0 ? null : saved.timestampMs();

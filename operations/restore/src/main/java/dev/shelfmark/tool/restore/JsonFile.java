@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Reads and writes a {@link Backup} or a {@link Plan}. */
+/** Reads and writes a {@link SettingsBackup} or a {@link Plan}. */
 final class JsonFile {
     /** The version of the file format that this build reads and writes. */
     static final int VERSION = 2;

@@ -39,7 +39,7 @@ record LostClusterProbe(String clusterId, Brokers.Connector connector, Consumer<
      * @throws CommandException if the lost cluster answers, or if something accepts connections but does not give its
      *     cluster id
      */
-    void requireGone(Backup backup) {
+    void requireGone(SettingsBackup backup) {
         KafkaConnection connection = new KafkaConnection(backup.bootstrapServers(), new Properties());
         if (backup.bootstrapServers().isEmpty() || anotherClusterAnswers(connection)) {
             return;

@@ -143,7 +143,7 @@ final class NodeWriter {
                             .setLeaderEpoch(partition.log().leaderEpoch())
                             .setPartitionEpoch(partition.log().leaderEpoch())));
         }
-        for (Backup.Acl acl : plan.acls()) {
+        for (SettingsBackup.Acl acl : plan.acls()) {
             StandardAcl entry = new StandardAcl(
                     acl.resourceType(),
                     acl.resourceName(),
@@ -154,7 +154,7 @@ final class NodeWriter {
                     acl.permission());
             records.add(new StandardAclWithId(Uuid.randomUuid(), entry).toRecord());
         }
-        for (Backup.Quota quota : plan.quotas()) {
+        for (SettingsBackup.Quota quota : plan.quotas()) {
             var entity = quota.entity().entrySet().stream()
                     .map(part -> new ClientQuotaRecord.EntityData()
                             .setEntityType(part.getKey())

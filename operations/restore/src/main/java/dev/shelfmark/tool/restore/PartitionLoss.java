@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
  * @param saved the log's offsets at the time of the backup, excluding records that have expired since
  * @param gaps the offsets within the planned log that are not in any segment
  */
-record PartitionLoss(Plan.Partition partition, Backup.Log saved, List<OffsetRange> gaps) {
+record PartitionLoss(Plan.Partition partition, SettingsBackup.Log saved, List<OffsetRange> gaps) {
 
     /**
      * Returns the offsets between the saved and the planned log start offset, if there are any. Their absence is
      * explained neither by the catalogue nor by retention.
      */
     Optional<OffsetRange> beforeStart() {
-        if (saved.equals(Backup.Log.UNKNOWN) || partition.log().start() <= saved.start()) {
+        if (saved.equals(SettingsBackup.Log.UNKNOWN) || partition.log().start() <= saved.start()) {
             return Optional.empty();
         }
         return Optional.of(new OffsetRange(saved.start(), partition.log().start()));
@@ -27,7 +27,7 @@ record PartitionLoss(Plan.Partition partition, Backup.Log saved, List<OffsetRang
     /** Counts the offsets that are known to be lost. Returns null if there is neither a backup nor a gap to go by. */
     @Nullable
     Long lostAtLeast() {
-        if (saved.equals(Backup.Log.UNKNOWN) && gaps.isEmpty()) {
+        if (saved.equals(SettingsBackup.Log.UNKNOWN) && gaps.isEmpty()) {
             return null;
         }
         long atStart = beforeStart().map(OffsetRange::size).orElse(0L);

@@ -21,9 +21,9 @@ record Plan(
         String clusterId,
         long firstProducerId,
         List<Topic> topics,
-        List<Backup.Acl> acls,
-        List<Backup.Quota> quotas,
-        Map<String, List<Backup.Position>> groups) {
+        List<SettingsBackup.Acl> acls,
+        List<SettingsBackup.Quota> quotas,
+        Map<String, List<SettingsBackup.Position>> groups) {
 
     /** The name of the plan's file, which is written next to the nodes' directories. */
     static final String FILE = "plan.json";
@@ -44,7 +44,7 @@ record Plan(
             Map<String, String> retention,
             Set<String> inherited,
             List<Partition> partitions,
-            List<Backup.SavedRecord> records) {}
+            List<SettingsBackup.SavedRecord> records) {}
 
     /**
      * A partition.
@@ -78,7 +78,7 @@ record Plan(
 
     /** Returns a copy of the plan without the named topics and their group offsets. */
     Plan without(Set<String> names) {
-        Map<String, List<Backup.Position>> remainingGroups = new TreeMap<>();
+        Map<String, List<SettingsBackup.Position>> remainingGroups = new TreeMap<>();
         groups.forEach((group, positions) -> remainingGroups.put(
                 group,
                 positions.stream()

@@ -51,7 +51,7 @@ final class Planner {
     private static final class Source {
         final String id;
         final String name;
-        final Backup.@Nullable Topic saved;
+        final SettingsBackup.@Nullable Topic saved;
         final NavigableMap<Integer, Plan.Log> logs = new TreeMap<>();
         final List<RemoteLogSegmentMetadata> lastSegments = new ArrayList<>();
         final Map<Integer, List<OffsetRange>> gaps = new HashMap<>();
@@ -61,7 +61,7 @@ final class Planner {
 
         long lastSeenMs;
 
-        Source(String id, String name, Backup.@Nullable Topic saved, long lastSeenMs) {
+        Source(String id, String name, SettingsBackup.@Nullable Topic saved, long lastSeenMs) {
             this.id = id;
             this.name = name;
             this.saved = saved;
@@ -72,27 +72,27 @@ final class Planner {
             return namesOrIds.contains(name) || namesOrIds.contains(id);
         }
 
-        List<Backup.SavedRecord> savedRecords() {
+        List<SettingsBackup.SavedRecord> savedRecords() {
             return saved == null || !lastSegments.isEmpty() ? List.of() : saved.records();
         }
 
         PartitionLoss lossOf(Plan.Partition partition) {
             // Saved records are restored with new offsets, so comparing offsets would not show what is lost.
-            Backup.Log before = savedRecords().isEmpty() ? savedLog(partition.number()) : Backup.Log.UNKNOWN;
+            SettingsBackup.Log before = savedRecords().isEmpty() ? savedLog(partition.number()) : SettingsBackup.Log.UNKNOWN;
             if (expired.contains(partition.number())) {
-                before = new Backup.Log(partition.log().start(), before.end());
+                before = new SettingsBackup.Log(partition.log().start(), before.end());
             }
             return new PartitionLoss(partition, before, gaps.getOrDefault(partition.number(), List.of()));
         }
 
-        Backup.Log savedLog(int partition) {
+        SettingsBackup.Log savedLog(int partition) {
             return saved != null && partition < saved.partitions().size()
                     ? saved.partitions().get(partition)
-                    : Backup.Log.UNKNOWN;
+                    : SettingsBackup.Log.UNKNOWN;
         }
     }
 
-    private final Backup backup;
+    private final SettingsBackup backup;
     private final List<Node> brokers;
     private final BrokerDefaults defaults;
     private final Map<String, Source> sources = new ConcurrentHashMap<>();
@@ -100,7 +100,7 @@ final class Planner {
     private final Map<String, SortedSet<String>> notes = new LinkedHashMap<>();
     private int placed;
 
-    Planner(Backup backup, List<Node> nodes) {
+    Planner(SettingsBackup backup, List<Node> nodes) {
         this.backup = backup;
         this.brokers = nodes.stream().filter(Node::broker).toList();
         this.defaults = new BrokerDefaults(brokers.stream().map(Node::settings).toList());
@@ -118,8 +118,8 @@ final class Planner {
     /** Returns whether {@code log} starts at a higher offset than the partition did in the backup. Thread-safe. */
     boolean startsLaterThanSaved(PartitionKey key, TieredLog log) {
         Source source = sources.get(TextualId.of(key.topicId()));
-        Backup.Log saved = source == null ? Backup.Log.UNKNOWN : source.savedLog(key.partition());
-        return !saved.equals(Backup.Log.UNKNOWN) && log.plan().start() > saved.start();
+        SettingsBackup.Log saved = source == null ? SettingsBackup.Log.UNKNOWN : source.savedLog(key.partition());
+        return !saved.equals(SettingsBackup.Log.UNKNOWN) && log.plan().start() > saved.start();
     }
 
     /** Returns a partition's saved retention limits, treating an unknown limit as unlimited. Thread-safe. */
@@ -206,7 +206,7 @@ final class Planner {
                     || Topic.isInternal(source.name)
                     || source.logs.ceilingKey(MAX_PARTITIONS) != null) {
                 throw CommandException.refused("the topic " + both
-                        + " has a name or a partition that Kafka does not allow; give a --backup that names it, or add --exclude="
+                        + " has a name or a partition that Kafka does not allow; give a --settings-backup that names it, or add --exclude="
                         + source.id);
             } else if (byName.putIfAbsent(source.name, source) != null) {
                 note("topics left out, because a newer topic has the same name", both);
@@ -230,11 +230,11 @@ final class Planner {
 
     /** A topic whose last upload is older than the backup would be in the backup, unless the topic had been deleted. */
     private boolean seemsDeletedBeforeBackup(Source source) {
-        return source.saved == null && !backup.equals(Backup.NONE) && source.lastSeenMs < backup.takenAtMs();
+        return source.saved == null && !backup.equals(SettingsBackup.NONE) && source.lastSeenMs < backup.takenAtMs();
     }
 
     private Plan.Topic topic(Source source, TopicChoices choices) {
-        Backup.Topic saved = source.saved;
+        SettingsBackup.Topic saved = source.saved;
         Map<String, String> config = saved == null ? new TreeMap<>() : validSettings(saved);
         Set<String> inherited = saved == null ? Set.of() : saved.inherited();
         Map<String, String> retention = Map.of();
@@ -273,7 +273,7 @@ final class Planner {
     }
 
     private int replicationFactor(Source source) {
-        Backup.Topic saved = source.saved;
+        SettingsBackup.Topic saved = source.saved;
         int wanted = saved == null ? ASSUMED_REPLICAS : saved.replicationFactor();
         int replicas = Math.min(wanted, brokers.size());
         if (saved == null) {
@@ -312,7 +312,7 @@ final class Planner {
     }
 
     private Plan.Partition partition(Source source, int number, int replicas) {
-        Backup.Log saved = source.savedLog(number);
+        SettingsBackup.Log saved = source.savedLog(number);
         Plan.Log log = source.logs.computeIfAbsent(
                 number, untiered -> new TieredLog(PartitionSummary.NEW, new Lineage(List.of(), saved.start())).plan());
         if (log.segments() == 0 && !source.lastSegments.isEmpty()) {
@@ -328,7 +328,7 @@ final class Planner {
      * Returns the saved settings that are valid in the new cluster. We have to check them ourselves, because
      * controllers do not validate their bootstrap records, and the backup may come from an older Kafka version.
      */
-    private Map<String, String> validSettings(Backup.Topic topic) {
+    private Map<String, String> validSettings(SettingsBackup.Topic topic) {
         Map<String, String> valid = new TreeMap<>();
         topic.config().forEach((key, value) -> {
             // Replication throttles refer to the ids of the old brokers.
@@ -375,15 +375,15 @@ final class Planner {
      * Clamps each saved group offset to the range of its restored log. A group whose offset was beyond the log end
      * would otherwise skip new records.
      */
-    private Map<String, List<Backup.Position>> groups(List<Plan.Topic> topics) {
-        Set<String> savedIds = backup.topics().stream().map(Backup.Topic::id).collect(Collectors.toSet());
+    private Map<String, List<SettingsBackup.Position>> groups(List<Plan.Topic> topics) {
+        Set<String> savedIds = backup.topics().stream().map(SettingsBackup.Topic::id).collect(Collectors.toSet());
         Map<TopicPartition, Plan.Log> logs = topics.stream()
                 .filter(topic -> savedIds.contains(topic.id()))
                 .flatMap(topic -> topic.partitions().stream())
                 .collect(Collectors.toMap(Plan.Partition::name, Plan.Partition::log));
-        Map<String, List<Backup.Position>> groups = new TreeMap<>();
+        Map<String, List<SettingsBackup.Position>> groups = new TreeMap<>();
         backup.groups().forEach((group, positions) -> {
-            for (Backup.Position saved : positions) {
+            for (SettingsBackup.Position saved : positions) {
                 Plan.Log log = logs.get(new TopicPartition(saved.topic(), saved.partition()));
                 if (log == null) {
                     continue;
@@ -402,7 +402,7 @@ final class Planner {
                         ? saved.leaderEpoch()
                         : -1;
                 groups.computeIfAbsent(group, id -> new ArrayList<>())
-                        .add(new Backup.Position(saved.topic(), saved.partition(), offset, epoch, saved.metadata()));
+                        .add(new SettingsBackup.Position(saved.topic(), saved.partition(), offset, epoch, saved.metadata()));
             }
         });
         return groups;

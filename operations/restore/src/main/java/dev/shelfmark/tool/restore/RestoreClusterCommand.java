@@ -43,7 +43,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Example:",
-            "  shelfmark restore cluster --backup backup.json \\",
+            "  shelfmark restore cluster --settings-backup settings.json \\",
             "      --cluster MkU3OEVBNTcwNTJENDM2Qg --kafka-home /opt/kafka \\",
             "      --nodes nodes/*.properties --to restored --yes"
         })
@@ -67,9 +67,9 @@ public final class RestoreClusterCommand extends ToolCommand {
     private String clusterId = "";
 
     @Option(
-            names = "--backup",
+            names = "--settings-backup",
             paramLabel = "FILE",
-            description = "The latest file from 'shelfmark backup'. Without a backup, the plan lists its assumptions.")
+            description = "The latest file from 'shelfmark backup-settings'. Without a backup, the plan lists its assumptions.")
     private @Nullable Path backupFile;
 
     @Option(
@@ -185,7 +185,7 @@ public final class RestoreClusterCommand extends ToolCommand {
     private ClusterRestore.Request readRequest() {
         KafkaHome kafka = new KafkaHome(kafkaHome, context().environment());
         List<Node> nodes = Node.read(nodeFiles);
-        Backup backup = readBackup();
+        SettingsBackup backup = readBackup();
         requireEmptyDirectory();
         TopicChoices topics = new TopicChoices(excluded, included, partitionCounts);
         return new ClusterRestore.Request(backup, topics, kafka, nodes, readScramUsers(nodes), to);
@@ -215,14 +215,14 @@ public final class RestoreClusterCommand extends ToolCommand {
         }
     }
 
-    private Backup readBackup() {
+    private SettingsBackup readBackup() {
         if (backupFile == null) {
-            return Backup.NONE;
+            return SettingsBackup.NONE;
         }
-        Backup backup = JsonFile.read(backupFile, Backup.class, "backup");
+        SettingsBackup backup = JsonFile.read(backupFile, SettingsBackup.class, "backup");
         if (!backup.clusterId().equals(clusterId)) {
             throw CommandException.usage(backupFile + " is the backup of cluster " + backup.clusterId() + ", not of "
-                    + clusterId + "; correct --cluster or --backup");
+                    + clusterId + "; correct --cluster or --settings-backup");
         }
         return backup;
     }
@@ -234,7 +234,7 @@ public final class RestoreClusterCommand extends ToolCommand {
         }
     }
 
-    private void requireNoAnswer(Backup backup) {
+    private void requireNoAnswer(SettingsBackup backup) {
         LostClusterProbe probe = new LostClusterProbe(clusterId, context().brokers(), err()::println);
         Optional<KafkaConnection> named = oldBrokers.connection();
         named.ifPresent(probe::requireGone);
@@ -245,7 +245,7 @@ public final class RestoreClusterCommand extends ToolCommand {
         }
     }
 
-    private void show(Proposal proposal, Backup backup) {
+    private void show(Proposal proposal, SettingsBackup backup) {
         Plan plan = proposal.plan();
         output.print(COLUMNS, proposal.losses(), out());
         long bytes = plan.tiered().stream()
@@ -257,7 +257,7 @@ public final class RestoreClusterCommand extends ToolCommand {
                 + plan.quotas().size() + ")");
         err().println("lost: records that were never tiered, Kafka's internal topics, and "
                 + (backupFile == null
-                        ? "without --backup all group offsets, ACLs, quotas, and topics that are compacted or not tiered"
+                        ? "without --settings-backup all group offsets, ACLs, quotas, and topics that are compacted or not tiered"
                         : "offsets and settings that changed after the backup of "
                                 + Instant.ofEpochMilli(backup.takenAtMs())));
         proposal.notes().forEach(err()::println);

@@ -165,7 +165,7 @@ public final class RestoreFinishCommand extends ToolCommand {
             progress()
                     .next("the cutover marker was not written, because the brokers hide the value of their "
                             + MetadataTopic.PARTITIONS_SETTING
-                            + ". Run 'shelfmark init --create-topic PARTITIONS' with that value");
+                            + ". Run 'shelfmark init --metadata-topic-partitions N' with that value");
             exitWith(ExitCode.REFUSED.code());
         }
     }

@@ -259,7 +259,7 @@ final class RestoredCluster {
                     "read the offsets of group " + id,
                     () -> admin.listConsumerGroupOffsets(id).partitionsToOffsetAndMetadata());
             Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
-            for (Backup.Position saved : group.getValue()) {
+            for (SettingsBackup.Position saved : group.getValue()) {
                 Optional<Integer> epoch = Optional.of(saved.leaderEpoch()).filter(known -> known >= 0);
                 offsets.put(
                         new TopicPartition(saved.topic(), saved.partition()),

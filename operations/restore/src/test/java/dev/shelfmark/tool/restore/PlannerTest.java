@@ -112,20 +112,20 @@ class PlannerTest {
     }
 
     private static Planner planner(Map<String, String> config, Set<String> inherited) {
-        var topic = new Backup.Topic(
+        var topic = new SettingsBackup.Topic(
                 "orders",
                 TextualId.of(ORDERS),
                 3,
                 config,
                 inherited,
-                Collections.nCopies(60, Backup.Log.UNKNOWN),
+                Collections.nCopies(60, SettingsBackup.Log.UNKNOWN),
                 List.of());
-        var groups = Map.of("readers", List.of(new Backup.Position("orders", 0, 500, 9, "")));
+        var groups = Map.of("readers", List.of(new SettingsBackup.Position("orders", 0, 500, 9, "")));
         List<Node> brokers = IntStream.range(0, 6)
                 .mapToObj(id -> new Node(
                         "", Map.of("node.id", "" + id, "process.roles", "broker", "broker.rack", "rack-" + id / 2)))
                 .toList();
-        return new Planner(new Backup(1, "lost", "", BACKUP_MS, List.of(topic), List.of(), List.of(), groups), brokers);
+        return new Planner(new SettingsBackup(1, "lost", "", BACKUP_MS, List.of(topic), List.of(), List.of(), groups), brokers);
     }
 
     private static Plan plan(Planner planner, UUID topicId, long uploadedMs) {
@@ -222,7 +222,7 @@ class PlannerTest {
     @Test
     void groupBeyondTheLogEndContinuesWithTheFirstNewRecord() {
         assertThat(plan(planner(Map.of()), ORDERS, 0).groups().get("readers"))
-                .containsExactly(new Backup.Position("orders", 0, 100, -1, ""));
+                .containsExactly(new SettingsBackup.Position("orders", 0, 100, -1, ""));
     }
 
     @Test

@@ -225,15 +225,15 @@ class RestoreClusterCommandTest {
                                            "inherited": [], "records": [],
                                            "partitions": [{"start": 0, "end": 0}, {"start": 0, "end": 0}]}]}
                 """.formatted(Shell.CLUSTER, TextualId.of(new UUID(1, "payments".hashCode())));
-        return "--backup=" + Files.writeString(directory.resolve("backup.json"), json);
+        return "--settings-backup=" + Files.writeString(directory.resolve("settings.json"), json);
     }
 
     @Test
     void damagedNewerOrForeignBackupIsRefused() throws IOException {
-        Path file = directory.resolve("backup.json");
+        Path file = directory.resolve("settings.json");
         for (String content : List.of("", "{\"version\":1", "{\"version\":1}", "{\"version\":2}", "{\"version\":99}")) {
             Files.writeString(file, content);
-            assertThat(run("--yes", "--backup=" + file).exits(2).err())
+            assertThat(run("--yes", "--settings-backup=" + file).exits(2).err())
                     .hasLineCount(1)
                     .contains("was not written by");
         }
@@ -241,11 +241,11 @@ class RestoreClusterCommandTest {
     }
 
     private String backup(String cluster) {
-        Path file = directory.resolve("backup.json");
+        Path file = directory.resolve("settings.json");
         JsonFile.write(
                 new ResultFile("--file", file),
-                new Backup(JsonFile.VERSION, cluster, "old:9092", 0, List.of(), List.of(), List.of(), Map.of()));
-        return "--backup=" + file;
+                new SettingsBackup(JsonFile.VERSION, cluster, "old:9092", 0, List.of(), List.of(), List.of(), Map.of()));
+        return "--settings-backup=" + file;
     }
 
     @Test
@@ -298,15 +298,15 @@ class RestoreClusterCommandTest {
     @Test
     void laterLogStartIsRefusedUnlessAccepted() {
         tier(Shell.CLUSTER, "payments", 500);
-        String backup = backupOfPayments(new Backup.Log(0, 600));
+        String backup = backupOfPayments(new SettingsBackup.Log(0, 600));
 
         Shell.Result refused = run(backup, "--yes", "--output=json").exits(1);
 
         assertThat(refused.err()).contains("payments-0 (offsets 0 to 499)");
         assertThat(refused.out()).containsIgnoringWhitespaces("\"lostAtLeast\": 500");
         run(backup, "--accept-later-start").exits(0);
-        run(backupOfPayments(new Backup.Log(550, 600))).exits(0);
-        run(backupOfPayments(Backup.Log.UNKNOWN)).exits(0);
+        run(backupOfPayments(new SettingsBackup.Log(550, 600))).exits(0);
+        run(backupOfPayments(SettingsBackup.Log.UNKNOWN)).exits(0);
     }
 
     @ParameterizedTest
@@ -326,7 +326,7 @@ class RestoreClusterCommandTest {
         tier(Shell.CLUSTER, "payments", 500);
 
         Shell.Result result =
-                run(backupOfPayments(new Backup.Log(0, 600)), "--output=json").exits(exit);
+                run(backupOfPayments(new SettingsBackup.Log(0, 600)), "--output=json").exits(exit);
 
         assertThat(result.out()).containsIgnoringWhitespaces("\"lostAtLeast\": " + exit * 500);
     }
@@ -357,7 +357,7 @@ class RestoreClusterCommandTest {
                     SegmentState.COPY_SEGMENT_FINISHED);
         }
 
-        Shell.Result result = run(backupOfPayments(Map.of(key, limit), new Backup.Log(0, 600)))
+        Shell.Result result = run(backupOfPayments(Map.of(key, limit), new SettingsBackup.Log(0, 600)))
                 .exits(exit);
 
         assertThat(result.err())
@@ -368,7 +368,7 @@ class RestoreClusterCommandTest {
     void lossesAtTheStartInTheMiddleAndAtTheEndAddUp() {
         tier(Shell.CLUSTER, "payments", 500);
         tier(Shell.CLUSTER, "payments", 620);
-        String backup = backupOfPayments(new Backup.Log(200, 721), new Backup.Log(0, 40));
+        String backup = backupOfPayments(new SettingsBackup.Log(200, 721), new SettingsBackup.Log(0, 40));
 
         Shell.Result accepted = run(backup, "--accept-gaps", "--output=json").exits(0);
 
@@ -377,18 +377,18 @@ class RestoreClusterCommandTest {
         run(backup, "--accept-later-start").exits(1);
     }
 
-    private String backupOfPayments(Backup.Log... logs) {
+    private String backupOfPayments(SettingsBackup.Log... logs) {
         return backupOfPayments(Map.of(), logs);
     }
 
-    private String backupOfPayments(Map<String, String> config, Backup.Log... logs) {
+    private String backupOfPayments(Map<String, String> config, SettingsBackup.Log... logs) {
         String id = TextualId.of(new UUID(1, "payments".hashCode()));
-        var topic = new Backup.Topic("payments", id, 1, config, Set.of(), List.of(logs), List.of());
-        Path file = directory.resolve("backup.json");
+        var topic = new SettingsBackup.Topic("payments", id, 1, config, Set.of(), List.of(logs), List.of());
+        Path file = directory.resolve("settings.json");
         JsonFile.write(
                 new ResultFile("--file", file),
-                new Backup(JsonFile.VERSION, Shell.CLUSTER, "", 0, List.of(topic), List.of(), List.of(), Map.of()));
-        return "--backup=" + file;
+                new SettingsBackup(JsonFile.VERSION, Shell.CLUSTER, "", 0, List.of(topic), List.of(), List.of(), Map.of()));
+        return "--settings-backup=" + file;
     }
 
     @Test
@@ -403,40 +403,40 @@ class RestoreClusterCommandTest {
     @Test
     void anOldAddressThatListensButDoesNotAnswer() throws IOException {
         shell.brokers.away = true;
-        Path file = directory.resolve("backup.json");
+        Path file = directory.resolve("settings.json");
         try (ServerSocket listener = new ServerSocket(0)) {
             String address = "localhost:" + listener.getLocalPort();
             JsonFile.write(new ResultFile("--file", file), saved(address));
 
-            assertThat(run("--yes", "--backup=" + file).exits(1).err())
+            assertThat(run("--yes", "--settings-backup=" + file).exits(1).err())
                     .contains("may still be running", "--command-config");
             // The file may name the new cluster, so its address does not replace the one in the backup.
             shell.configure("kafka.bootstrap.servers=new:9092");
-            assertThat(run("--yes", "--backup=" + file).exits(1).err()).contains("may still be running");
+            assertThat(run("--yes", "--settings-backup=" + file).exits(1).err()).contains("may still be running");
             // Nor does the same address in the file confirm that the listener is not the lost cluster.
             shell.configure("kafka.bootstrap.servers=" + address);
-            assertThat(run("--yes", "--backup=" + file).exits(1).err()).contains("may still be running");
+            assertThat(run("--yes", "--settings-backup=" + file).exits(1).err()).contains("may still be running");
             assertThat(run("--yes", "--bootstrap-server=" + address).err()).contains("writing the nodes' directories");
         }
-        assertThat(run("--yes", "--backup=" + file).err()).contains("writing the nodes' directories");
+        assertThat(run("--yes", "--settings-backup=" + file).err()).contains("writing the nodes' directories");
     }
 
     /** Containers format empty disks with the cluster id that they are configured with. */
     @Test
     void theBackupOfAClusterThatWasFormattedAgainReplacesNoEarlierOne() {
-        Path file = directory.resolve("backup.json");
+        Path file = directory.resolve("settings.json");
         JsonFile.write(new ResultFile("--file", file), saved("old:9092", "first", "second"));
 
-        BackupCommand.requireReplaceable(file, saved("old:9092", "second", "third"));
-        assertThatThrownBy(() -> BackupCommand.requireReplaceable(file, saved("old:9092", "third")))
+        BackupSettingsCommand.requireReplaceable(file, saved("old:9092", "second", "third"));
+        assertThatThrownBy(() -> BackupSettingsCommand.requireReplaceable(file, saved("old:9092", "third")))
                 .hasMessageContaining("none of the topics");
     }
 
-    private static Backup saved(String address, String... topicIds) {
+    private static SettingsBackup saved(String address, String... topicIds) {
         var topics = Stream.of(topicIds)
-                .map(id -> new Backup.Topic("orders", id, 1, Map.of(), Set.of(), List.of(), List.of()))
+                .map(id -> new SettingsBackup.Topic("orders", id, 1, Map.of(), Set.of(), List.of(), List.of()))
                 .toList();
-        return new Backup(JsonFile.VERSION, Shell.CLUSTER, address, 0, topics, List.of(), List.of(), Map.of());
+        return new SettingsBackup(JsonFile.VERSION, Shell.CLUSTER, address, 0, topics, List.of(), List.of(), Map.of());
     }
 
     @Test

@@ -9,7 +9,7 @@ package dev.shelfmark.tool.check.finding;
  */
 public enum FindingCause {
     /** The cluster is recovering or not registered, or a broker has refused the catalogue. */
-    CLOSED(FindingType.CLOSED, Severity.ERROR, Remedy.RECOVER),
+    CLUSTER_PAUSED(FindingType.CLUSTER_PAUSED, Severity.ERROR, Remedy.RECOVER),
     FOREIGN_BROKER(FindingType.FOREIGN_BROKER, Severity.ERROR, Remedy.BY_HAND),
     /**
      * A broker, or another process with its id, has paused tiered storage, or the cluster's state or a read-only database keeps it paused. A

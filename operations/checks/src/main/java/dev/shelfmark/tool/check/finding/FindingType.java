@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * report and docs/reference/findings.md take their texts from here, and show findings in this order.
  */
 public enum FindingType {
-    CLOSED(
+    CLUSTER_PAUSED(
             "Tiered storage is paused in the whole cluster, because the cluster is recovering,"
                     + " is not registered, or its brokers have refused the catalogue. Producers and local"
                     + " reads are unaffected.",

@@ -92,7 +92,7 @@ public final class ClusterRules {
     private static Optional<FindingCause> causeOf(Problem.Kind kind) {
         return Optional.ofNullable(
                 switch (kind) {
-                    case REFUSED, UNREGISTERED, RECOVERING -> FindingCause.CLOSED;
+                    case REFUSED, UNREGISTERED, RECOVERING -> FindingCause.CLUSTER_PAUSED;
                     case PREPARING_ROLLBACK -> FindingCause.UNFINISHED_ROLLBACK;
                     case DRAINING, READ_ONLY, PAUSED_BROKER -> FindingCause.PAUSED_BROKER;
                     case SILENT_BROKER -> FindingCause.SILENT_BROKER;

@@ -265,7 +265,7 @@ public final class ConsistencyChecker {
         if (isTopicSourceOfTruth()) {
             // Brokers are not meant to use the catalogue in this state, and it lacks their changes since the import.
             found.accept(ofCluster.stream()
-                    .filter(finding -> finding.cause() != FindingCause.CLOSED)
+                    .filter(finding -> finding.cause() != FindingCause.CLUSTER_PAUSED)
                     .toList());
             String reason = "the rows of cluster " + sources.clusterId()
                     + " were not examined, because Kafka's metadata topic is its source of truth. 'shelfmark"

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 public final class ClusterRecords {
 
     private static final String HOW_TO_REGISTER =
-            "To register a cluster, run 'shelfmark init' if it is new, 'shelfmark migrate' if its history is in Kafka's "
+            "To register a cluster, run 'shelfmark init' if it is new, 'shelfmark migrate' if its metadata is in Kafka's "
                     + "topic, or 'shelfmark repair' if its catalogue was lost";
 
     /** The message for a catalogue without clusters. */

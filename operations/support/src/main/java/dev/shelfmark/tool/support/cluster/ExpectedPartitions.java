@@ -32,7 +32,7 @@ public final class ExpectedPartitions {
         if (isSetIn(settingsOf(kafka))) {
             throw CommandException.usage("the cutover marker needs the topic " + MetadataTopic.NAME
                     + ", but the brokers hide the value of their " + MetadataTopic.PARTITIONS_SETTING
-                    + ". Give that value with --create-topic PARTITIONS");
+                    + ". Give that value with --metadata-topic-partitions N");
         }
         return MetadataTopic.DEFAULT_PARTITIONS;
     }

@@ -10,7 +10,7 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The contents of the file that {@code shelfmark backup} writes. It holds everything that a restore needs but cannot
+ * The contents of the file that {@code shelfmark backup-settings} writes. It holds everything that a restore needs but cannot
  * get from the catalogue or the remote storage.
  *
  * @param version the version of the file format
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param takenAtMs when the backup began, in milliseconds since the epoch
  * @param groups the committed offsets, by group id
  */
-record Backup(
+record SettingsBackup(
         int version,
         String clusterId,
         String bootstrapServers,
@@ -29,7 +29,7 @@ record Backup(
         Map<String, List<Position>> groups) {
 
     /** An empty backup, which is used when the operator has none. */
-    static final Backup NONE = new Backup(JsonFile.VERSION, "", "", 0, List.of(), List.of(), List.of(), Map.of());
+    static final SettingsBackup NONE = new SettingsBackup(JsonFile.VERSION, "", "", 0, List.of(), List.of(), List.of(), Map.of());
 
     String counts() {
         return " (topics: " + topics.size() + ", groups: " + groups.size() + ", ACLs: " + acls.size() + ", quotas: "

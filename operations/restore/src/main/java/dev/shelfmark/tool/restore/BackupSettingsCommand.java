@@ -39,9 +39,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code shelfmark backup}: saves the metadata that would be lost together with the Kafka cluster's disks. */
+/** {@code shelfmark backup-settings}: saves the metadata that would be lost together with the Kafka cluster's disks. */
 @Command(
-        name = "backup",
+        name = "backup-settings",
         description = {
             "Saves everything that 'shelfmark restore cluster' cannot recover from the remote"
                     + " storage: partition counts, replication factors, topic settings, log start offsets,"
@@ -51,8 +51,8 @@ import picocli.CommandLine.Spec;
                     + " login needs Describe and DescribeConfigs on the cluster and all topics, and Describe"
                     + " on all groups, because Kafka silently omits whatever the login may not describe."
         },
-        footer = {"", "Example:", "  shelfmark backup --file backup.json"})
-public final class BackupCommand implements Runnable {
+        footer = {"", "Example:", "  shelfmark backup-settings --file settings.json"})
+public final class BackupSettingsCommand implements Runnable {
     /**
      * The settings that decide when records are deleted. We save them even if a topic inherits them, because the new
      * brokers may have different defaults.
@@ -91,7 +91,7 @@ public final class BackupCommand implements Runnable {
         KafkaConnection connection = brokers.required();
         try (KafkaClients kafka =
                 new KafkaClients(connection, spec.commandLine().getErr()::println)) {
-            Backup backup = new Backup(
+            SettingsBackup backup = new SettingsBackup(
                     JsonFile.VERSION,
                     kafka.clusterId(),
                     connection.bootstrapServers(),
@@ -113,17 +113,17 @@ public final class BackupCommand implements Runnable {
      * After a disaster, a scheduled backup may find an empty cluster at the old address, possibly even with the old id,
      * and would otherwise destroy the file that the restore needs.
      */
-    static void requireReplaceable(Path file, Backup next) {
+    static void requireReplaceable(Path file, SettingsBackup next) {
         if (file.toFile().length() == 0) {
             return;
         }
-        Backup saved = JsonFile.read(file, Backup.class, "backup");
+        SettingsBackup saved = JsonFile.read(file, SettingsBackup.class, "backup");
         if (!saved.clusterId().equals(next.clusterId())) {
             throw CommandException.refused(
                     file + " is the backup of cluster " + saved.clusterId() + ", but the brokers belong to cluster "
                             + next.clusterId() + ". Move the file away, or choose another file name");
         }
-        Set<String> ids = saved.topics().stream().map(Backup.Topic::id).collect(Collectors.toSet());
+        Set<String> ids = saved.topics().stream().map(SettingsBackup.Topic::id).collect(Collectors.toSet());
         if (!ids.isEmpty() && next.topics().stream().noneMatch(topic -> ids.contains(topic.id()))) {
             throw CommandException.refused("the brokers show none of the topics in " + file
                     + ". If their disks were lost, you will need that file for the restore. Move it away, or"
@@ -131,7 +131,7 @@ public final class BackupCommand implements Runnable {
         }
     }
 
-    private List<Backup.Topic> topics(KafkaClients kafka) {
+    private List<SettingsBackup.Topic> topics(KafkaClients kafka) {
         Set<String> names = new TreeSet<>(kafka.topics().keySet());
         names.remove(MetadataTopic.NAME);
         for (String name : saveRecords) {
@@ -139,7 +139,7 @@ public final class BackupCommand implements Runnable {
                 throw CommandException.usage("--save-records: the brokers show no topic " + name);
             }
         }
-        List<Backup.Topic> topics = new ArrayList<>();
+        List<SettingsBackup.Topic> topics = new ArrayList<>();
         for (List<String> batch : Iterables.partition(names, KafkaClients.PER_REQUEST)) {
             List<TopicDescription> described = kafka.describe(batch);
             if (described.size() < batch.size()) {
@@ -161,7 +161,7 @@ public final class BackupCommand implements Runnable {
         return topics;
     }
 
-    private List<Backup.SavedRecord> records(KafkaClients kafka, TopicDescription topic, TopicInfo info) {
+    private List<SettingsBackup.SavedRecord> records(KafkaClients kafka, TopicDescription topic, TopicInfo info) {
         if (!saveRecords.contains(topic.name())) {
             return List.of();
         }
@@ -173,21 +173,21 @@ public final class BackupCommand implements Runnable {
         return CompactedRecords.read(kafka, topic.name(), KafkaClients.partitions(topic));
     }
 
-    private static Backup.Topic topic(
+    private static SettingsBackup.Topic topic(
             TopicDescription topic,
             TopicInfo info,
             Map<TopicPartition, LogRange> ranges,
-            List<Backup.SavedRecord> records) {
-        List<Backup.Log> logs = KafkaClients.partitions(topic).stream()
+            List<SettingsBackup.SavedRecord> records) {
+        List<SettingsBackup.Log> logs = KafkaClients.partitions(topic).stream()
                 .map(ranges::get)
-                .map(range -> range == null ? Backup.Log.UNKNOWN : new Backup.Log(range.start(), range.end()))
+                .map(range -> range == null ? SettingsBackup.Log.UNKNOWN : new SettingsBackup.Log(range.start(), range.end()))
                 .toList();
         // Take the minimum, because a partition has extra replicas while it is being reassigned.
         int replicas = topic.partitions().stream()
                 .mapToInt(partition -> partition.replicas().size())
                 .min()
                 .orElseThrow();
-        return new Backup.Topic(
+        return new SettingsBackup.Topic(
                 topic.name(),
                 topic.topicId().toString(),
                 replicas,
@@ -213,10 +213,10 @@ public final class BackupCommand implements Runnable {
                 .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
     }
 
-    private static List<Backup.Acl> acls(KafkaClients kafka) {
+    private static List<SettingsBackup.Acl> acls(KafkaClients kafka) {
         var answer = kafka.admin().describeAcls(AclBindingFilter.ANY).values();
         return kafka.getUnless(SecurityDisabledException.class, "list the ACLs", answer).orElse(List.of()).stream()
-                .map(acl -> new Backup.Acl(
+                .map(acl -> new SettingsBackup.Acl(
                         acl.pattern().resourceType(),
                         acl.pattern().name(),
                         acl.pattern().patternType(),
@@ -227,23 +227,23 @@ public final class BackupCommand implements Runnable {
                 .toList();
     }
 
-    private static List<Backup.Quota> quotas(KafkaClients kafka) {
+    private static List<SettingsBackup.Quota> quotas(KafkaClients kafka) {
         var quotas = kafka.get(
                 "list the quotas",
                 kafka.admin().describeClientQuotas(ClientQuotaFilter.all()).entities());
         return quotas.entrySet().stream()
-                .map(quota -> new Backup.Quota(quota.getKey().entries(), quota.getValue()))
+                .map(quota -> new SettingsBackup.Quota(quota.getKey().entries(), quota.getValue()))
                 .toList();
     }
 
-    private static Map<String, List<Backup.Position>> groups(KafkaClients kafka) {
+    private static Map<String, List<SettingsBackup.Position>> groups(KafkaClients kafka) {
         List<String> ids = kafka
                 .get("list the groups", kafka.admin().listGroups().all())
                 .stream()
                 .filter(group -> !group.type().equals(Optional.of(GroupType.SHARE)))
                 .map(GroupListing::groupId)
                 .toList();
-        Map<String, List<Backup.Position>> groups = new TreeMap<>();
+        Map<String, List<SettingsBackup.Position>> groups = new TreeMap<>();
         for (List<String> batch : Iterables.partition(ids, KafkaClients.PER_REQUEST)) {
             var asked = batch.stream().collect(Collectors.toMap(id -> id, id -> new ListConsumerGroupOffsetsSpec()));
             kafka.get(
@@ -254,11 +254,11 @@ public final class BackupCommand implements Runnable {
         return groups;
     }
 
-    private static List<Backup.Position> positions(Map<TopicPartition, OffsetAndMetadata> offsets) {
-        List<Backup.Position> positions = new ArrayList<>();
+    private static List<SettingsBackup.Position> positions(Map<TopicPartition, OffsetAndMetadata> offsets) {
+        List<SettingsBackup.Position> positions = new ArrayList<>();
         offsets.forEach((partition, committed) -> {
             if (committed != null) {
-                positions.add(new Backup.Position(
+                positions.add(new SettingsBackup.Position(
                         partition.topic(),
                         partition.partition(),
                         committed.offset(),
